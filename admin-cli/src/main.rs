@@ -1,46 +1,5 @@
-//! `tritonctl`: the operator's command line for TritonTube.
+//! The binary of `tritonctl`. It adds the commit, because a new commit would otherwise recompile the library.
 
-mod args;
-mod commands;
-mod completions;
-mod connection;
-mod failure;
-mod follow_migration;
-mod node_ref;
-mod output;
-mod password_input;
-mod processing;
-mod quantities;
-mod retry_budget;
-mod saved_tokens;
-mod table;
-
-use std::process::ExitCode;
-
-use clap::Parser as _;
-
-use crate::{
-    args::{Arguments, Command},
-    connection::Session,
-    failure::Failure,
-};
-
-fn main() -> ExitCode {
-    let arguments = Arguments::parse();
-    match start(arguments) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => failure.report(),
-    }
-}
-
-fn start(arguments: Arguments) -> Result<(), Failure> {
-    if let Command::Completions { shell } = arguments.command {
-        return completions::write(shell);
-    }
-    let session = Session::open(&arguments.connection)?;
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| Failure::Failed(format!("Cannot start: {error}.")))?;
-    runtime.block_on(commands::run(&session, arguments.command))
+fn main() -> std::process::ExitCode {
+    admin_cli::run(triton_version::version!())
 }

@@ -21,7 +21,7 @@ const ALLOWED: [(&str, &[&str]); 16] = [
     ("testkit", &["api", "placement"]),
     ("faults", &["api", "http", "placement", "ring", "testkit"]),
     ("bench", &["api", "placement", "media", "ring", "storage-svc", "metadata", "testkit"]),
-    ("xtask", &["storage-svc", "web-svc"]),
+    ("xtask", &["admin-cli", "storage-svc", "web-svc"]),
 ];
 
 #[test]
