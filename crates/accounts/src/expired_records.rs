@@ -6,14 +6,13 @@ use std::{sync::Arc, time::Duration};
 use jiff::Timestamp;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
+use triton_api::RecordKind;
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, Journal},
     store::Store,
 };
 
-/// The kinds of records with a field `expires_at`.
-const KINDS: [&str; 6] = ["session", "token", "invitation", "signature", "wrong-passwords", "activity"];
 /// The time between two rounds. Expired records are never used, they only need space.
 const INTERVAL: Duration = Duration::from_secs(10 * 60);
 /// The number of records that one change deletes.
@@ -32,9 +31,9 @@ impl ExpiredRecords {
     }
 
     async fn delete(&self, now: Timestamp, stop: &CancellationToken) -> Result<(), ApiError> {
-        for kind in KINDS {
+        for kind in RecordKind::KNOWN.iter().filter(|kind| kind.expires()) {
             loop {
-                let expired = self.store.expired_records(kind, now, CHANGE_RECORDS_MAX).await?;
+                let expired = self.store.expired_records(kind.name(), now, CHANGE_RECORDS_MAX).await?;
                 if expired.is_empty() || stop.is_cancelled() {
                     break;
                 }

@@ -14,6 +14,7 @@ pub mod json_object;
 pub mod language;
 pub mod metadata;
 pub mod range;
+pub mod record_kind;
 pub mod rest;
 pub mod secret;
 pub mod unknown_fields;
@@ -21,6 +22,7 @@ pub mod unknown_fields;
 pub use blob::{BlobHash, BlobKey};
 pub use id::{Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, TokenId, UserId, VideoId};
 pub use language::Language;
+pub use record_kind::RecordKind;
 pub use rest::problem::{Problem, ProblemType};
 pub use unknown_fields::UnknownFields;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tokio::sync::broadcast;
-use triton_api::{Generation, VideoId, rest::layout::LayoutRecord};
+use triton_api::{Generation, RecordKind, VideoId, rest::layout::LayoutRecord};
 use triton_metadata::{
     journal::{self, Change, Expect, Journal, RecordKey},
     records::{RENDITIONS_MAX, TrackRecord, VideoRecord},
@@ -158,6 +158,6 @@ impl RecordWatcher {
     /// # Cancel safety
     /// Same as [`wait_for_change`].
     pub(super) async fn changed(&mut self) {
-        wait_for_change(&mut self.changes, |key| key.kind() == RecordKey::layout().kind()).await;
+        wait_for_change(&mut self.changes, |key| key.kind() == RecordKind::Cluster).await;
     }
 }

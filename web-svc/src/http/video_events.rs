@@ -13,7 +13,7 @@ use futures_util::stream;
 use tokio::sync::broadcast::Receiver;
 use triton_accounts::{Identity, is_visible};
 use triton_api::{
-    VideoId,
+    RecordKind, VideoId,
     rest::video::{VideoEvent, route},
 };
 use triton_http::ApiError;
@@ -64,7 +64,7 @@ pub(super) async fn events(
 
 /// Returns true if a record belongs to a video. Watch positions belong to people, and change all the time.
 fn concerns(key: &RecordKey, video: &str) -> bool {
-    key.kind() != "position" && key.as_str().contains(video)
+    key.kind() != RecordKind::Position && key.as_str().contains(video)
 }
 
 struct Follower {

@@ -6,6 +6,7 @@ use tokio::{
     task::{Id, JoinError, JoinSet},
     time::sleep,
 };
+use triton_api::RecordKind;
 use triton_media::Grid;
 use triton_metadata::{
     journal::RecordKey,
@@ -143,7 +144,7 @@ async fn pause(app: App) -> bool {
 
 /// Jobs are written before their video is queued, and can be leased only after that. So changes of videos count, too.
 fn may_make_job_due(key: &RecordKey) -> bool {
-    matches!(key.kind(), "job" | "video")
+    matches!(key.kind(), RecordKind::Job | RecordKind::Video)
 }
 
 #[cfg(test)]

@@ -10,7 +10,9 @@ use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::{
-    metadata::{ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer, is_of_people, is_portable, is_position},
+    RecordKind,
+    metadata::{ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
+    record_kind::Exported,
     rest::layout::LayoutRecord,
 };
 use triton_metadata::{
@@ -97,11 +99,11 @@ impl Exporter {
     async fn records(&mut self, snapshot: &mut Snapshot) -> Result<(), ExportAborted> {
         // Within one kind, the records are in the order of their keys.
         let mut kinds = snapshot.kinds().await?;
-        kinds.retain(|kind| {
-            let prefix = format!("{kind}/");
-            is_portable(&prefix)
-                || (self.query.people && is_of_people(&prefix))
-                || (self.query.positions && is_position(&prefix))
+        kinds.retain(|kind| match RecordKind::of(kind).exported() {
+            Exported::Always => true,
+            Exported::WithPeople => self.query.people,
+            Exported::WithPositions => self.query.positions,
+            Exported::Never => false,
         });
         kinds.sort_by_key(|kind| Order::of(&format!("{kind}/")));
         for kind in kinds {

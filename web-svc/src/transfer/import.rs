@@ -2,8 +2,9 @@
 
 use serde_json::{Value, value::RawValue};
 use triton_api::{
-    NodeUrl,
-    metadata::{MetadataImport, MetadataRecord, is_of_people, is_position},
+    NodeUrl, RecordKind,
+    metadata::{MetadataImport, MetadataRecord},
+    record_kind::Exported,
     rest::feature::Feature,
 };
 use triton_cluster::Cluster;
@@ -86,6 +87,10 @@ async fn check_records(store: &Store, spool: &mut Spool, done: u64) -> Result<Co
     first.map_or(Ok(content), |key| Err(ImportError::Differs { key, more }))
 }
 
+fn is_of_people(key: &str) -> bool {
+    RecordKind::of(key).exported() == Exported::WithPeople
+}
+
 /// The newest feature that a record needs.
 fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     if is_of_people(&record.key) {
@@ -112,8 +117,8 @@ enum Presence {
 
 async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presence, ImportError> {
     let Some(existing) = store.get::<Value>(key).await? else { return Ok(Presence::Absent) };
-    if is_position(key.as_str()) {
-        // The person has watched the video here, too. That position stays, and must not stop the import.
+    if matches!(key.kind(), RecordKind::Position | RecordKind::Site) {
+        // Both installations can have these. The one that is here stays, and must not stop the import.
         return Ok(Presence::Same);
     }
     // Compares the values, because the order of fields does not matter.

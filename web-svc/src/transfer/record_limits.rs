@@ -3,7 +3,7 @@
 
 use serde::de::DeserializeOwned;
 use triton_accounts::records::UserRecord;
-use triton_api::{Generation, VideoId, rest::upload::CONCAT_UPLOADS_MAX};
+use triton_api::{Generation, RecordKind, VideoId, rest::upload::CONCAT_UPLOADS_MAX};
 
 use triton_media::Plan;
 use triton_metadata::{
@@ -26,29 +26,45 @@ const TAILS_MAX: usize = 100_000;
 ///
 /// A record in an unknown format causes no work, so it passes.
 pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
+    use RecordKind as Kind;
     match key.kind() {
-        "video" => read(json, |video: VideoRecord| check_video(key, &video)),
-        "user" => read(json, |user: UserRecord| check_key(key, &RecordKey::user(user.id))),
-        "job" => read(json, |job: JobRecord| {
+        Kind::Video => read(json, |video: VideoRecord| check_video(key, &video)),
+        Kind::User => read(json, |user: UserRecord| check_key(key, &RecordKey::user(user.id))),
+        Kind::Job => read(json, |job: JobRecord| {
             let JobRecord { video_id, generation, kind, .. } = job;
             check_key(key, &RecordKey::job(video_id, generation, &kind.to_string()))?;
             check_generation(generation)
         }),
-        "plan" => read(json, |plan: Plan| check_plan(&plan)),
-        "track" => read(json, |track: TrackRecord| check_track(&track)),
-        "upload" => read(json, |upload: UploadRecord| check_upload(key, &upload)),
-        "trash" => read(json, |trash: TrashRecord| {
+        Kind::Plan => read(json, |plan: Plan| check_plan(&plan)),
+        Kind::Track => read(json, |track: TrackRecord| check_track(&track)),
+        Kind::Upload => read(json, |upload: UploadRecord| check_upload(key, &upload)),
+        Kind::Trash => read(json, |trash: TrashRecord| {
             let is_own = key.as_str().starts_with(&RecordKey::trash_prefix(trash.video_id));
             if is_own { check_trash(&trash) } else { Err(KEY_MISMATCH) }
         }),
-        _ => Ok(()),
+        Kind::Link
+        | Kind::UserName
+        | Kind::Identity
+        | Kind::Position
+        | Kind::Invitation
+        | Kind::Token
+        | Kind::Session
+        | Kind::Signature
+        | Kind::WrongPasswords
+        | Kind::Activity
+        | Kind::Access
+        | Kind::Site
+        | Kind::Cluster
+        | Kind::Worker
+        | Kind::BackupFile
+        | Kind::Unknown => Ok(()),
     }
 }
 
 /// Returns true if a trash record would delete parts of a video that is here: its original, its captions, its poster,
 /// or what plays.
 pub(super) async fn deletes_visible_content(store: &Store, key: &RecordKey, json: &str) -> Result<bool, StoreError> {
-    if key.kind() != "trash" {
+    if key.kind() != RecordKind::Trash {
         return Ok(false);
     }
     let Ok(trash) = serde_json::from_str::<TrashRecord>(json) else { return Ok(false) };

@@ -13,7 +13,7 @@ use tokio::{
     time::sleep,
 };
 use tokio_util::sync::CancellationToken;
-use triton_api::BlobKey;
+use triton_api::{BlobKey, RecordKind};
 use triton_http::background::BackgroundWork;
 use triton_media::captions::sentences;
 use triton_metadata::{
@@ -163,7 +163,7 @@ fn has_new_videos(changes: &mut Receiver<Changed>) -> bool {
 }
 
 fn is_video(key: &RecordKey) -> bool {
-    key.kind() == "video"
+    key.kind() == RecordKind::Video
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use futures_util::{StreamExt, stream};
 use jiff::{SignedDuration, Timestamp};
 use tokio::{sync::broadcast, time::sleep};
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, VideoId};
+use triton_api::{Generation, RecordKind, VideoId};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -53,7 +53,7 @@ impl BackgroundWork for Janitor {
     async fn wait(&mut self) {
         // Both are cancel safe: a broadcast receiver and a timer.
         tokio::select! {
-            () = wait_for_change(&mut self.changes, |key| key.kind() == "trash") => {}
+            () = wait_for_change(&mut self.changes, |key| key.kind() == RecordKind::Trash) => {}
             () = sleep(ROUND_INTERVAL) => {}
         }
     }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use super::KEY_BYTES_MAX;
-use crate::rest::layout::LayoutRecord;
+use crate::{RecordKind, rest::layout::LayoutRecord};
 
 /// The first line of the file.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -40,60 +40,21 @@ pub struct MetadataTrailer {
     pub blake3: String,
 }
 
-/// The position of a record in the file.
-///
-/// Records that others refer to come first. Records that start work as soon as they exist come last. If keys were
-/// simply sorted, jobs would come before their videos, and a running installation drops jobs without a video.
+/// The position of a record in the file: by the section of its kind, then by its key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Order(u8, String);
 
 impl Order {
     /// The position of the record with this key.
     pub fn of(key: &str) -> Self {
-        let stage = match kind(key) {
-            "video" => 1,
-            "job" | "trash" | "upload" => 2,
-            _ => 0,
-        };
-        Self(stage, key.to_owned())
+        Self(RecordKind::of(key).section(), key.to_owned())
     }
 }
 
-/// Returns true if records of this name can be imported into another installation. This excludes records about nodes,
-/// processes and accounts, because each installation has its own.
-pub fn is_portable(key: &str) -> bool {
-    let is_own = matches!(
-        kind(key),
-        "" | "access"
-            | "activity"
-            | "cluster"
-            | "invitation"
-            | "position"
-            | "session"
-            | "signature"
-            | "token"
-            | "worker"
-            | "wrong-passwords"
-    );
-    is_valid(key) && !is_own && !is_of_people(key)
-}
-
-/// Returns true for records of people, which are exported only on request.
-pub fn is_of_people(key: &str) -> bool {
-    is_valid(key) && matches!(kind(key), "identity" | "user" | "user-name")
-}
-
-/// Returns true for watch positions, which are exported only on request.
-pub fn is_position(key: &str) -> bool {
-    is_valid(key) && kind(key) == "position"
-}
-
-fn is_valid(key: &str) -> bool {
-    key.len() <= KEY_BYTES_MAX && key.contains('/') && key.bytes().all(|byte| byte.is_ascii_graphic())
-}
-
-fn kind(key: &str) -> &str {
-    key.split('/').next().unwrap_or_default()
+/// Returns true if a text has the form of a key.
+pub(super) fn is_key(key: &str) -> bool {
+    let has_kind = key.find('/').is_some_and(|slash| slash > 0);
+    key.len() <= KEY_BYTES_MAX && has_kind && key.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
 #[cfg(test)]
@@ -111,16 +72,10 @@ mod tests {
     }
 
     #[test]
-    fn records_of_nodes_processes_and_accounts_are_not_portable() {
-        for key in ["video/a", "plan/a/1", "something/new"] {
-            assert!(is_portable(key), "{key}");
-        }
-        for key in ["access/key", "invitation/a", "position/a/b", "session/a/b", "token/a/b", "user/a", "user-name/a"] {
-            assert!(!is_portable(key), "{key}");
-        }
-        assert!(!is_portable("activity/a"));
-        for key in ["cluster/layout", "worker/a", "/a", "video", "", "video/a b", "video/ä", &"v/".repeat(400)] {
-            assert!(!is_portable(key), "{key}");
+    fn only_plain_texts_with_a_kind_are_keys() {
+        assert!(is_key("video/a") && is_key("something/new"));
+        for key in ["/a", "video", "", "video/a b", "video/ä", &"v/".repeat(400)] {
+            assert!(!is_key(key), "{key}");
         }
     }
 }

@@ -8,8 +8,9 @@ use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt};
 
 use super::{
     FORMAT, LINE_BYTES_MAX, MetadataFileError, MetadataHeader, MetadataRecord, MetadataTrailer, Order, VERSION,
-    is_of_people, is_portable, is_position,
+    metadata_line::is_key,
 };
+use crate::{RecordKind, record_kind::Exported};
 
 /// Reads a metadata file. It only keeps one line in memory.
 ///
@@ -122,7 +123,7 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
     }
 
     fn check_record(&mut self, record: &MetadataRecord) -> Result<(), MetadataFileError> {
-        if !is_portable(&record.key) && !is_of_people(&record.key) && !is_position(&record.key) {
+        if !is_key(&record.key) || RecordKind::of(&record.key).exported() == Exported::Never {
             return Err(self.malformed(&"no record of this name can be imported"));
         }
         let position = Order::of(&record.key);

@@ -17,9 +17,7 @@ mod metadata_reader;
 mod metadata_writer;
 
 pub use error::MetadataFileError;
-pub use metadata_line::{
-    MetadataHeader, MetadataRecord, MetadataTrailer, Order, is_of_people, is_portable, is_position,
-};
+pub use metadata_line::{MetadataHeader, MetadataRecord, MetadataTrailer, Order};
 pub use metadata_reader::Reader;
 pub use metadata_writer::Writer;
 

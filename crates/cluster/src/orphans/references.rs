@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use futures_util::TryStreamExt;
 use serde::Deserialize;
-use triton_api::{BlobKey, Generation, VideoId};
+use triton_api::{BlobKey, Generation, RecordKind, VideoId};
 
 use triton_metadata::{
     records::{CaptionRecord, VideoRecord},
@@ -69,12 +69,12 @@ impl References {
     }
 
     fn add_record(&mut self, record: &str, json: &str) {
-        let mut parts = record.split('/');
-        let (kind, id, generation) = (parts.next(), parts.next(), parts.next());
-        let Some(id) = id.and_then(|id| id.parse::<VideoId>().ok()) else { return };
-        let references = self.0.entry(id).or_default();
-        match kind {
-            Some("video") => {
+        use RecordKind as Kind;
+        let mut parts = record.split('/').skip(1);
+        let Some(id) = parts.next().and_then(|id| id.parse::<VideoId>().ok()) else { return };
+        match Kind::of(record) {
+            Kind::Video => {
+                let references = self.0.entry(id).or_default();
                 // The original is referenced while the video exists.
                 references.generations.insert(0);
                 match serde_json::from_str::<VideoFields>(json) {
@@ -87,12 +87,31 @@ impl References {
                     Err(_) => references.all = true,
                 }
             }
-            Some("upload") => drop(references.generations.insert(0)),
-            Some("plan" | "track" | "job" | "trash") => match generation.and_then(|text| text.parse().ok()) {
-                Some(generation) => drop(references.generations.insert(generation)),
-                None => references.all = true,
-            },
-            _ => references.all = true,
+            Kind::Upload => drop(self.0.entry(id).or_default().generations.insert(0)),
+            Kind::Plan | Kind::Track | Kind::Job | Kind::Trash => {
+                let references = self.0.entry(id).or_default();
+                match parts.next().and_then(|text| text.parse().ok()) {
+                    Some(generation) => drop(references.generations.insert(generation)),
+                    None => references.all = true,
+                }
+            }
+            Kind::Unknown => self.0.entry(id).or_default().all = true,
+            Kind::Link
+            | Kind::User
+            | Kind::UserName
+            | Kind::Identity
+            | Kind::Position
+            | Kind::Invitation
+            | Kind::Token
+            | Kind::Session
+            | Kind::Signature
+            | Kind::WrongPasswords
+            | Kind::Activity
+            | Kind::Access
+            | Kind::Site
+            | Kind::Cluster
+            | Kind::Worker
+            | Kind::BackupFile => {}
         }
     }
 

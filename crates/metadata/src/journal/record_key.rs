@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use triton_api::{Generation, InvitationId, TokenId, UserId, VideoId};
+use triton_api::{Generation, InvitationId, RecordKind, TokenId, UserId, VideoId};
 
 /// The name of a record: its kind, a slash, and its identifier within that kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -92,6 +92,41 @@ impl RecordKey {
     /// The progress of an import of metadata.
     pub fn metadata_import() -> Self {
         Self("cluster/import".to_owned())
+    }
+
+    /// The id with which this installation marks the destinations of its backups.
+    pub fn installation() -> Self {
+        Self("cluster/installation".to_owned())
+    }
+
+    /// The last complete backup.
+    pub fn last_backup() -> Self {
+        Self("cluster/last-backup".to_owned())
+    }
+
+    /// The backup that is being restored, or was restored.
+    pub fn restore() -> Self {
+        Self("cluster/restore".to_owned())
+    }
+
+    /// The used space on each of the last days.
+    pub fn space_history() -> Self {
+        Self("cluster/space-history".to_owned())
+    }
+
+    /// The names that administrators gave to machines.
+    pub fn machine_names() -> Self {
+        Self("cluster/machine-names".to_owned())
+    }
+
+    /// The settings of the site.
+    pub fn site_settings() -> Self {
+        Self("site/settings".to_owned())
+    }
+
+    /// The logo of the site.
+    pub fn site_logo() -> Self {
+        Self("site/logo".to_owned())
     }
 
     /// The time of the last search for orphans.
@@ -191,14 +226,18 @@ impl RecordKey {
 
     /// The video whose playable generation this record may change, if there is one.
     pub(crate) fn affects_playback_of(&self) -> Option<VideoId> {
-        let mut parts = self.0.split('/');
-        let is_relevant = matches!(parts.next(), Some("video" | "trash"));
-        parts.next().filter(|_| is_relevant)?.parse().ok()
+        let is_relevant = matches!(self.kind(), RecordKind::Video | RecordKind::Trash);
+        self.video_id().filter(|_| is_relevant)
     }
 
-    /// The part before the first slash.
-    pub fn kind(&self) -> &str {
-        self.0.split('/').next().unwrap_or_default()
+    /// The id after the kind. For the kinds that belong to a video, it is the id of this video.
+    pub fn video_id(&self) -> Option<VideoId> {
+        self.0.split('/').nth(1)?.parse().ok()
+    }
+
+    /// The kind of the record.
+    pub fn kind(&self) -> RecordKind {
+        RecordKind::of(&self.0)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Derives the tables for listing and searching from the records.
 
 use sqlx::{Row, Sqlite, Transaction};
-use triton_api::rest::job::JobState;
+use triton_api::{RecordKind, rest::job::JobState};
 
 use super::{During, StoreError, search_words};
 use crate::{
@@ -21,20 +21,40 @@ pub(super) const DELETED: &str = "deleted";
 /// The number of records that are read at once.
 const BATCH: i64 = 500;
 
+/// The kinds of records that have derived rows.
+enum Listed {
+    Video,
+    Job,
+}
+
+impl Listed {
+    fn of(key: &RecordKey) -> Option<Self> {
+        #[expect(clippy::enum_glob_use, reason = "the match lists all kinds")]
+        use RecordKind::*;
+        match key.kind() {
+            Video => Some(Self::Video),
+            Job => Some(Self::Job),
+            Plan | Track | Upload | Trash | Link | User | UserName | Identity | Position | Invitation | Token
+            | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile
+            | Unknown => None,
+        }
+    }
+}
+
 /// Updates the derived rows after a record has changed.
 ///
 /// If a newer version wrote the record in an unknown format, it is kept but omitted from lists. A single record must
 /// not block all later changes.
 pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) -> Result<(), StoreError> {
-    match key.kind() {
-        "video" => match serde_json::from_str(json) {
+    match Listed::of(key) {
+        Some(Listed::Video) => match serde_json::from_str(json) {
             Ok(video) => put_video(transaction, key, &video).await,
             Err(error) => {
                 tracing::warn!(%key, %error, "this version cannot read the record of a video: it is not listed here");
                 delete_video(transaction, key).await
             }
         },
-        "job" => match serde_json::from_str(json) {
+        Some(Listed::Job) => match serde_json::from_str(json) {
             Ok(job) => put_job(transaction, key, &job).await,
             Err(error) => {
                 tracing::warn!(
@@ -44,7 +64,7 @@ pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) 
                 put_unknown_job(transaction, key).await
             }
         },
-        _ => Ok(()),
+        None => Ok(()),
     }
 }
 
@@ -76,23 +96,23 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
 
 /// Returns an error if [`put`] could not read this record from another installation.
 pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
-    let decoded = match key.kind() {
-        "video" => serde_json::from_str::<VideoRecord>(json).map(drop),
-        "job" => serde_json::from_str::<JobRecord>(json).map(drop),
-        _ => Ok(()),
+    let decoded = match Listed::of(key) {
+        Some(Listed::Video) => serde_json::from_str::<VideoRecord>(json).map(drop),
+        Some(Listed::Job) => serde_json::from_str::<JobRecord>(json).map(drop),
+        None => Ok(()),
     };
     decoded.map_err(|source| StoreError::Decode { key: key.clone(), source })
 }
 
 /// Removes the derived rows of a deleted record.
 pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result<(), StoreError> {
-    match key.kind() {
-        "video" => delete_video(transaction, key).await,
-        "job" => {
+    match Listed::of(key) {
+        Some(Listed::Video) => delete_video(transaction, key).await,
+        Some(Listed::Job) => {
             let query = sqlx::query("DELETE FROM jobs WHERE record_key = ?").bind(key.as_str());
             query.execute(&mut **transaction).await.during("unlisting a job").map(drop)
         }
-        _ => Ok(()),
+        None => Ok(()),
     }
 }
 

@@ -43,7 +43,7 @@ impl Snapshot {
         row.map(|row| decode(key.clone(), row.get(0), row.get::<&str, _>(1))).transpose()
     }
 
-    /// The kinds of all records.
+    /// The names of the kinds of all records, including unknown ones.
     pub async fn kinds(&mut self) -> Result<Vec<String>, StoreError> {
         let mut kinds = Vec::new();
         let mut after = String::new();
@@ -51,7 +51,7 @@ impl Snapshot {
             let query = sqlx::query("SELECT key FROM records WHERE key >= ? ORDER BY key LIMIT 1").bind(&after);
             let row = query.fetch_optional(&mut self.connection).await.during("looking for kinds of records")?;
             let Some(row) = row else { return Ok(kinds) };
-            let kind = RecordKey::from_stored(row.get(0)).kind().to_owned();
+            let kind = row.get::<&str, _>(0).split('/').next().unwrap_or_default().to_owned();
             after = end_of(&kind);
             kinds.push(kind);
         }

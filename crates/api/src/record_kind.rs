@@ -1,0 +1,176 @@
+//! The kinds of records, and how each of them is exported, backed up and expired.
+//!
+//! Code that treats kinds differently matches all of them without a wildcard, so that the compiler asks about a new one.
+
+#![allow(clippy::enum_glob_use, reason = "each match lists all kinds")]
+
+/// The kind of a record: the part of its key before the first slash.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RecordKind {
+    /// A video.
+    Video,
+    /// The plan of a generation.
+    Plan,
+    /// A rendition of a generation.
+    Track,
+    /// A job of a generation.
+    Job,
+    /// A resumable upload.
+    Upload,
+    /// Blobs to delete.
+    Trash,
+    /// Finds the video of a share link.
+    Link,
+    /// A person.
+    User,
+    /// Reserves a user name.
+    UserName,
+    /// Finds the person with an identity at an identity provider.
+    Identity,
+    /// A watch position.
+    Position,
+    /// An invitation.
+    Invitation,
+    /// An API token.
+    Token,
+    /// A session.
+    Session,
+    /// The signature of an accepted request.
+    Signature,
+    /// The wrong passwords of a client.
+    WrongPasswords,
+    /// A change that administrators can look up.
+    Activity,
+    /// The key for grants, and the note that there is an administrator.
+    Access,
+    /// The settings and the logo of the site.
+    Site,
+    /// Facts about this installation and its nodes.
+    Cluster,
+    /// A process that transcodes.
+    Worker,
+    /// A file of a backup. Only backups contain such records.
+    BackupFile,
+    /// A kind that only a newer version knows.
+    Unknown,
+}
+
+/// The exports that contain a kind of record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Exported {
+    /// All exports.
+    Always,
+    /// Exports with people.
+    WithPeople,
+    /// Exports with watch positions.
+    WithPositions,
+    /// None, because each installation has its own.
+    Never,
+}
+
+/// Defines the names in one list, from which both directions and the list of all kinds follow.
+macro_rules! names {
+    ($($kind:ident = $name:literal,)*) => {
+        /// All kinds that this version knows.
+        pub const KNOWN: &[Self] = &[$(Self::$kind),*];
+
+        /// The kind of the record with this key.
+        pub fn of(key: &str) -> Self {
+            match key.split('/').next() {
+                $(Some($name) => Self::$kind,)*
+                _ => Self::Unknown,
+            }
+        }
+
+        /// The beginning of the keys, without the slash. It never changes.
+        pub fn name(self) -> &'static str {
+            match self {
+                $(Self::$kind => $name,)*
+                Self::Unknown => "unknown",
+            }
+        }
+    };
+}
+
+impl RecordKind {
+    names! {
+        Video = "video",
+        Plan = "plan",
+        Track = "track",
+        Job = "job",
+        Upload = "upload",
+        Trash = "trash",
+        Link = "link",
+        User = "user",
+        UserName = "user-name",
+        Identity = "identity",
+        Position = "position",
+        Invitation = "invitation",
+        Token = "token",
+        Session = "session",
+        Signature = "signature",
+        WrongPasswords = "wrong-passwords",
+        Activity = "activity",
+        Access = "access",
+        Site = "site",
+        Cluster = "cluster",
+        Worker = "worker",
+        BackupFile = "backup-file",
+    }
+
+    /// The exports that contain such records.
+    pub fn exported(self) -> Exported {
+        use RecordKind::*;
+        match self {
+            Video | Plan | Track | Job | Upload | Trash | Link | Site | Unknown => Exported::Always,
+            User | UserName | Identity => Exported::WithPeople,
+            Position => Exported::WithPositions,
+            Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
+            | BackupFile => Exported::Never,
+        }
+    }
+
+    /// Returns true if backups contain such records.
+    pub fn is_backed_up(self) -> bool {
+        use RecordKind::*;
+        match self {
+            Video | Plan | Track | Link | User | UserName | Identity | Position | Invitation | Token | Activity
+            | Site | BackupFile | Unknown => true,
+            // Work in progress, and records that belong to one installation.
+            Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
+        }
+    }
+
+    /// Returns true for records with which somebody can sign in. A restore writes them last.
+    pub fn admits_people(self) -> bool {
+        use RecordKind::*;
+        match self {
+            User | UserName | Identity | Invitation | Token | Session => true,
+            Video | Plan | Track | Job | Upload | Trash | Link | Position | Signature | WrongPasswords | Activity
+            | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
+        }
+    }
+
+    /// Returns true if such records are deleted after the time in their field `expires_at`. The janitor deletes expired
+    /// uploads, because they have blobs.
+    pub fn expires(self) -> bool {
+        use RecordKind::*;
+        match self {
+            Session | Token | Invitation | Signature | WrongPasswords | Activity => true,
+            Video | Plan | Track | Job | Upload | Trash | Link | User | UserName | Identity | Position | Access
+            | Site | Cluster | Worker | BackupFile | Unknown => false,
+        }
+    }
+
+    /// The section of an export or a backup. Records that others refer to come first. Records that start work come last,
+    /// because a running installation drops jobs without a video. Older versions expect new kinds in section 0.
+    pub(crate) fn section(self) -> u8 {
+        use RecordKind::*;
+        match self {
+            Plan | Track | Link | User | UserName | Identity | Position | Invitation | Token | Session | Signature
+            | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => 0,
+            Video => 1,
+            Job | Trash | Upload => 2,
+        }
+    }
+}
