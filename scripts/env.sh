@@ -11,8 +11,10 @@ readonly CHECKERS_PYTHON="$PWD/.run/checkers"
 # scripts/install.sh installs ruff and mypy here.
 # shellcheck disable=SC2034 # the scripts that source this use it
 readonly LINTERS_PYTHON="$PWD/.run/linters"
-# The directory may not exist yet: a script can call scripts/install.sh first, and Node.js afterwards.
-PATH="$NODE_PREFIX/node_modules/.bin:$PATH"
+# scripts/install.sh puts single programs here: promtool and weed.
+readonly TOOLS="$PWD/.run/bin"
+# The directories may not exist yet: a script can call scripts/install.sh first, and these programs afterwards.
+PATH="$NODE_PREFIX/node_modules/.bin:$PATH:$TOOLS"
 [ ! -d "$HOME/.cargo/bin" ] || PATH="$PATH:$HOME/.cargo/bin"
 export PATH
 

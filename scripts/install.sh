@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Installs missing programs, only from Debian, npm, PyPI and crates.io:
+# Installs missing programs, only from Debian, npm, PyPI, crates.io and conda-forge:
 #   install.sh run      for building and running the server
 #   install.sh check    also for the fast checks
 #   install.sh test     also for the fast checks and the tests
 #   install.sh bench    also for the benchmarks
+#   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
@@ -33,6 +34,10 @@ packages() {
     need nginx nginx-light
     need etcd etcd-server
     need wrk wrk
+  fi
+  if [ "$1" = package ] || [ "$1" = test ]; then
+    need git git
+    need dpkg-shlibdeps dpkg-dev
   fi
   [ "$1" = check ] || [ "$1" = test ] || return 0
   # scripts/lint.sh gets its list of files from git.
@@ -129,6 +134,31 @@ install_nextest() {
   cargo install cargo-nextest --locked
 }
 
+# Unpacks only this program, because the installation of Debian 12's package would start a Prometheus server.
+install_promtool() {
+  if command -v promtool >/dev/null; then return 0; fi
+  say "Installing promtool into ${TOOLS#"$PWD/"}"
+  local folder=$PWD/.run/promtool
+  rm -rf "$folder"
+  mkdir -p "$folder" "$TOOLS"
+  # Since Debian 13, promtool is a separate package.
+  download() { (cd "$folder" && { apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus; }); }
+  download || { apt-get update -q && download; } || fail "please install promtool, a part of Prometheus, and run this again"
+  dpkg-deb --fsys-tarfile "$folder"/*.deb | tar -x -C "$folder" ./usr/bin/promtool
+  mv "$folder/usr/bin/promtool" "$TOOLS/"
+  rm -r "$folder"
+}
+
+# The tests of backups use SeaweedFS as a real S3 server. Debian has no package of it.
+install_seaweedfs() {
+  if command -v weed >/dev/null || ! command -v micromamba >/dev/null; then return 0; fi
+  say "Installing SeaweedFS into .run/seaweedfs"
+  rm -rf .run/seaweedfs
+  micromamba create --yes --quiet --prefix "$PWD/.run/seaweedfs" --override-channels --channel conda-forge seaweedfs
+  mkdir -p "$TOOLS"
+  ln -sf ../seaweedfs/bin/weed "$TOOLS/weed"
+}
+
 # install_python LIST DIRECTORY: installs packages in a virtual environment, again after each change of the list.
 install_python() {
   local list=$1 environment=$2
@@ -150,11 +180,13 @@ if [ "${1:-}" = compose ]; then
 fi
 command -v cargo >/dev/null || fail "please install Rust first: https://rustup.rs, or your system's rustup package"
 update_rust
-packages "${1:?run, check, test, bench or compose}"
+packages "${1:?run, check, test, bench, package or compose}"
 install_packages
 install_node
 [ "$1" = check ] || [ "$1" = test ] || exit 0
 install_python scripts/linters/requirements.txt "$LINTERS_PYTHON"
 [ "$1" = test ] || exit 0
 install_nextest
+install_promtool
+install_seaweedfs
 install_python checkers/requirements.txt "$CHECKERS_PYTHON"
