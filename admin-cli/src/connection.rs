@@ -1,7 +1,12 @@
 //! The connection to the web service for one command.
 
-use std::{env, fs};
+use std::{
+    env, fs,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    path::Path,
+};
 
+use reqwest::Url;
 use triton_api::{
     client::{Caller, WebClient},
     secret::ClusterSecret,
@@ -9,12 +14,16 @@ use triton_api::{
 
 use crate::{args::Connection, failure::Failure, output::Output, saved_tokens};
 
+/// The settings of the Debian package.
+const PACKAGE_SETTINGS: &str = "/etc/tritontube";
+
 pub(crate) struct Session {
     pub(crate) client: WebClient,
     /// For signing in. The saved API token may have ended, or belong to another person.
     pub(crate) client_without_token: WebClient,
     pub(crate) output: Output,
-    /// True if commands act with the cluster secret, which takes precedence over API tokens.
+    /// True if the user has set a cluster secret, which takes precedence over API tokens. The secret of the package does
+    /// not count.
     pub(crate) has_cluster_secret: bool,
     server: String,
 }
@@ -24,9 +33,14 @@ impl Session {
         let secret = secret(connection)?;
         let has_cluster_secret = secret.is_some();
         let server = connection.server.as_str().trim_end_matches('/').to_owned();
+        let token = saved_tokens::token(&server)?;
+        let secret = match (secret, &token) {
+            (None, None) => package_secret(Path::new(PACKAGE_SETTINGS), &connection.server),
+            (secret, _) => secret,
+        };
         let mut caller = Caller::untraced(secret)?;
         let client_without_token = WebClient::new(caller.clone(), &server);
-        if let Some(token) = saved_tokens::token(&server)? {
+        if let Some(token) = token {
             let invalid = |_| Failure::Usage("The API token has invalid characters. Check TRITON_TOKEN.".to_owned());
             caller = caller.with_token(&token).map_err(invalid)?;
         }
@@ -58,4 +72,71 @@ fn secret(connection: &Connection) -> Result<Option<ClusterSecret>, Failure> {
         }
     };
     text.parse().map(Some).map_err(|error| Failure::Usage(format!("The cluster secret is invalid: {error}.")))
+}
+
+/// The secret of the package, if this user can read it and `server` is the web service of the package. Any other server
+/// could pass a signed request on to the real one.
+fn package_secret(directory: &Path, server: &Url) -> Option<ClusterSecret> {
+    let settings = fs::read_to_string(directory.join("web.env")).ok()?;
+    let listen = settings.lines().rev().find_map(|line| line.trim().strip_prefix("TRITON_LISTEN="));
+    let listen = listen.unwrap_or("127.0.0.1:8080").trim_matches(['"', '\'']).parse().ok()?;
+    if !reaches(server, listen) {
+        return None;
+    }
+    fs::read_to_string(directory.join("cluster.secret")).ok()?.parse().ok()
+}
+
+/// Returns true if the URL leads directly to a service on this machine that listens on this address. Host names never
+/// count, because they can stand for any address.
+fn reaches(server: &Url, listen: SocketAddr) -> bool {
+    let Some(Ok(host)) = server.host_str().map(|host| host.trim_matches(['[', ']']).parse::<IpAddr>()) else {
+        return false;
+    };
+    let is_own_host = match listen.ip() {
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => host == Ipv4Addr::LOCALHOST,
+        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => host == Ipv4Addr::LOCALHOST || host == Ipv6Addr::LOCALHOST,
+        own => host == own,
+    };
+    is_own_host && server.scheme() == "http" && server.port_or_known_default() == Some(listen.port())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn uses_secret(settings: &str, server: &str) -> bool {
+        let directory = tempfile::tempdir().unwrap();
+        fs::write(directory.path().join("web.env"), settings).unwrap();
+        fs::write(directory.path().join("cluster.secret"), "0123456789abcdef").unwrap();
+        package_secret(directory.path(), &server.parse().unwrap()).is_some()
+    }
+
+    #[test]
+    fn secret_of_the_package_is_used_for_its_web_service() {
+        for (settings, server) in [
+            ("#TRITON_LISTEN=0.0.0.0:9000", "http://127.0.0.1:8080"),
+            ("TRITON_LISTEN=0.0.0.0:8080", "http://127.0.0.1:8080"),
+            ("TRITON_LISTEN=\"[::]:80\"", "http://[::1]"),
+            ("TRITON_LISTEN=0.0.0.0:8080\nTRITON_LISTEN=192.0.2.1:9000\n", "http://192.0.2.1:9000"),
+        ] {
+            assert!(uses_secret(settings, server), "{settings} {server}");
+        }
+    }
+
+    #[test]
+    fn secret_of_the_package_is_used_for_no_other_server() {
+        for server in [
+            "http://127.0.0.1:8081",
+            "http://192.0.2.1:8080",
+            "http://[::1]:8080",
+            "http://localhost:8080",
+            "http://127.0.0.1.example.com:8080",
+            "https://127.0.0.1:8080",
+        ] {
+            assert!(!uses_secret("TRITON_LISTEN=0.0.0.0:8080", server), "{server}");
+        }
+        for settings in ["TRITON_LISTEN=0.0.0.0:9000", "TRITON_LISTEN=192.0.2.1:8080", "TRITON_LISTEN=nonsense"] {
+            assert!(!uses_secret(settings, "http://127.0.0.1:8080"), "{settings}");
+        }
+    }
 }
