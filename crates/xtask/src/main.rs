@@ -1,12 +1,13 @@
-//! Development tasks: `cargo xtask openapi [--check]`.
+//! Development tasks: `cargo xtask openapi [--check]` and `cargo xtask manuals DIR`.
 
 #[cfg(test)]
 mod dependency_rules;
+mod manuals;
 #[cfg(test)]
 mod metrics_reference;
 mod openapi;
 
-use std::process::ExitCode;
+use std::{path::PathBuf, process::ExitCode};
 
 use clap::{Parser, Subcommand};
 
@@ -26,12 +27,19 @@ enum Task {
         #[arg(long)]
         check: bool,
     },
+    /// Write the manual pages and shell completions of the programs
+    Manuals {
+        /// The directory, which gets the layout of `/usr/local/share`
+        #[arg(value_name = "DIR")]
+        share: PathBuf,
+    },
 }
 
 fn main() -> anyhow::Result<ExitCode> {
     match Arguments::parse().task {
         Task::Openapi { check: false } => openapi::write()?,
         Task::Openapi { check: true } => openapi::check()?,
+        Task::Manuals { share } => manuals::write(&share)?,
     }
     Ok(ExitCode::SUCCESS)
 }
