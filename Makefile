@@ -1,6 +1,6 @@
 # `make` lists the targets. Most of them run a script in scripts/.
 .DEFAULT_GOAL := help
-.PHONY: help run test test-changed test-ffmpeg7 fault check check-deps fmt bench cluster stop compose-up compose-down compose-test openapi clean
+.PHONY: help run test test-changed test-ffmpeg7 fault check check-deps fmt bench package image cluster stop compose-up compose-down compose-test openapi clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -34,6 +34,12 @@ fmt: ## Format the code, except the files in scripts/linters/ignored.txt
 bench: ## Measure the services against nginx and plain loops; writes bench/RESULTS.md (BENCH="--only get" for a part)
 	@scripts/bench.sh $(BENCH)
 
+package: ## Write a Debian package and a tarball of the optimised programs into dist/ (PROGRAMS=FOLDER uses built ones)
+	@scripts/package.sh
+
+image: ## Build the image tritontube/all-in-one:local, a server in one container (PROGRAMS=FOLDER uses built programs)
+	@scripts/all-in-one.sh
+
 cluster: ## Install what is missing, and run one web-svc and four storage-svc in the background (PROFILE=dev builds faster)
 	@scripts/cluster.sh start
 
@@ -55,4 +61,4 @@ openapi: ## Regenerate openapi/*.json from the code, and lint them
 
 clean: stop ## Remove all build output, and keep data/
 	cargo clean
-	rm -rf web-svc/ui/dist web-svc/ui/node_modules openapi/node_modules scripts/linters/node_modules test-output .run
+	rm -rf dist web-svc/ui/dist web-svc/ui/node_modules openapi/node_modules scripts/linters/node_modules test-output .run

@@ -1,4 +1,4 @@
-# The services of TritonTube: `--target web` (also the worker, and tritonctl), `--target storage`.
+# The services of TritonTube: `--target web` (also the worker, and tritonctl), `--target storage`, `--target all-in-one`.
 # The sources are one Debian image, Debian's packages, crates.io and npm. BuildKit is optional: without
 # it, Docker builds every stage before the target, so the quick ones come first.
 ARG BASE_IMAGE=debian:trixie-slim
@@ -51,6 +51,14 @@ EXPOSE 8080
 VOLUME /var/lib/tritontube
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
   CMD ["curl", "-fsS", "-o", "/dev/null", "http://127.0.0.1:8080/healthz"]
+CMD ["web-svc"]
+
+# One container with one volume. The secret is in the volume, so that tritonctl finds it, too.
+FROM web-runtime AS all-in-one-runtime
+LABEL org.opencontainers.image.title="TritonTube" \
+      org.opencontainers.image.description="A complete TritonTube server in one container"
+ENV TRITON_CLUSTER_SECRET_FILE=/var/lib/tritontube/cluster.secret
+ENTRYPOINT ["tini", "--", "sh", "-c", "new-secret \"$TRITON_CLUSTER_SECRET_FILE\" && exec \"$@\"", "sh"]
 CMD ["web-svc"]
 
 FROM ${BASE_IMAGE} AS ui
@@ -106,4 +114,7 @@ FROM storage-runtime AS storage
 COPY --from=build /out/storage-svc /usr/local/bin/
 
 FROM web-runtime AS web
+COPY --from=build /out/web-svc /out/tritonctl /usr/local/bin/
+
+FROM all-in-one-runtime AS all-in-one
 COPY --from=build /out/web-svc /out/tritonctl /usr/local/bin/

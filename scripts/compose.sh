@@ -7,6 +7,7 @@
 #   compose.sh smoke           plays a video through the same containers, with the programs from target/debug
 #   compose.sh upgrade COMMIT  replaces the programs of an earlier commit while a client reads
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+source scripts/docker.sh
 
 # The time limit of Compose v1 for each request to the engine, in seconds. On a slow disk, its default of 60 is too short.
 export COMPOSE_HTTP_TIMEOUT=300
@@ -18,24 +19,6 @@ readonly WEBS=(web-1 web-2)
 CHAOS_MINUTES="${CHAOS_MINUTES:-10}"
 CHAOS_SEED="${CHAOS_SEED:-}"
 CHAOS_REPORT="${CHAOS_REPORT:-$TARGET/chaos-report.md}"
-
-# Prefers Compose v2.
-compose() {
-  if docker compose version >/dev/null 2>&1; then docker compose "$@"; else docker-compose "$@"; fi
-}
-
-# Docker 20.10 to 22 contains BuildKit. Later versions need a plug-in; without it, the old builder builds one stage after the other.
-choose_builder() {
-  [ -z "${DOCKER_BUILDKIT:-}" ] || return 0
-  local version
-  version=$(docker version --format '{{.Client.Version}}')
-  if [ "${version%%.*}" -lt 23 ] || docker buildx version >/dev/null 2>&1; then
-    export DOCKER_BUILDKIT=1
-  else
-    export DOCKER_BUILDKIT=0
-  fi
-  export COMPOSE_DOCKER_CLI_BUILD=1
-}
 
 # Sets the project name. If the environment and .env have none, chooses one and saves it in .env. Then
 # `docker compose` finds the containers, too.
@@ -68,12 +51,6 @@ build() {
     PACKAGES_OF="${PACKAGES_OF:-$(date +%G-%V)}" compose build etcd-1 proxy storage-1 web-1
 }
 
-# build_stage STAGE: builds one stage of the services' Dockerfile as the image tritontube/STAGE.
-build_stage() {
-  docker build --quiet --file deploy/services.Dockerfile --build-arg "BASE_IMAGE=${BASE_IMAGE:-debian:trixie-slim}" \
-    --target "$1" --tag "tritontube/$1:$TRITON_TAG" . >/dev/null
-}
-
 # crates FOLDER: lists the crates of the workspace in it, and fails if its lock file is out of date.
 crates() {
   cargo metadata --locked --format-version 1 --manifest-path "$1/Cargo.toml" |
@@ -93,20 +70,6 @@ check_source() {
   crates "$SCRATCH/src" >"$SCRATCH/image" || fail ".dockerignore or deploy/services.Dockerfile leaves out files that cargo needs"
   missing=$(comm -23 "$SCRATCH/workspace" "$SCRATCH/image" | tr '\n' ' ')
   [ -z "$missing" ] || fail ".dockerignore or deploy/services.Dockerfile leaves out these crates: $missing"
-}
-
-# prebuilt IMAGE PROGRAM...: builds an image like the Dockerfile does, but with the programs from target/debug.
-prebuilt() {
-  local name=$1 program
-  shift
-  build_stage "$name-runtime"
-  rm -rf "${SCRATCH:?}/$name"
-  mkdir "$SCRATCH/$name"
-  for program; do strip --strip-debug -o "$SCRATCH/$name/$program" "$TARGET/debug/$program"; done
-  docker build --quiet --tag "tritontube/$name:$TRITON_TAG" --file - "$SCRATCH/$name" >/dev/null <<END
-FROM tritontube/$name-runtime:$TRITON_TAG
-COPY . /usr/local/bin/
-END
 }
 
 # within SERVICE COMMAND...: runs a command in the service's container, whose environment has the cluster secret.
@@ -279,12 +242,6 @@ clean_up_smoke() {
   remove || true
   docker image rm tritontube/{source,storage,web}:"$TRITON_TAG" >/dev/null 2>&1 || true
   rm -rf "$SCRATCH"
-}
-
-# The tests fail if the containers prevent a complete sandbox. Linux before 6.7 does not support one.
-require_sandbox() {
-  printf '%s\n' 6.7 "$(uname -r)" | sort --version-sort --check=quiet || return 0
-  export TRITON_SANDBOX="${TRITON_SANDBOX:-required}"
 }
 
 test_smoke() {
