@@ -22,7 +22,7 @@ rust_tests() {
 
 everything() {
   rust_tests 'all()'
-  stages+=(openapi promises commands browser checkers containers)
+  stages+=(openapi promises commands browser checkers containers package)
 }
 
 # crate_changed FOLDER PATH
@@ -61,18 +61,26 @@ path_changed() {
     docs/metrics.md) rust_tests 'package(xtask)' ;;
     # A test runs the proxy configurations of this guide.
     docs/security.md) rust_tests 'test(first_administrator::)' ;;
+    # A test runs the compose file of this guide.
+    docs/install.md) stages+=(build package) ;;
     README.md | docs/*.md) stages+=(build commands) ;;
     *.md | docs/* | bench/*.svg | LICENSE-*) ;;
     web-svc/ui/tests/unit/*) stages+=(check) ;;
     web-svc/ui/* | scripts/browser.sh) stages+=(check build browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
     checkers/* | scripts/checkers.sh) stages+=(check build checkers) ;;
-    deploy/* | compose.yaml | .dockerignore | scripts/compose.sh | scripts/images.sh) stages+=(check build containers) ;;
+    deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(check build package) ;;
+    compose.yaml | scripts/compose.sh) stages+=(check build containers) ;;
+    deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(check build containers package) ;;
     scripts/check.sh | scripts/lint.sh | scripts/linters/*) stages+=(check) ;;
     scripts/bench.sh | scripts/cluster.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh) stages+=(check) ;;
     openapi/*)
       rust_tests 'package(xtask)'
       stages+=(openapi promises checkers)
+      ;;
+    admin-cli/src/connection.rs | crates/xtask/src/manuals.rs)
+      crate_changed "${1%/src/*}" "$1"
+      stages+=(package)
       ;;
     migrations/*) crate_changed crates/metadata "$1" ;;
     crates/*/*) crate_changed "$(cut -d / -f 1,2 <<<"$1")" "$1" ;;

@@ -4,7 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 # The stages that find the most mistakes in the least time come first.
-readonly STAGES=(install check openapi build unit promises commands integration browser checkers containers)
+readonly STAGES=(install check openapi build unit promises commands integration browser checkers containers package)
 # A selection may have only unit tests, or none of them.
 [ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
 readonly RUST_TESTS="${RUST_TESTS:-all()}"
@@ -36,11 +36,16 @@ stage_browser() { scripts/browser.sh; }
 
 stage_checkers() { scripts/checkers.sh; }
 
-stage_containers() {
+stage_containers() { with_engine scripts/compose.sh smoke; }
+
+stage_package() { with_engine scripts/package-test.sh; }
+
+# with_engine COMMAND...: runs a test that needs containers.
+with_engine() {
   if scripts/images.sh; then
-    scripts/compose.sh smoke
+    "$@"
   else
-    [ -z "${CI:-}" ] || fail "no container engine runs here, so the containers of compose.yaml cannot be tested"
+    [ -z "${CI:-}" ] || fail "no container engine runs here, and the stage '$stage' needs one"
     remark="NOT TESTED: no container engine runs here"
   fi
 }

@@ -1,0 +1,167 @@
+#!/usr/bin/env bash
+# Runs in a container of scripts/package-test.sh: `checks.sh with_systemd` or `checks.sh without_systemd`.
+# /files/older and /files/newer contain two builds. SANDBOX is the mode of ffmpeg's sandbox.
+source "$(dirname "${BASH_SOURCE[0]}")/playing.sh"
+
+readonly SETTINGS=/etc/tritontube
+readonly BACKUPS=/srv/backups
+
+step() { printf -- '-- %s (after %d s)\n' "$*" "$SECONDS"; }
+
+apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o Dpkg::Use-Pty=0 "$@" </dev/null; }
+
+# install_package BUILD: keeps the output in /tmp/output.
+install_package() { apt_get install "/files/$1"/*.deb | tee /tmp/output; }
+
+# Opens the address that the installation has shown, as the page does.
+create_administrator() {
+  local address
+  address=$(grep -o 'http://.*/setup#token=[0-9a-f]*' /tmp/output) || fail "the installation shows no address"
+  [[ "$address" != http://127.* ]] || fail "other machines cannot open $address"
+  await_server
+  curl -sSf -o /dev/null --noproxy '*' "${address%%/setup*}/api/v1/setup" \
+    --json "{\"token\": \"${address#*=}\", \"name\": \"admin\", \"password\": \"a long test password\"}"
+}
+
+process_of() { systemctl show --value --property MainPID "$1"; }
+
+runs_as_its_user() { [ "$(stat -c %U "/proc/$1")" = tritontube ] || fail "process $1 does not run as tritontube"; }
+
+as_nobody() { setpriv --reuid nobody --regid nogroup --clear-groups env -u HOME "$@"; }
+
+checksums() { find "$@" -type f -exec sha256sum {} + | sort; }
+
+first_installation() {
+  step "The first installation"
+  install_package older
+  serves_page
+  create_administrator
+  runs_as_its_user "$(process_of tritontube-web)"
+  systemctl --quiet is-enabled tritontube-web || fail "web-svc would not start at boot"
+  if systemctl --quiet is-enabled tritontube-storage || systemctl --quiet is-active tritontube-storage; then
+    fail "storage-svc is on"
+  fi
+  # It only warns about unknown settings.
+  systemd-analyze verify --man=no /usr/lib/systemd/system/tritontube-* 2>&1 | (! grep .) || fail "the units have errors"
+}
+
+secrets_are_private() {
+  step "Only root and the service can use the secret"
+  tritonctl user list | grep admin
+  if as_nobody tritonctl user list; then fail "every user is an administrator"; fi
+  local path
+  for path in "$SETTINGS"/{cluster.secret,backup.env} /var/lib/tritontube/web; do
+    as_nobody test -e "$path" -a ! -r "$path" || fail "$path is missing, or every user can read it"
+  done
+}
+
+start_storage_node() {
+  echo TRITON_LISTEN=127.0.0.1:8091 >>"$SETTINGS/storage.env"
+  systemctl enable --now tritontube-storage
+  curl -sf -o /dev/null --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:8091/readyz
+  runs_as_its_user "$(process_of tritontube-storage)"
+}
+
+nightly_backup() {
+  step "The nightly backup is off until it has a destination"
+  systemctl --quiet is-active tritontube-backup.timer || fail "the timer does not run"
+  systemctl start tritontube-backup
+  [ "$(systemctl show --value --property ExecMainPID tritontube-backup)" = 0 ] || fail "a backup ran without a destination"
+  printf 'TRITON_BACKUP_DESTINATION=%s\n' "$BACKUPS" >>"$SETTINGS/backup.env"
+  systemctl start tritontube-backup
+  tritonctl backup verify "$BACKUPS"
+}
+
+upgrade() {
+  local settings web storage
+  step "An upgrade keeps the settings and restarts the services"
+  settings=$(checksums "$SETTINGS") web=$(process_of tritontube-web) storage=$(process_of tritontube-storage)
+  install_package newer
+  [ "$(checksums "$SETTINGS")" = "$settings" ] || fail "the settings have changed"
+  [ "$(process_of tritontube-web)" != "$web" ] || fail "the older web-svc still runs"
+  [ "$(process_of tritontube-storage)" != "$storage" ] || fail "the older storage-svc still runs"
+  systemctl --quiet is-active tritontube-storage || fail "storage-svc has not started again"
+  grep -q '^TritonTube runs at' /tmp/output || fail "the upgrade does not report the start"
+  if grep -q token /tmp/output; then fail "the upgrade asks for a first administrator"; fi
+}
+
+removal() {
+  local data
+  step "Removing and purging keep all data"
+  apt_get remove tritontube
+  if curl -s -o /dev/null "$SERVER"; then fail "web-svc still runs"; fi
+  data=$(checksums /var/lib/tritontube)
+  apt_get purge tritontube
+  [ "$(checksums /var/lib/tritontube)" = "$data" ] || fail "the purge has changed the data"
+  [ -z "$(find /etc -name 'tritontube*')" ] || fail "the purge has left $(find /etc -name 'tritontube*')"
+}
+
+with_systemd() {
+  local video
+  trap '[ $? -eq 0 ] || journalctl --no-pager --lines 40 >&2' EXIT
+  timeout 60 sh -c 'until systemctl --quiet is-active basic.target 2>/dev/null; do sleep 0.2; done' ||
+    fail "systemd does not start in this container"
+  first_installation
+  secrets_are_private
+  step "An upload plays, with the sandbox '$SANDBOX'"
+  echo "TRITON_SANDBOX=$SANDBOX" >>"$SETTINGS/web.env"
+  systemctl restart tritontube-web
+  video=$(upload)
+  plays "$video"
+  step "A storage node gets a replica"
+  start_storage_node
+  timeout 120 tritonctl node add http://127.0.0.1:8091
+  upgrade
+  plays "$video"
+  removal
+  step "A new installation finds the video"
+  install_package newer
+  start_storage_node
+  plays "$video"
+  nightly_backup
+}
+
+# Every flag of --help must be in the manual page and in the completions.
+manuals_are_complete() {
+  local program flags flag
+  step "Manual pages and completions"
+  for program in web-svc storage-svc tritonctl; do
+    flags=$("$program" --help | grep -oP '^ +(-., )?\K--[a-z0-9-]+')
+    zcat "/usr/share/man/man1/$program.1.gz" | tr -d '\134' >/tmp/manual
+    for flag in $flags; do
+      grep -q -e "$flag" /tmp/manual || fail "the manual page of $program lacks $flag"
+      grep -q -e "$flag" "/usr/share/bash-completion/completions/$program" || fail "$program cannot complete $flag"
+    done
+  done
+}
+
+tarball() {
+  local video
+  step "The tarball"
+  tar -xf /files/newer/*.tar.gz -C /usr/local --strip-components 1 --no-overwrite-dir
+  cd "$(mktemp -d)"
+  TRITON_SANDBOX=$SANDBOX /usr/local/bin/web-svc >/tmp/log 2>&1 &
+  serves_page
+  video=$(upload)
+  plays "$video"
+}
+
+without_systemd() {
+  trap '[ $? -eq 0 ] || tail -n 40 /tmp/log >&2' EXIT
+  step "lintian"
+  lintian --allow-root --fail-on error /files/newer/*.deb
+  dpkg-deb --field /files/newer/*.deb Depends | grep ffmpeg
+  step "The address from the installation works after a start by hand"
+  install_package newer
+  tritontube-web >/tmp/log 2>&1 &
+  create_administrator
+  runs_as_its_user $!
+  kill $!
+  wait $!
+  manuals_are_complete
+  apt_get purge tritontube
+  tarball
+}
+
+if command -v cargo node; then fail "this container has Rust or Node.js"; fi
+"$1"
