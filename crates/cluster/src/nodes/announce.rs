@@ -153,13 +153,23 @@ impl Announcer {
 
     /// Collects the content digests of all nodes that are up.
     pub(crate) async fn compare_digests(&self, record: &LayoutRecord, health: &HealthBoard) -> DigestComparison {
+        self.compare_digests_within(record, health, DIGESTS_TIMEOUT).await
+    }
+
+    /// Like [`Self::compare_digests`], but leaves out the nodes that need longer than `limit` for their digests.
+    pub(crate) async fn compare_digests_within(
+        &self,
+        record: &LayoutRecord,
+        health: &HealthBoard,
+        limit: Duration,
+    ) -> DigestComparison {
         let answers = ask_layout_nodes(record, |node| async move {
             // Checks the node's id first: after its disk was replaced, another node may answer at its address, and its
             // empty digests would hide a loss.
             if health.health(node) != NodeHealth::Up || self.probe(node).await.is_none() {
                 return (node.id, None);
             }
-            (node.id, self.digests(node).await)
+            (node.id, self.digests(node, limit).await)
         });
         let mut comparison = DigestComparison::default();
         for (id, digests) in answers.await {
@@ -172,8 +182,8 @@ impl Announcer {
 
     /// The content digests of the node, per partition. If they are missing, the reason is logged once, until the node
     /// sends them again.
-    async fn digests(&self, node: &LayoutNode) -> Option<Vec<PartitionDigest>> {
-        let reason = match timeout(DIGESTS_TIMEOUT, self.client(node).partitions()).await {
+    async fn digests(&self, node: &LayoutNode, limit: Duration) -> Option<Vec<PartitionDigest>> {
+        let reason = match timeout(limit, self.client(node).partitions()).await {
             Ok(Ok(digests)) => {
                 let unreadable = digests.iter().filter(|digest| digest.unreadable).count();
                 let reason = format!("it is still reading {unreadable} partitions, or its disk fails");
@@ -181,7 +191,7 @@ impl Announcer {
                 return Some(digests);
             }
             Ok(Err(error)) => error.to_string(),
-            Err(_) => format!("no answer within {} s", DIGESTS_TIMEOUT.as_secs()),
+            Err(_) => format!("no answer within {} s", limit.as_secs()),
         };
         self.log_missing_digests(node.id, Some(reason));
         None

@@ -9,3 +9,4 @@ pub(crate) mod reachability;
 pub mod replacement;
 pub(crate) mod replacer;
 pub(crate) mod restored_layout;
+pub mod survey;
