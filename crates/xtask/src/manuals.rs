@@ -26,7 +26,8 @@ pub(crate) fn write(share: &Path) -> anyhow::Result<()> {
 fn write_program(mut program: Command, share: &Path) -> anyhow::Result<()> {
     let pages = share.join("man/man1");
     fs::create_dir_all(&pages)?;
-    clap_mangen::generate_to(program.clone(), pages)?;
+    // clap_mangen would list the flags that only `--help` shows without their text.
+    clap_mangen::generate_to(program.clone().mut_args(|flag| flag.hide_short_help(false)), pages)?;
     let name = program.get_name().to_owned();
     for (shell, directory) in COMPLETIONS {
         let directory = share.join(directory);

@@ -72,6 +72,17 @@ nightly_backup() {
   tritonctl backup verify "$BACKUPS"
 }
 
+# Uses the commands of docs/install.md.
+recovery() {
+  step "The service starts after the recovery of a lost catalog"
+  systemctl stop tritontube-web
+  rm /var/lib/tritontube/web/catalog.db
+  tritontube-web recover --data-dir /var/lib/tritontube/web
+  systemctl start tritontube-web
+  await_server
+  tritonctl video show "$1"
+}
+
 upgrade() {
   local settings web storage
   step "An upgrade keeps the settings and restarts the services"
@@ -119,18 +130,24 @@ with_systemd() {
   start_storage_node
   plays "$video"
   nightly_backup
+  recovery "$video"
 }
 
-# Every flag of --help must be in the manual page and in the completions.
+# The manual page must have every flag and variable of --help, and the completions every flag.
 manuals_are_complete() {
-  local program flags flag
+  local program flags flag variables variable
   step "Manual pages and completions"
   for program in web-svc storage-svc tritonctl; do
     flags=$("$program" --help | grep -oP '^ +(-., )?\K--[a-z0-9-]+')
-    zcat "/usr/share/man/man1/$program.1.gz" | tr -d '\134' >/tmp/manual
+    # Remove the font changes and the escapes of roff.
+    zcat "/usr/share/man/man1/$program.1.gz" | sed 's/\\f.//g; s/\\//g' >/tmp/manual
     for flag in $flags; do
       grep -q -e "$flag" /tmp/manual || fail "the manual page of $program lacks $flag"
       grep -q -e "$flag" "/usr/share/bash-completion/completions/$program" || fail "$program cannot complete $flag"
+    done
+    variables=$("$program" --help | grep -oP '\[env: \KTRITON_\w+')
+    for variable in $variables; do
+      grep -qw "$variable" /tmp/manual || fail "the manual page of $program lacks $variable"
     done
   done
 }
