@@ -68,7 +68,7 @@ path_changed() {
     web-svc/ui/tests/unit/*) stages+=(check) ;;
     web-svc/ui/* | scripts/browser.sh) stages+=(check build browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
-    checkers/* | scripts/checkers.sh) stages+=(check build checkers) ;;
+    checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(check build checkers) ;;
     deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(check build package) ;;
     compose.yaml | scripts/compose.sh) stages+=(check build containers) ;;
     deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(check build containers package) ;;

@@ -34,7 +34,10 @@ stage_integration() { scripts/rust-tests.sh "($RUST_TESTS) & kind(test)"; }
 
 stage_browser() { scripts/browser.sh; }
 
-stage_checkers() { scripts/checkers.sh; }
+stage_checkers() {
+  scripts/alerts.sh
+  scripts/checkers.sh
+}
 
 stage_containers() { with_engine scripts/compose.sh smoke; }
 
