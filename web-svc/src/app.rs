@@ -18,6 +18,7 @@ use crate::{
     jobs::GrowingVideos,
     uploads::Uploads,
     videos::{
+        backlog::Beginning,
         job_summary::{JobSummaries, JobSummary},
         original_server::Sources,
     },
@@ -42,6 +43,8 @@ pub struct App {
     pub growing: GrowingVideos,
     /// Caches the progress of videos that are being processed.
     pub job_summaries: JobSummaries,
+    /// The videos of the backlog that this process is about to begin.
+    pub beginning: Beginning,
     /// Runs ffmpeg.
     pub pipeline: Pipeline,
     /// Serves originals to ffmpeg.

@@ -8,7 +8,7 @@ use triton_cluster::Cluster;
 use triton_http::background::run_counted;
 use triton_metadata::journal::Term;
 
-use crate::{app::App, jobs::reaper::Reaper, videos::janitor::Janitor};
+use crate::{app::App, jobs::reaper::Reaper, videos::{backlog::Backlog, janitor::Janitor}};
 
 /// Leads whenever this process is elected, until `app.shutdown`.
 pub(crate) async fn run(app: App, cluster: Cluster) {
@@ -54,6 +54,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         watch_term,
         cluster.lead(app.ring.clone(), ended.clone()),
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),
     );

@@ -48,6 +48,9 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     private::restrict_umask();
     telemetry::init(&config.log)?;
     metrics::init();
+    if config.role == Some(Role::Recover) {
+        return Ok(write!(std::io::stdout(), "{}", service::recover::recover(config).await?)?);
+    }
     let running = service::start(config).await?;
     let name = if config.role == Some(Role::Worker) { "web-svc worker" } else { "web-svc" };
     writeln!(std::io::stdout(), "{name} listens on http://{}", running.address())?;

@@ -226,17 +226,16 @@ impl Accounts {
         Ok(is_protected)
     }
 
-    /// Must be called after an import. If it brought an active administrator, people have to sign in from now on.
-    pub async fn protect(&self) -> Result<(), JournalError> {
+    /// The change that has to end an import or a restore, if it brought the first active administrator. People have to
+    /// sign in from then on.
+    pub async fn protection(&self) -> Result<Option<Change>, JournalError> {
         let people = users::all(self).await.map_err(JournalError::Unavailable)?;
-        if !people.iter().any(UserRecord::is_active_admin) {
-            return Ok(());
+        let is_protected = self.is_protected().await.map_err(JournalError::Unavailable)?;
+        if is_protected || !people.iter().any(UserRecord::is_active_admin) {
+            return Ok(None);
         }
         let record = ProtectedRecord { v: 1, since: Timestamp::now() };
-        match self.0.journal.commit(Change::new().put(RecordKey::protected(), Expect::Absent, &record)?).await {
-            Ok(_) | Err(JournalError::Conflict { .. }) => Ok(()),
-            Err(error) => Err(error),
-        }
+        Change::new().put(RecordKey::protected(), Expect::Anything, &record).map(Some)
     }
 
     /// The grants for players, if the key has been read already.

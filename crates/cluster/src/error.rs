@@ -24,7 +24,7 @@ pub enum StartError {
     /// A node of the first layout belongs to another installation.
     #[error(
         "the storage node {url} already belongs to a cluster (layout epoch {epoch}), but the metadata here is new: \
-         restore the metadata, or name new, empty nodes with --storage and import the old metadata. Do not delete the \
+         run `web-svc recover` with the same settings, or restore the metadata. Do not delete the \
          files of this node, because they contain your videos"
     )]
     NodeInUse {

@@ -16,6 +16,9 @@ impl From<StoreError> for ApiError {
 impl StoreError {
     /// Maps an error that several waiting requests share.
     pub fn into_api_error(self: Arc<Self>) -> ApiError {
+        if let Some(advice) = self.damage() {
+            return ApiError::new(ProblemType::Unavailable, advice).with_cause(self);
+        }
         match *self {
             // The record itself is fine. Another server of the installation can read it.
             StoreError::Decode { .. } => ApiError::new(

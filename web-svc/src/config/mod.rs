@@ -62,7 +62,7 @@ pub struct Config {
     #[arg(long, global = true, env = "TRITON_METADATA", value_name = "sqlite:PATH|etcd://HOST:PORT,...")]
     metadata: Option<Metadata>,
     /// The storage for blobs: `embedded` for a storage node in this process, or the URLs of the first storage nodes
-    #[arg(long, env = "TRITON_STORAGE", default_value = "embedded", value_name = "embedded|URL,URL,...")]
+    #[arg(long, global = true, env = "TRITON_STORAGE", default_value = "embedded", value_name = "embedded|URL,URL,...")]
     pub storage: Storage,
     /// Replicas of every blob, on distinct nodes; as many as there are nodes while there are fewer
     #[arg(long, env = "TRITON_REPLICAS", default_value_t = 3, value_name = "N",
@@ -198,6 +198,9 @@ fn embed_origin(text: &str) -> Result<String, PublicUrlError> {
 pub enum Role {
     /// Transcodes only: leases jobs that other processes queue, on the metadata of --metadata etcd://...
     Worker,
+    /// Mends a lost or damaged catalog, and ends: takes its newest good copy, and adds a private video for every
+    /// original that the copy does not know. Stop the service first, and use its settings
+    Recover,
 }
 
 impl Config {
@@ -232,7 +235,7 @@ impl Config {
     /// The memory for segments that several viewers request. A worker needs none, because it has no viewers.
     pub fn cache_bytes(&self) -> u64 {
         match self.role {
-            Some(Role::Worker) => 0,
+            Some(Role::Worker | Role::Recover) => 0,
             None => self.cache_bytes.unwrap_or_else(hot_cache::default_bytes),
         }
     }

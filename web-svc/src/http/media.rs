@@ -344,6 +344,7 @@ async fn relay_after_head(
 pub(super) async fn presentation(app: &App, playable: &Playable) -> Result<(Presentation, Published), ApiError> {
     let id = playable.id();
     let video = find(app, id).await?.value;
+    videos::backlog::hurry(app, &video);
     let captions = AvailableCaption::of(&video).into_iter().map(|available| text_rendition(available.record)).collect();
     let published = video.published.ok_or_else(not_playable)?;
     let presentation = videos::presentation::read(app, id, &published).await?.ok_or_else(not_playable)?;

@@ -18,7 +18,7 @@ use triton_metadata::records::LinkRecord;
 use crate::{
     access::{Authorized, Manage, view_with_link},
     app::App,
-    videos::share_links,
+    videos::{backlog, share_links},
 };
 
 #[derive(Debug, Deserialize)]
@@ -154,5 +154,6 @@ pub(super) async fn open(
 ) -> Result<(Extension<Unaudited>, Json<SharedVideo>), ApiError> {
     let password = body.and_then(|Json(body)| body.password);
     let (video, link) = share_links::open(&app, client, &token, password.as_deref()).await?;
+    backlog::hurry(&app, &video);
     Ok((Extension(Unaudited), Json(view_with_link(&app, &video, &link).await?)))
 }

@@ -34,7 +34,7 @@ use crate::{
     access::{Authorized, Manage, ManageDeleted, Watch, view},
     app::App,
     uploads::{UploadError, Uploader, check_queue, multipart::Form, shared_body, upload_form},
-    videos::{self, deletion, generation, not_found, watch_positions},
+    videos::{self, backlog, deletion, generation, not_found, watch_positions},
 };
 
 /// The maximum number of people, and of groups, with whom a video can be shared.
@@ -122,6 +122,7 @@ pub(super) async fn show(
 /// The video, with the position at which the caller continues.
 async fn with_position(app: &App, authorized: Result<Authorized<Watch>, ApiError>) -> Result<Tagged, ApiError> {
     let Authorized { video, caller, .. } = authorized?;
+    backlog::hurry(app, &video.value);
     let mut shown = tagged(app, &caller, &video).await?;
     if let Some(person) = caller.viewer_id() {
         shown.video.position_ms = watch_positions::find(app, person, video.value.id).await?;

@@ -9,7 +9,7 @@ mod lease;
 mod publish;
 pub mod reaper;
 mod run_job;
-mod stills_job;
+pub(crate) mod stills_job;
 mod worker;
 
 use thiserror::Error;

@@ -11,7 +11,17 @@ use triton_http::private;
 use super::StartError;
 
 /// The prefixes of all names that this service creates in a data directory.
-const OWN_NAMES: [&str; 7] = ["captions.db", "catalog.db", "replica.db", "degraded.json", "lock", "node", "work"];
+const OWN_NAMES: [&str; 9] = [
+    "captions.db",
+    "catalog.db",
+    "catalog-copies",
+    "catalog-replaced",
+    "replica.db",
+    "degraded.json",
+    "lock",
+    "node",
+    "work",
+];
 
 /// Creates the directory for temporary files. Deletes leftovers of a crash.
 pub(super) fn fresh_work_dir(data_dir: &Path) -> Result<PathBuf, StartError> {

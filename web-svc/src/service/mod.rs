@@ -3,6 +3,7 @@
 mod dirs;
 mod error;
 mod open_metadata;
+pub mod recover;
 
 use std::{
     fs::File,
@@ -48,7 +49,9 @@ use crate::{
     jobs::{GrowingVideos, Worker},
     leader_tasks,
     uploads::{UploadCleaner, Uploads},
-    videos::{caption_indexer::CaptionIndexer, job_summary::JobSummaries, original_server::Sources},
+    videos::{
+        backlog::Beginning, caption_indexer::CaptionIndexer, job_summary::JobSummaries, original_server::Sources,
+    },
 };
 
 pub use self::error::StartError;
@@ -106,6 +109,9 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     let service = choose_service(config, address, secret, readiness, &app, &cluster).await;
     let captions = app.captions.clone();
     spawn_tasks(&tasks, config, app, cluster);
+    if let Some(copies) = metadata.copies.clone() {
+        tasks.spawn(background::run(copies, stop.clone()));
+    }
     let serving = tokio::spawn(serve_until(listener, service, stop.clone()));
     Ok(Running { address, stop, sources_stop, serving, tasks, node, captions, metadata, _lock: lock })
 }
@@ -142,6 +148,7 @@ async fn build_app(
         ring,
         growing: GrowingVideos::default(),
         job_summaries: JobSummaries::default(),
+        beginning: Beginning::default(),
         pipeline: pipeline(config, threads).await?,
         sources,
         uploads: Uploads::new(config.upload_expiry_hours),

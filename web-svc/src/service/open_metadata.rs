@@ -6,7 +6,7 @@ use triton_api::rest::cluster::Worker;
 use triton_metadata::{
     journal::{DiskReserve, Etcd, Journal, SqliteJournal},
     membership::Membership,
-    store::{Durability, Store},
+    store::{Durability, Store, catalog_copies::CatalogCopies},
 };
 use uuid::Uuid;
 
@@ -18,6 +18,8 @@ pub(super) struct Metadata {
     pub(super) store: Store,
     pub(super) journal: Arc<dyn Journal>,
     pub(super) membership: Membership,
+    /// The copies of the catalog. With etcd, there is no catalog.
+    pub(super) copies: Option<CatalogCopies>,
     etcd: Option<Etcd>,
 }
 
@@ -29,14 +31,22 @@ impl Metadata {
             config::Metadata::Sqlite(_) if is_worker => Err(StartError::WorkerWithoutEtcd),
             config::Metadata::Sqlite(path) => {
                 let reserve = DiskReserve::beside(&path);
+                let copies = CatalogCopies::beside(&path);
+                copies.before_start().await?;
                 let store = Store::open(&path, Durability::Full).await?;
                 let journal = Arc::new(SqliteJournal::new(store.clone()).with_reserve(reserve));
-                Ok(Self { store, journal, membership: Membership::alone(own), etcd: None })
+                Ok(Self { store, journal, membership: Membership::alone(own), copies: Some(copies), etcd: None })
             }
             config::Metadata::Etcd(address) => {
                 let store = Store::open(&config.etcd_copy_path(), Durability::EtcdCopy).await?;
-                let etcd = Etcd::join(&address, store.clone(), process, own, !is_worker).await?;
-                Ok(Self { store, journal: etcd.journal(), membership: etcd.membership(), etcd: Some(etcd) })
+                let etcd = Etcd::join(&address, store.clone(), process, own, config.role.is_none()).await?;
+                Ok(Self {
+                    store,
+                    journal: etcd.journal(),
+                    membership: etcd.membership(),
+                    copies: None,
+                    etcd: Some(etcd),
+                })
             }
         }
     }

@@ -11,22 +11,25 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::{
     RecordKind,
-    metadata::{ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
+    metadata::{BACKUP_FORMAT, ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
     record_kind::Exported,
-    rest::layout::LayoutRecord,
+    rest::{backup::BackupQuery, layout::LayoutRecord},
 };
 use triton_metadata::{
     journal::RecordKey,
+    records::VideoRecord,
     store::{Snapshot, StoreError},
 };
 
-use super::error::ExportError;
+use super::{backup::video_files, error::ExportError};
 use crate::app::App;
 
 /// The size of one chunk, in bytes.
 const CHUNK_BYTES: usize = 64 * 1024;
 /// The number of chunks that wait for a slow client.
 const CHUNKS_WAITING: usize = 4;
+/// The number of videos that are read at once.
+const VIDEOS_AT_ONCE: u32 = 100;
 /// The longest time that a client may read nothing. The snapshot keeps the database from merging its write-ahead log.
 const READER_IDLE_MAX: Duration = Duration::from_secs(30);
 
@@ -43,21 +46,43 @@ enum ExportAborted {
     Reader,
 }
 
+/// The records that the file contains.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Content {
+    Export(ExportQuery),
+    Backup(BackupQuery),
+}
+
+impl Content {
+    fn has(self, kind: RecordKind) -> bool {
+        match self {
+            Self::Export(query) => match kind.exported() {
+                Exported::Always => true,
+                Exported::WithPeople => query.people,
+                Exported::WithPositions => query.positions,
+                Exported::Never => false,
+            },
+            Self::Backup(query) if matches!(kind, RecordKind::Plan | RecordKind::Track) => query.renditions,
+            Self::Backup(_) => kind.is_backed_up(),
+        }
+    }
+}
+
 /// Returns the lines of the export. A background task produces them, and ends with the stream.
 pub(super) async fn start(
     app: &App,
     permit: OwnedSemaphorePermit,
-    query: ExportQuery,
+    content: Content,
 ) -> Result<impl Stream<Item = io::Result<Bytes>> + Send + 'static, ExportError> {
     let mut snapshot = app.store.snapshot().await?;
-    let header = header(&mut snapshot).await?;
+    let header = header(&mut snapshot, content).await?;
     let (mut writer, mut first) = (Writer::default(), BytesMut::new());
     writer.header(&header, &mut first)?;
     let (sender, receiver) = mpsc::channel(CHUNKS_WAITING);
     let task = AbortOnDropHandle::new(tokio::spawn(async move {
-        let exporter = Exporter { sender, writer, buffer: first, query };
+        let exporter = Exporter { sender, writer, buffer: first, content };
         if let Err(error) = exporter.all(snapshot).await {
-            tracing::warn!(%error, "an export of the metadata ended early");
+            tracing::warn!(error = triton_http::error_chain(&error), "an export of the metadata ended early");
         }
         drop(permit);
     }));
@@ -67,21 +92,24 @@ pub(super) async fn start(
     }))
 }
 
-async fn header(snapshot: &mut Snapshot) -> Result<MetadataHeader, ExportError> {
+async fn header(snapshot: &mut Snapshot, content: Content) -> Result<MetadataHeader, ExportError> {
     let layout = snapshot.get::<LayoutRecord>(&RecordKey::layout()).await?.ok_or(ExportError::NoLayout)?.value;
     let migration = snapshot.get::<serde_json::Value>(&RecordKey::migration()).await?;
-    if migration.is_some() || layout.next.is_some() {
-        return Err(ExportError::Migrating);
-    }
+    let format = match content {
+        Content::Export(_) if migration.is_some() || layout.next.is_some() => return Err(ExportError::Migrating),
+        Content::Export(_) => FORMAT,
+        // A restore does not use the layout.
+        Content::Backup(_) => BACKUP_FORMAT,
+    };
     let revision = snapshot.revision().get();
-    Ok(MetadataHeader { format: FORMAT.to_owned(), v: VERSION, revision, exported_at: Timestamp::now(), layout })
+    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: Timestamp::now(), layout })
 }
 
 struct Exporter {
     sender: mpsc::Sender<io::Result<Bytes>>,
     writer: Writer,
     buffer: BytesMut,
-    query: ExportQuery,
+    content: Content,
 }
 
 impl Exporter {
@@ -99,22 +127,42 @@ impl Exporter {
     async fn records(&mut self, snapshot: &mut Snapshot) -> Result<(), ExportAborted> {
         // Within one kind, the records are in the order of their keys.
         let mut kinds = snapshot.kinds().await?;
-        kinds.retain(|kind| match RecordKind::of(kind).exported() {
-            Exported::Always => true,
-            Exported::WithPeople => self.query.people,
-            Exported::WithPositions => self.query.positions,
-            Exported::Never => false,
-        });
+        kinds.push(RecordKind::BackupFile.name().to_owned());
+        kinds.retain(|kind| self.content.has(RecordKind::of(kind)));
         kinds.sort_by_key(|kind| Order::of(&format!("{kind}/")));
         for kind in kinds {
+            if let (RecordKind::BackupFile, Content::Backup(query)) = (RecordKind::of(&kind), self.content) {
+                self.files(snapshot, query).await?;
+                continue;
+            }
             let mut records = snapshot.records(&kind);
             while let Some((key, json)) = records.try_next().await? {
-                let written = self.writer.record(key.as_str(), &json, &mut self.buffer);
-                written.map_err(|source| ExportAborted::Record { key, source })?;
-                if self.buffer.len() >= CHUNK_BYTES {
-                    send(&self.sender, Ok(self.buffer.split().freeze())).await?;
+                self.write(key, Ok(json)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Lists the files of all videos. A video that this version cannot read ends the backup, which would lack it.
+    async fn files(&mut self, snapshot: &mut Snapshot, query: BackupQuery) -> Result<(), ExportAborted> {
+        let mut after = String::new();
+        loop {
+            let videos = snapshot.list::<VideoRecord>("video/", &after, VIDEOS_AT_ONCE).await?;
+            let Some((last, _)) = videos.last() else { return Ok(()) };
+            after = last.to_string();
+            for (_, video) in &videos {
+                for (key, file) in video_files::of(snapshot, video, query).await? {
+                    self.write(key, serde_json::to_string(&file)).await?;
                 }
             }
+        }
+    }
+
+    async fn write(&mut self, key: RecordKey, json: serde_json::Result<String>) -> Result<(), ExportAborted> {
+        let written = json.and_then(|json| self.writer.record(key.as_str(), &json, &mut self.buffer));
+        written.map_err(|source| ExportAborted::Record { key, source })?;
+        if self.buffer.len() >= CHUNK_BYTES {
+            send(&self.sender, Ok(self.buffer.split().freeze())).await?;
         }
         Ok(())
     }
@@ -134,6 +182,8 @@ mod tests {
         journal::{Change, Expect, Journal, SqliteJournal},
         store::{Durability, Store},
     };
+
+    const EXPORT: Content = Content::Export(ExportQuery { people: false, positions: false });
 
     fn layout() -> LayoutRecord {
         let url = "http://127.0.0.1:8090".parse().unwrap();
@@ -160,9 +210,13 @@ mod tests {
         let (_dir, store, journal) = installation().await;
         let mut before = store.snapshot().await.unwrap();
         put(&journal, RecordKey::migration()).await;
-        let refused = header(&mut store.snapshot().await.unwrap()).await;
+        let refused = header(&mut store.snapshot().await.unwrap(), EXPORT).await;
         assert!(matches!(refused, Err(ExportError::Migrating)), "{refused:?}");
-        assert_eq!(header(&mut before).await.unwrap().revision, 1, "this snapshot was taken before the migration");
+        assert_eq!(
+            header(&mut before, EXPORT).await.unwrap().revision,
+            1,
+            "this snapshot was taken before the migration"
+        );
     }
 
     #[tokio::test]
@@ -177,8 +231,7 @@ mod tests {
         put(&journal, keys[1].clone()).await;
 
         let (sender, mut chunks) = mpsc::channel(CHUNKS_WAITING);
-        let exporter =
-            Exporter { sender, writer: Writer::default(), buffer: BytesMut::new(), query: ExportQuery::default() };
+        let exporter = Exporter { sender, writer: Writer::default(), buffer: BytesMut::new(), content: EXPORT };
         exporter.all(snapshot).await.unwrap();
         let text = String::from_utf8(chunks.recv().await.unwrap().unwrap().to_vec()).unwrap();
         let lines: Vec<&str> = text.lines().collect();

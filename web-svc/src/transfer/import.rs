@@ -9,18 +9,13 @@ use triton_api::{
 };
 use triton_cluster::Cluster;
 use triton_metadata::{
-    journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
+    journal::{Change, Expect, JournalError, RecordKey},
     records::VideoRecord,
     store::{Store, StoreError, check_record},
 };
 
-use super::{error::ImportError, import_progress::Progress, record_limits, spool::Spool};
+use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
 use crate::app::App;
-
-/// The number of records in one change. One more operation is for the progress, and the journal needs a few of its own.
-const BATCH_RECORDS_MAX: usize = CHANGE_OPS_MAX - 8;
-/// The size of all records in one change; the rest is for the progress. A single larger record is written alone.
-const BATCH_BYTES_MAX: usize = CHANGE_BYTES_MAX - 4096;
 
 /// Imports a checked file. The nodes of its layout join unless `nodes` is `None`; `nodes` contains new addresses of
 /// some.
@@ -41,9 +36,9 @@ pub(super) async fn import(
     };
     let importer = Importer { app, progress, batch: Batch::default(), imported: 0, skipped: 0 };
     let written = importer.all(spool).await?;
-    if has_people {
-        // Only now, because the import of a laptop without accounts needs the rights of its user until the end.
-        app.accounts.protect().await?;
+    // Only now, because the import of a laptop without accounts needs the rights of its user until the end.
+    if has_people && let Some(protection) = app.accounts.protection().await? {
+        app.journal.commit(protection).await?;
     }
     let MetadataImport { imported, skipped, .. } = written;
     tracing::info!(imported, skipped, nodes_added, "metadata was imported");
@@ -71,9 +66,7 @@ async fn check_records(store: &Store, spool: &mut Spool, done: u64) -> Result<Co
             continue;
         }
         let key = RecordKey::from_stored(record.key.clone());
-        check_record(&key, record.value.get()).map_err(|error| not_understood(key.clone(), &error))?;
-        record_limits::check(&key, record.value.get())
-            .map_err(|reason| ImportError::Impossible { key: key.clone(), reason })?;
+        check_value(&key, &record.value)?;
         if record_limits::deletes_visible_content(store, &key, record.value.get()).await? {
             return Err(ImportError::Impossible { key, reason: "it deletes parts of a video that is here" });
         }
@@ -87,12 +80,18 @@ async fn check_records(store: &Store, spool: &mut Spool, done: u64) -> Result<Co
     first.map_or(Ok(content), |key| Err(ImportError::Differs { key, more }))
 }
 
+/// Checks that this version can read a record, and that it is within the limits.
+pub(super) fn check_value(key: &RecordKey, value: &RawValue) -> Result<(), ImportError> {
+    check_record(key, value.get()).map_err(|error| not_understood(key.clone(), &error))?;
+    record_limits::check(key, value.get()).map_err(|reason| ImportError::Impossible { key: key.clone(), reason })
+}
+
 fn is_of_people(key: &str) -> bool {
     RecordKind::of(key).exported() == Exported::WithPeople
 }
 
 /// The newest feature that a record needs.
-fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     if is_of_people(&record.key) {
         return Some(Feature::Accounts);
     }
@@ -134,24 +133,6 @@ struct Importer<'a> {
     skipped: u64,
 }
 
-#[derive(Default)]
-struct Batch {
-    records: Vec<MetadataRecord>,
-    bytes: usize,
-}
-
-impl Batch {
-    fn fits(&self, record: &MetadataRecord) -> bool {
-        let fits = self.bytes + record.value.get().len() <= BATCH_BYTES_MAX;
-        self.records.is_empty() || (fits && self.records.len() < BATCH_RECORDS_MAX)
-    }
-
-    fn push(&mut self, record: MetadataRecord) {
-        self.bytes += record.value.get().len();
-        self.records.push(record);
-    }
-}
-
 impl Importer<'_> {
     async fn all(mut self, spool: &mut Spool) -> Result<MetadataImport, ImportError> {
         let done = self.progress.records_done();
@@ -185,7 +166,7 @@ impl Importer<'_> {
 
     /// Writes the collected records. After that, all records before `position` are imported.
     async fn flush(&mut self, position: u64) -> Result<(), ImportError> {
-        let Batch { records, .. } = std::mem::take(&mut self.batch);
+        let records = self.batch.take();
         if records.is_empty() {
             return Ok(());
         }

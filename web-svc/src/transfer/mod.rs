@@ -1,7 +1,9 @@
 //! Export and import of metadata: writes all records of an installation to a file, and reads such a file into another
 //! installation. The two may use different journals. The file contains no blobs; instead, the storage nodes join the
-//! other installation (`cluster::adopt`).
+//! other installation (`cluster::adopt`). Backups and restores use the same form of file, and copy the blobs.
 
+mod backup;
+mod batch;
 mod error;
 mod export;
 mod import;
@@ -20,7 +22,7 @@ use axum::{
 use tokio::sync::{Semaphore, SemaphorePermit};
 use triton_api::{
     NodeUrl, Problem, ProblemType,
-    metadata::{ExportQuery, ImportQuery, MEDIA_TYPE, MetadataImport, route},
+    metadata::{ExportQuery, FORMAT, ImportQuery, MEDIA_TYPE, MetadataImport, route},
 };
 use triton_cluster::Cluster;
 use triton_http::{
@@ -33,12 +35,17 @@ use triton_http::{
 use utoipa::openapi::OpenApi;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use self::error::{ExportError, ImportError};
-use crate::{app::App, uploads::shared_body};
+use self::{
+    error::{ExportError, ImportError},
+    export::Content,
+};
+use crate::app::App;
 
 /// The number of exports at once. Each uses a database connection, and keeps the database from merging its write-ahead
 /// log.
 const EXPORTS_MAX: usize = 2;
+/// The number of requests with blobs that a restore may send at once. Further ones wait.
+const RESTORED_BATCHES_MAX: usize = 8;
 
 #[derive(Clone)]
 struct TransferState {
@@ -47,12 +54,15 @@ struct TransferState {
     exports: Arc<Semaphore>,
     /// One import at a time in this process. The record of the import detects imports of other processes.
     imports: Arc<Semaphore>,
+    /// Limits the requests of a restore that hold blobs in memory.
+    restored_batches: Arc<Semaphore>,
 }
 
 /// The routes, with their API documentation (tag `cluster`).
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: App, cluster: Cluster) -> OpenApiRouter<S> {
     let (exports, imports) = (Arc::new(Semaphore::new(EXPORTS_MAX)), Arc::new(Semaphore::new(1)));
-    route_table().with_state(TransferState { app, cluster, exports, imports })
+    let restored_batches = Arc::new(Semaphore::new(RESTORED_BATCHES_MAX));
+    route_table().with_state(TransferState { app, cluster, exports, imports, restored_batches })
 }
 
 /// The API document of these routes only.
@@ -61,7 +71,7 @@ pub(crate) fn document() -> OpenApi {
 }
 
 fn route_table() -> OpenApiRouter<TransferState> {
-    OpenApiRouter::new().routes(routes!(export_metadata, import_metadata))
+    OpenApiRouter::new().routes(routes!(export_metadata, import_metadata)).merge(backup::routes())
 }
 
 /// Export the metadata.
@@ -85,7 +95,7 @@ async fn export_metadata(
     Query(query): Query<ExportQuery>,
 ) -> Result<Response, ApiError> {
     let permit = Arc::clone(&state.exports).try_acquire_owned().map_err(|_| ExportError::Busy)?;
-    let lines = export::start(&state.app, permit, query).await?;
+    let lines = export::start(&state.app, permit, Content::Export(query)).await?;
     // An export can contain hashes of passwords.
     let headers = [(header::CONTENT_TYPE, MEDIA_TYPE), (header::CACHE_CONTROL, "no-store")];
     Ok((headers, Body::from_stream(lines)).into_response())
@@ -122,13 +132,9 @@ async fn import_metadata(
             return Err(refusal);
         }
     };
-    let (request, rest) = shared_body::share(request);
-    let received = spool::receive(&state.app.work_dir, request.into_body()).await;
-    if received.is_err() {
-        unread_body::drain(rest).await;
-    }
+    let mut spool = spool::receive(&state.app.work_dir, request, FORMAT).await?;
     let nodes = (!query.without_nodes).then_some(nodes);
-    Ok(Json(import::import(&state.app, &state.cluster, &mut received?, nodes.as_deref()).await?))
+    Ok(Json(import::import(&state.app, &state.cluster, &mut spool, nodes.as_deref()).await?))
 }
 
 /// Returns the storage nodes of the other installation, and the right to import.

@@ -1,5 +1,6 @@
 //! Videos as a whole: finding, editing and deleting them, and the generations that their jobs encode.
 
+pub mod backlog;
 pub(crate) mod caption_indexer;
 pub(crate) mod captions;
 pub(crate) mod deletion;

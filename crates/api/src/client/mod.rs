@@ -1,6 +1,7 @@
 //! Typed HTTP clients of our services. Every call has a time limit, and no call is retried automatically.
 
 mod account_client;
+mod backup_client;
 mod cluster_client;
 mod event_stream;
 mod node_secrets;

@@ -7,8 +7,8 @@ use serde_json::value::RawValue;
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt};
 
 use super::{
-    FORMAT, LINE_BYTES_MAX, MetadataFileError, MetadataHeader, MetadataRecord, MetadataTrailer, Order, VERSION,
-    metadata_line::is_key,
+    BACKUP_FORMAT, FORMAT, LINE_BYTES_MAX, MetadataFileError, MetadataHeader, MetadataRecord, MetadataTrailer, Order,
+    VERSION, metadata_line::is_key,
 };
 use crate::{RecordKind, record_kind::Exported};
 
@@ -18,6 +18,7 @@ use crate::{RecordKind, record_kind::Exported};
 #[derive(Debug)]
 pub struct Reader<R> {
     source: R,
+    format: &'static str,
     line: Vec<u8>,
     number: u64,
     records: u64,
@@ -51,8 +52,14 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
     /// # Errors
     /// Returns an error if the file is not a metadata export, or was written by a newer version.
     pub async fn open(source: R) -> Result<(MetadataHeader, Self), MetadataFileError> {
+        Self::open_as(source, FORMAT).await
+    }
+
+    /// Like [`Self::open`], for [`FORMAT`] or [`BACKUP_FORMAT`].
+    pub async fn open_as(source: R, format: &'static str) -> Result<(MetadataHeader, Self), MetadataFileError> {
         let mut reader = Self {
             source,
+            format,
             line: Vec::new(),
             number: 0,
             records: 0,
@@ -68,7 +75,7 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
         }
         let preamble = serde_json::from_slice::<Preamble<'_>>(&reader.line);
         match preamble.map_err(|_| MetadataFileError::Foreign)? {
-            Preamble { format, .. } if format != FORMAT => return Err(MetadataFileError::Foreign),
+            Preamble { format, .. } if format != reader.format => return Err(MetadataFileError::Foreign),
             Preamble { v, .. } if v > VERSION => return Err(MetadataFileError::Newer { found: v }),
             Preamble { .. } => {}
         }
@@ -119,11 +126,14 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
     }
 
     fn starts_with_our_format(&self) -> bool {
-        self.line.starts_with(format!("{{\"format\":\"{FORMAT}\"").as_bytes())
+        self.line.starts_with(format!("{{\"format\":\"{}\"", self.format).as_bytes())
     }
 
     fn check_record(&mut self, record: &MetadataRecord) -> Result<(), MetadataFileError> {
-        if !is_key(&record.key) || RecordKind::of(&record.key).exported() == Exported::Never {
+        let kind = RecordKind::of(&record.key);
+        let is_allowed =
+            if self.format == BACKUP_FORMAT { kind.is_backed_up() } else { kind.exported() != Exported::Never };
+        if !is_key(&record.key) || !is_allowed {
             return Err(self.malformed(&"no record of this name can be imported"));
         }
         let position = Order::of(&record.key);

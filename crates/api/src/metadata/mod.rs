@@ -36,6 +36,8 @@ pub mod route {
 pub const MEDIA_TYPE: &str = "application/x-ndjson";
 /// The value of `format` in the first line.
 pub const FORMAT: &str = "tritontube-metadata";
+/// The value of `format` in the records of a backup. They have other kinds than an export.
+pub const BACKUP_FORMAT: &str = "tritontube-backup";
 /// The format version that this program writes, and the newest one that it reads.
 pub const VERSION: u32 = 1;
 /// Maximum length of a line in bytes, including its end. It fits the largest record of the journal and a layout with a

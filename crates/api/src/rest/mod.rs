@@ -2,6 +2,7 @@
 
 pub mod account;
 pub mod activity;
+pub mod backup;
 pub mod caption;
 pub mod cluster;
 pub mod feature;

@@ -29,8 +29,8 @@ impl LostOriginals {
             many => format!("{many} videos that the metadata does not know (such as {examples})"),
         };
         format!(
-            "The storage nodes keep the originals of {videos}. If you have restored a backup, restore a newer one, or \
-             import a newer export."
+            "The storage nodes keep the originals of {videos}. Stop web-svc and run `web-svc recover` to get \
+             them back as private videos."
         )
     }
 }

@@ -40,6 +40,7 @@ use triton_api::{
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
+    records::RestoreRecord,
     store::StoreError,
 };
 
@@ -72,6 +73,8 @@ pub(super) enum OrphanError {
          that it refers to would look like orphans"
     )]
     Import,
+    #[error("a restore is running or was interrupted: run `tritonctl backup restore` to its end")]
+    Restore,
     #[error("content is being moved between nodes")]
     Migration,
     #[error("node {0} cannot list or move its blobs: {1}")]
@@ -148,8 +151,8 @@ impl BackgroundWork for OrphanSearch {
             Ok(run) => record_run(run),
             Err(error) => {
                 metrics::counter!("triton_orphan_runs_total", "outcome" => "skipped").increment(1);
-                // Only an operator can complete an interrupted import, so this is a warning.
-                if matches!(error, OrphanError::Import) {
+                // Only an operator can complete an interrupted import or restore, so this is a warning.
+                if matches!(error, OrphanError::Import | OrphanError::Restore) {
                     tracing::warn!(reason = %error, "skipped the search for orphans");
                 } else {
                     tracing::info!(reason = %error, "skipped the search for orphans");
@@ -202,6 +205,10 @@ impl Cluster {
         }
         if snapshot.get::<serde_json::Value>(&RecordKey::metadata_import()).await?.is_some() {
             return Err(OrphanError::Import);
+        }
+        let restore = snapshot.get::<RestoreRecord>(&RecordKey::restore()).await?;
+        if restore.is_some_and(|restore| restore.value.is_running(run.began_at)) {
+            return Err(OrphanError::Restore);
         }
         Ok(References::read(&mut snapshot).await?)
     }

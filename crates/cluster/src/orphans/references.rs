@@ -149,9 +149,7 @@ impl References {
 
 /// The video, the generation and the rest of a key.
 fn split(key: &BlobKey) -> Option<(VideoId, u32, &str)> {
-    let (id, rest) = key.as_str().strip_prefix("v/")?.split_once('/')?;
-    let (generation, file) = rest.split_once('/')?;
-    Some((id.parse().ok()?, generation.parse().ok()?, file))
+    VideoRecord::split_blob_key(key).map(|(id, generation, file)| (id, generation.get(), file))
 }
 
 #[cfg(test)]

@@ -237,6 +237,13 @@ impl VideoRecord {
         format!("v/{id}/{generation}/{rendition}/{file}").parse().ok()
     }
 
+    /// The video, the generation and the rest of a blob's key.
+    pub fn split_blob_key(key: &BlobKey) -> Option<(VideoId, Generation, &str)> {
+        let (id, rest) = key.as_str().strip_prefix("v/")?.split_once('/')?;
+        let (generation, file) = rest.split_once('/')?;
+        Some((id.parse().ok()?, Generation::new(generation.parse().ok()?), file))
+    }
+
     /// The key of an image file of a generation: poster or storyboard.
     pub fn still_file(id: VideoId, generation: Generation, file: &'static str) -> BlobKey {
         key(&format!("v/{id}/{generation}/{file}"))

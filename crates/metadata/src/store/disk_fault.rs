@@ -6,6 +6,8 @@ pub(crate) const DISK_FULL: &str =
     "The disk of the server is full. An administrator can delete videos permanently, or free other space.";
 const READ_ONLY: &str = "The database of the server is read-only. An administrator has to make it writable for the user \
      of web-svc, and restart the service.";
+const DAMAGED: &str =
+    "The catalog of the server is damaged. An administrator has to stop web-svc, and run `web-svc recover`.";
 const IO_ERROR: &str = "The disk of the server is full or failing. An administrator finds the details in the log.";
 
 impl StoreError {
@@ -16,9 +18,15 @@ impl StoreError {
         match error.code()?.parse::<u32>().ok()? & 0xff {
             8 => Some(READ_ONLY),
             10 => Some(IO_ERROR),
+            11 | 26 => Some(DAMAGED),
             13 => Some(DISK_FULL),
             _ => None,
         }
+    }
+
+    /// The advice if the file of the database is damaged.
+    pub(crate) fn damage(&self) -> Option<&'static str> {
+        self.disk_fault().filter(|fault| *fault == DAMAGED)
     }
 
     /// Returns true if all connections to the database were busy for too long.

@@ -1,6 +1,7 @@
 //! The read model: a local SQLite database. Every query reads it, and journals apply committed changes to it.
 
 pub mod caption_index;
+pub mod catalog_copies;
 mod disk_fault;
 mod job_queries;
 mod projection;
@@ -58,8 +59,24 @@ pub enum StoreError {
         source: sqlx::Error,
     },
     /// The database has a migration that this version does not know.
-    #[error("a newer version of TritonTube has changed this database: start that version, or restore a backup")]
+    #[error(
+        "a newer version of TritonTube has changed this database: start that version. To go back to this one, run \
+         `web-svc recover`: it continues with the copy of the catalog from before the upgrade, and keeps all videos"
+    )]
     NewerVersion,
+    /// SQLite finds damage in the catalog.
+    #[error(
+        "the catalog is damaged ({0}). Run `web-svc recover` with the same settings: it continues with the newest good \
+         copy, and keeps all videos"
+    )]
+    Damaged(String),
+    /// A copy of the catalog cannot be written or deleted.
+    #[error("cannot keep a copy of the catalog in {path}")]
+    Copy {
+        path: String,
+        #[source]
+        source: std::io::Error,
+    },
     /// A newer version has changed the local copy of etcd's metadata, and the file cannot be renamed.
     #[error("a newer version of TritonTube has changed {path}, and the file cannot be renamed")]
     SetAside {

@@ -2,7 +2,7 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream::BoxStream};
 use serde::de::DeserializeOwned;
-use sqlx::{ConnectOptions, Row, SqliteConnection};
+use sqlx::{ConnectOptions, Row, SqliteConnection, sqlite::SqliteRow};
 
 use super::{During, Store, StoreError, Stored, decode, revision_from};
 use crate::journal::{RecordKey, Revision};
@@ -41,6 +41,23 @@ impl Snapshot {
         let query = sqlx::query("SELECT revision, value FROM records WHERE key = ?").bind(key.as_str());
         let row = query.fetch_optional(&mut self.connection).await.during("reading a record")?;
         row.map(|row| decode(key.clone(), row.get(0), row.get::<&str, _>(1))).transpose()
+    }
+
+    /// The records with this key prefix whose keys come after `after`, at most `limit`. Fails if one cannot be read.
+    pub async fn list<T: DeserializeOwned>(
+        &mut self,
+        prefix: &str,
+        after: &str,
+        limit: u32,
+    ) -> Result<Vec<(RecordKey, T)>, StoreError> {
+        let query = sqlx::query("SELECT key, value FROM records WHERE key > ? AND key < ? ORDER BY key LIMIT ?");
+        let query = query.bind(prefix.max(after)).bind(format!("{prefix}\u{7f}")).bind(limit);
+        let rows = query.fetch_all(&mut self.connection).await.during("listing the records of a snapshot")?;
+        let read = |row: &SqliteRow| {
+            let key = RecordKey::from_stored(row.get(0));
+            Ok((key.clone(), decode(key, 0, row.get(1))?.value))
+        };
+        rows.iter().map(read).collect()
     }
 
     /// The names of the kinds of all records, including unknown ones.

@@ -272,6 +272,17 @@ impl Store {
         Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
     }
 
+    /// The queued videos that have no plan yet, the newest first, at most `limit`.
+    pub async fn videos_without_plan(&self, limit: u32) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT id FROM videos v WHERE state = 'queued'
+               AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'plan/' || v.id || '/' || v.generation)
+             ORDER BY +created_ms DESC LIMIT ?",
+        );
+        let rows = query.bind(limit).fetch_all(&self.readers).await.during("looking for videos without a plan")?;
+        Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
+    }
+
     /// The videos in one state, oldest first; at most `limit`.
     pub async fn videos_in_state(&self, state: VideoState, limit: u32) -> Result<Vec<Stored<VideoRecord>>, StoreError> {
         let rows = sqlx::query(

@@ -1,0 +1,144 @@
+//! Asks the storage nodes which files of which videos they have.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use triton_api::{
+    BlobHash, Generation, NodeUrl, VideoId,
+    client::{Caller, ClientError, NodeClient},
+    rest::{
+        layout::{LayoutRecord, NodeState},
+        storage::InventoryEntry,
+    },
+};
+use triton_metadata::records::{CaptionRecord, PART_BYTES, VideoRecord};
+
+use super::RecoverError;
+
+/// The content of all storage nodes.
+#[derive(Debug)]
+pub(super) struct Inventory {
+    /// The newest layout that a node knows.
+    pub(super) layout: LayoutRecord,
+    pub(super) videos: HashMap<VideoId, FoundFiles>,
+}
+
+/// The blobs of one video.
+#[derive(Debug, Default)]
+pub(super) struct FoundFiles {
+    /// The length of each part of the original.
+    parts: BTreeMap<u64, u64>,
+    /// True if the original was deleted on purpose.
+    pub(super) is_deleted: bool,
+    /// The uploaded captions by their names. Of two names with the same language, the newer one is greater.
+    pub(super) captions: BTreeMap<String, BlobHash>,
+    /// The names of chosen posters. The newest one is the greatest.
+    pub(super) posters: BTreeSet<String>,
+    /// The names of captions and posters that were deleted.
+    pub(super) deleted_files: BTreeSet<String>,
+    /// The generations with blobs or tombstones. The value is true for those with tombstones.
+    pub(super) generations: BTreeMap<Generation, bool>,
+}
+
+impl Inventory {
+    /// Reads the nodes at `urls`, and all other nodes of their layout.
+    pub(super) async fn read(caller: &Caller, urls: &[NodeUrl]) -> Result<Self, RecoverError> {
+        let client = |url: &NodeUrl| NodeClient::new(caller.clone(), url.clone());
+        let failed = |url: &NodeUrl, source| RecoverError::Node { url: url.clone(), source: Box::new(source) };
+        let (mut addresses, mut layouts, mut failure) = (HashMap::new(), Vec::new(), RecoverError::Unused);
+        for url in urls {
+            match async { Ok((client(url).info().await?.id, client(url).layout().await?)) }.await {
+                Ok((id, layout)) => {
+                    addresses.insert(id, url);
+                    layouts.extend(layout);
+                }
+                Err(error) => failure = failed(url, error),
+            }
+        }
+        let layout = layouts.into_iter().max_by_key(LayoutRecord::rank).ok_or(failure)?;
+        // Each blob is on a majority of its replicas, so fewer nodes than that may be missing.
+        let active = layout.current.nodes.iter().filter(|node| node.state == NodeState::Active).count();
+        let mut spare_nodes = active.min(layout.current.replicas.into()) / 2;
+        let mut videos = HashMap::new();
+        for node in layout.nodes().into_iter().filter(|node| node.state != NodeState::Down) {
+            let url = addresses.get(&node.id).copied().unwrap_or(&node.url);
+            tracing::info!(%url, "reading the list of blobs");
+            if let Err(error) = read_node(&client(url), &mut videos).await {
+                tracing::warn!(%url, %error, "a storage node does not list its content");
+                spare_nodes = spare_nodes.checked_sub(1).ok_or_else(|| failed(url, error))?;
+            }
+        }
+        Ok(Self { layout, videos })
+    }
+}
+
+async fn read_node(node: &NodeClient, videos: &mut HashMap<VideoId, FoundFiles>) -> Result<(), ClientError> {
+    let with_blobs = node.partitions().await?.into_iter().filter(|digest| digest.blobs > 0 || digest.unreadable);
+    let with_tombstones = node.tombstone_digests().await?.into_iter().map(|digest| digest.partition);
+    for partition in with_blobs.map(|digest| digest.partition).chain(with_tombstones).collect::<BTreeSet<_>>() {
+        let mut cursor = None::<String>;
+        loop {
+            let page = node.inventory(partition, cursor.as_deref()).await?;
+            for entry in &page.items {
+                if let Some((id, generation, name)) = VideoRecord::split_blob_key(&entry.key) {
+                    videos.entry(id).or_default().add(generation, name, entry);
+                }
+            }
+            // A cursor that does not grow would cause an endless loop.
+            if page.next_cursor <= cursor {
+                break;
+            }
+            cursor = page.next_cursor;
+        }
+    }
+    Ok(())
+}
+
+impl FoundFiles {
+    fn add(&mut self, generation: Generation, name: &str, entry: &InventoryEntry) {
+        let (caption, poster) = (CaptionRecord::uploaded_file(&entry.key), VideoRecord::chosen_poster_name(&entry.key));
+        if generation.get() > 0 {
+            *self.generations.entry(generation).or_default() |= entry.deleted;
+        } else if let Some(part) = name.strip_prefix("original-").and_then(|number| number.parse().ok()) {
+            self.is_deleted |= entry.deleted;
+            self.parts.insert(part, entry.len_bytes);
+        } else if entry.deleted {
+            self.deleted_files.extend(caption.or(poster).map(str::to_owned));
+        } else {
+            self.captions.extend(caption.map(|file| (file.to_owned(), entry.hash)));
+            self.posters.extend(poster.map(str::to_owned));
+        }
+    }
+
+    /// The length of the original, up to the first missing part.
+    pub(super) fn original_bytes(&self) -> u64 {
+        let mut len_bytes = 0;
+        for (part, part_bytes) in &self.parts {
+            if part.checked_mul(PART_BYTES) != Some(len_bytes) {
+                break;
+            }
+            len_bytes += part_bytes;
+        }
+        len_bytes
+    }
+
+    /// Returns true if a part of the original is missing although a later one exists.
+    pub(super) fn has_gap(&self) -> bool {
+        self.original_bytes() < self.parts.values().sum()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn original_ends_at_its_first_gap() {
+        let found = |parts: &[(u64, u64)]| {
+            let files = FoundFiles { parts: parts.iter().copied().collect(), ..FoundFiles::default() };
+            (files.original_bytes(), files.has_gap())
+        };
+        assert_eq!(found(&[(0, PART_BYTES), (1, 5)]), (PART_BYTES + 5, false));
+        assert_eq!(found(&[(0, PART_BYTES), (2, 5)]), (PART_BYTES, true));
+        assert_eq!(found(&[(1, 5)]), (0, true));
+    }
+}

@@ -1,0 +1,171 @@
+//! Makes the records agree with the files on the storage nodes.
+
+use jiff::Timestamp;
+use serde::de::IgnoredAny;
+use triton_api::{
+    Generation, Language, UnknownFields, VideoId,
+    rest::{
+        caption::CaptionKind,
+        layout::LayoutRecord,
+        video::{VideoState, Visibility},
+    },
+};
+use triton_metadata::{
+    journal::{Change, Expect, Journal, RecordKey},
+    records::{CaptionRecord, VideoRecord},
+    store::Store,
+};
+use uuid::Uuid;
+
+use super::{
+    RecoverError,
+    found_files::{FoundFiles, Inventory},
+    report::{Origin, Report},
+};
+use crate::videos::backlog;
+
+/// The number of records that one change deletes.
+const DELETES_AT_ONCE: u32 = 100;
+
+/// The records that are being recovered.
+pub(super) struct Records<'a> {
+    pub(super) store: &'a Store,
+    pub(super) journal: &'a dyn Journal,
+}
+
+impl Records<'_> {
+    /// Current records only gain videos, because other processes may be using them. Those of a copy are corrected, too.
+    pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
+        let is_outdated = report.origin != Origin::Current;
+        if is_outdated || !self.exists(&RecordKey::layout()).await? {
+            report.was_migrating = inventory.layout.next.is_some();
+            let layout = LayoutRecord::settled(inventory.layout.current);
+            let change = Change::new().put(RecordKey::layout(), Expect::Anything, &layout)?;
+            let change = change.delete(RecordKey::migration(), Expect::Anything);
+            self.journal.commit(change.delete(RecordKey::staged_layout(), Expect::Anything)).await?;
+        }
+        if is_outdated {
+            self.delete_all("session/").await?;
+            // The uploads went on after the copy. Their expiry would delete finished originals.
+            self.delete_all("upload/").await?;
+        }
+        for (id, files) in inventory.videos {
+            match self.store.video(id).await?.map(|video| video.value) {
+                Some(video) if is_outdated => self.correct(video, &files, &mut report).await?,
+                None if !files.is_deleted && !self.is_accounted_for(id).await? => {
+                    self.adopt(unknown_video(id), &files, &mut report).await?;
+                }
+                _ => {}
+            }
+        }
+        self.journal.commit(Change::new().delete(RecordKey::lost_originals(), Expect::Anything)).await?;
+        Ok(report)
+    }
+
+    /// Returns true if the parts of an original belong to an upload, or are about to be deleted.
+    async fn is_accounted_for(&self, id: VideoId) -> Result<bool, RecoverError> {
+        Ok(self.exists(&RecordKey::upload(id)).await? || self.exists(&RecordKey::trash(id, Generation::new(0))).await?)
+    }
+
+    /// Applies to the record of a copy what has happened to its files since.
+    async fn correct(
+        &self,
+        mut video: VideoRecord,
+        files: &FoundFiles,
+        report: &mut Report,
+    ) -> Result<(), RecoverError> {
+        if files.is_deleted {
+            self.forget_generations(video.id).await?;
+            self.journal.commit(Change::new().delete(RecordKey::video(video.id), Expect::Anything)).await?;
+            return Ok(());
+        }
+        if video.state == VideoState::Uploading {
+            return self.adopt(video, files, report).await;
+        }
+        let before = video.clone();
+        let is_deleted = |generation| files.generations.get(&generation) == Some(&true);
+        let is_settled = matches!(video.state, VideoState::Ready | VideoState::Failed)
+            && files.generations.keys().all(|generation| *generation <= video.generation)
+            && !video.published.as_ref().is_some_and(|published| is_deleted(published.generation));
+        if !is_settled {
+            self.encode_again(&mut video, files).await?;
+        }
+        take_uploaded_files(&mut video, files);
+        if video != before {
+            self.journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, &video)?).await?;
+        }
+        Ok(())
+    }
+
+    /// Makes a private video of an original.
+    async fn adopt(&self, mut video: VideoRecord, files: &FoundFiles, report: &mut Report) -> Result<(), RecoverError> {
+        report.incomplete.extend(files.has_gap().then_some(video.id));
+        if files.original_bytes() == 0 {
+            return Ok(());
+        }
+        (video.original.len_bytes, video.visibility) = (files.original_bytes(), Visibility::Private);
+        self.encode_again(&mut video, files).await?;
+        take_uploaded_files(&mut video, files);
+        self.journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, &video)?).await?;
+        report.adopted += 1;
+        Ok(())
+    }
+
+    /// The new generation comes after all that have blobs. The search for orphans removes those.
+    async fn encode_again(&self, video: &mut VideoRecord, files: &FoundFiles) -> Result<(), RecoverError> {
+        video.generation = files.generations.keys().copied().fold(video.generation, Generation::max);
+        video.published = None;
+        backlog::add(video);
+        self.forget_generations(video.id).await
+    }
+
+    async fn forget_generations(&self, id: VideoId) -> Result<(), RecoverError> {
+        for kind in ["job", "plan", "track"] {
+            self.delete_all(&format!("{kind}/{id}/")).await?;
+        }
+        Ok(())
+    }
+
+    async fn delete_all(&self, prefix: &str) -> Result<(), RecoverError> {
+        loop {
+            let records = self.store.list::<IgnoredAny>(prefix, DELETES_AT_ONCE).await?;
+            if records.is_empty() {
+                return Ok(());
+            }
+            let change =
+                records.into_iter().fold(Change::new(), |change, (key, _)| change.delete(key, Expect::Anything));
+            self.journal.commit(change).await?;
+        }
+    }
+
+    async fn exists(&self, key: &RecordKey) -> Result<bool, RecoverError> {
+        Ok(self.store.get::<IgnoredAny>(key).await?.is_some())
+    }
+}
+
+/// The record of a video of which only the id is known. The id contains the time of the upload.
+fn unknown_video(id: VideoId) -> VideoRecord {
+    let seconds = Uuid::from_bytes(*id.as_bytes()).get_timestamp().map(|time| time.to_unix().0.cast_signed());
+    let created_at = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).unwrap_or_else(Timestamp::now);
+    let title = format!("Recovered video of {} UTC", created_at.strftime("%Y-%m-%d %H:%M"));
+    VideoRecord { title, created_at, ..VideoRecord::uploading(id, None, &format!("recovered-{id}")) }
+}
+
+/// Gives a video the newest uploaded captions of each language, and the newest chosen poster.
+fn take_uploaded_files(video: &mut VideoRecord, files: &FoundFiles) {
+    let exists = |name: &String| !files.deleted_files.contains(name);
+    video.captions.retain(|caption| exists(&caption.file));
+    for (file, blake3) in files.captions.iter().filter(|(file, _)| exists(file)) {
+        let Some(language) = file.rsplit_once('-').and_then(|(tag, _)| tag.parse::<Language>().ok()) else { continue };
+        let (file, blake3) = (file.clone(), *blake3);
+        match video.captions.iter_mut().find(|caption| caption.language == language) {
+            Some(caption) if caption.file < file => (caption.file, caption.blake3) = (file, blake3),
+            Some(_) => {}
+            None => {
+                let (kind, rest) = (CaptionKind::Subtitles, UnknownFields::new());
+                video.captions.push(CaptionRecord { language, label: None, kind, file, blake3, rest });
+            }
+        }
+    }
+    video.chosen_poster = files.posters.iter().chain(&video.chosen_poster).filter(|name| exists(name)).max().cloned();
+}

@@ -1,0 +1,119 @@
+//! `web-svc recover`: continues with the newest good copy of a lost or damaged catalog, and brings back the videos that
+//! only the storage nodes know.
+
+mod choose_catalog;
+mod found_files;
+mod mend_records;
+mod report;
+
+use std::{
+    io,
+    net::Ipv4Addr,
+    os::unix::fs::MetadataExt as _,
+    path::{Path, PathBuf},
+};
+
+use thiserror::Error;
+use triton_api::{
+    NodeUrl,
+    client::{Caller, ClientError},
+};
+use triton_http::error_chain;
+use triton_metadata::{
+    journal::{Journal, JournalError, SqliteJournal},
+    store::{Store, StoreError},
+};
+use uuid::Uuid;
+
+use self::{
+    found_files::Inventory,
+    report::{Origin, Report},
+};
+use super::{StartError, description, dirs, open_metadata::Metadata, start_node};
+use crate::config::{self, Config};
+
+/// The reasons why a recovery fails. Each message is a sentence for the operator.
+#[derive(Debug, Error)]
+pub enum RecoverError {
+    /// The data directory, the embedded node or etcd cannot be opened.
+    #[error(transparent)]
+    Start(#[from] StartError),
+    /// A file cannot be read, written or moved.
+    #[error("{}: {source}", path.display())]
+    File { path: PathBuf, source: io::Error },
+    /// The service could not use the files that this user would create.
+    #[error("{} belongs to another user: run this command as that user", .0.display())]
+    OtherUser(PathBuf),
+    /// No node belongs to an installation.
+    #[error("the storage has never been used, so there is nothing to recover. Check --data-dir and --storage")]
+    Unused,
+    /// Videos could be overlooked, or seem shorter than they are.
+    #[error("the storage node {url} does not list its content: {source}. Start it, and run this command again")]
+    Node { url: NodeUrl, source: Box<ClientError> },
+    /// The records cannot be read.
+    #[error("{}", error_chain(.0))]
+    Store(#[from] StoreError),
+    /// The records cannot be written.
+    #[error("{}", error_chain(.0))]
+    Journal(#[from] JournalError),
+}
+
+fn file_error(path: &Path) -> impl FnOnce(io::Error) -> RecoverError {
+    move |source| RecoverError::File { path: path.to_owned(), source }
+}
+
+/// Recovers the installation, and returns a text for the operator. An interrupted recovery can be repeated.
+pub async fn recover(config: &Config) -> Result<String, RecoverError> {
+    let owner = config.data_dir.metadata().map_err(file_error(&config.data_dir))?.uid();
+    if owner != rustix::process::geteuid().as_raw() {
+        return Err(RecoverError::OtherUser(config.data_dir.clone()));
+    }
+    let _lock = dirs::lock(&config.data_dir)?;
+    let inventory = read_inventory(config).await?;
+    let report = match config.metadata() {
+        config::Metadata::Sqlite(catalog) => recover_catalog(&catalog, inventory).await?,
+        config::Metadata::Etcd(_) => {
+            let process = Uuid::now_v7();
+            let metadata = Metadata::open(config, process, description(config, process)).await?;
+            let report = mend(&metadata.store, &*metadata.journal, inventory, Origin::Current).await;
+            metadata.close().await;
+            report?
+        }
+    };
+    Ok(report.to_string())
+}
+
+async fn read_inventory(config: &Config) -> Result<Inventory, RecoverError> {
+    let secret = config.secret.load().map_err(StartError::from)?;
+    let caller = Caller::untraced(secret.clone()).map_err(StartError::from)?;
+    let mut config = config.clone();
+    config.node_listen = (Ipv4Addr::LOCALHOST, 0).into();
+    let (node, urls) = start_node(&config, secret).await?;
+    let inventory = Inventory::read(&caller, &urls).await;
+    if let Some(node) = node {
+        node.stop.cancel();
+        node.running.stopped().await;
+    }
+    inventory
+}
+
+async fn recover_catalog(catalog: &Path, inventory: Inventory) -> Result<Report, RecoverError> {
+    let (store, origin) = choose_catalog::open(catalog).await?;
+    let report = mend(&store, &SqliteJournal::new(store.clone()), inventory, origin).await;
+    store.close().await;
+    let mut report = report?;
+    if origin != Origin::Current {
+        report.replaced = choose_catalog::replace(catalog)?;
+    }
+    Ok(report)
+}
+
+async fn mend(
+    store: &Store,
+    journal: &dyn Journal,
+    inventory: Inventory,
+    origin: Origin,
+) -> Result<Report, RecoverError> {
+    let records = mend_records::Records { store, journal };
+    records.mend(inventory, Report::new(origin)).await
+}

@@ -1,0 +1,70 @@
+//! Tells the operator what a recovery has done.
+
+use std::{fmt, path::PathBuf};
+
+use jiff::Timestamp;
+use triton_api::VideoId;
+
+/// The records with which a recovery began.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Origin {
+    /// The catalog was good, or the records are in etcd.
+    Current,
+    /// A copy of this time.
+    Copy(Timestamp),
+    /// There was no good copy.
+    Nothing,
+}
+
+#[derive(Debug)]
+pub(super) struct Report {
+    pub(super) origin: Origin,
+    /// The number of originals that became private videos.
+    pub(super) adopted: u64,
+    /// Videos whose original lacks a part.
+    pub(super) incomplete: Vec<VideoId>,
+    pub(super) was_migrating: bool,
+    /// The folder with the former catalog.
+    pub(super) replaced: Option<PathBuf>,
+}
+
+impl Report {
+    pub(super) fn new(origin: Origin) -> Self {
+        Self { origin, adopted: 0, incomplete: Vec::new(), was_migrating: false, replaced: None }
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.origin {
+            Origin::Current => writeln!(f, "The metadata is not damaged, and stays in use.")?,
+            Origin::Copy(time) => writeln!(
+                f,
+                "The catalog is now its copy of {} UTC. All sessions have ended.\nWarning: later changes are undone, \
+                 revocations too. Check removed people, changed passwords, revoked tokens, ended links and who may \
+                 watch each video.",
+                time.strftime("%Y-%m-%d %H:%M:%S")
+            )?,
+            Origin::Nothing => writeln!(
+                f,
+                "There is no good copy of the catalog. The new one has no accounts, titles or links. If you have a \
+                 backup, `tritonctl backup restore` brings them back in a new installation."
+            )?,
+        }
+        if let Some(folder) = &self.replaced {
+            writeln!(f, "The former catalog is kept in {}.", folder.display())?;
+        }
+        match self.adopted {
+            0 => writeln!(f, "No original needed a new video.")?,
+            1 => writeln!(f, "1 original became a private video, which administrators can watch and share.")?,
+            many => writeln!(f, "{many} originals became private videos, which administrators can watch and share.")?,
+        }
+        for id in &self.incomplete {
+            writeln!(f, "Warning: a part of the original of {id} is missing. Only the bytes before it are used.")?;
+        }
+        if self.was_migrating {
+            writeln!(f, "Warning: a rebalance was running. Repeat your last `tritonctl node` command.")?;
+        }
+        writeln!(f, "You can start web-svc now.")
+    }
+}

@@ -1,0 +1,21 @@
+//! The service's side of backups and restores. `tritonctl` has the other side: it reads and writes the destination.
+
+mod backup_routes;
+mod restore_records;
+mod restore_routes;
+pub(super) mod video_files;
+
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::TransferState;
+
+pub(super) fn routes() -> OpenApiRouter<TransferState> {
+    OpenApiRouter::new()
+        .routes(routes!(backup_routes::begin))
+        .routes(routes!(backup_routes::records))
+        .routes(routes!(backup_routes::blob))
+        .routes(routes!(backup_routes::report))
+        .routes(routes!(restore_routes::begin))
+        .routes(routes!(restore_routes::blobs))
+        .routes(routes!(restore_routes::records))
+}

@@ -1,0 +1,157 @@
+//! Writes the records of a backup: first the videos, as far as their files are here, then the people.
+
+use std::collections::HashSet;
+
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::{Value, value::to_raw_value};
+use triton_api::{
+    BlobKey, Generation, ProblemType, RecordKind,
+    metadata::MetadataRecord,
+    rest::{
+        backup::{BackupFile, Restored},
+        video::VideoState,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey},
+    records::{CaptionRecord, Published, RestoreRecord, VideoRecord},
+};
+
+use crate::{
+    app::App,
+    transfer::{batch::Batch, error::ImportError, import, spool::Spool},
+    videos::backlog,
+};
+
+/// Records that exist stay as they are, so an interrupted restore can be repeated.
+pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord) -> Result<Restored, ApiError> {
+    let files = check(app, spool).await?;
+    let mut restored = Restored::default();
+    for admits_people in [false, true] {
+        let (mut records, mut batch) = (spool.records().await?, Batch::default());
+        while let Some(record) = records.next().await.map_err(ImportError::from)? {
+            if RecordKind::of(&record.key).admits_people() == admits_people
+                && let Some(record) = files.adapt(record, &mut restored)?
+                && is_needed(app, &record).await?
+            {
+                if !batch.fits(&record) {
+                    write(app, &mut batch).await?;
+                }
+                batch.push(record);
+            }
+        }
+        write(app, &mut batch).await?;
+    }
+    // This is one change, because the user of a laptop loses the right to restore with it.
+    let end = app.accounts.protection().await?.unwrap_or_default();
+    let finished = RestoreRecord { finished: true, ..restore };
+    app.journal.commit(end.put(RecordKey::restore(), Expect::Anything, &finished)?).await?;
+    tracing::info!(restored.videos, restored.videos_to_encode, restored.people, "a backup was restored");
+    Ok(restored)
+}
+
+/// Checks every record before the first one is written.
+async fn check(app: &App, spool: &mut Spool) -> Result<RestoredFiles, ImportError> {
+    let (mut files, mut records) = (RestoredFiles::default(), spool.records().await?);
+    while let Some(record) = records.next().await? {
+        let key = RecordKey::from_stored(record.key.clone());
+        import::check_value(&key, &record.value)?;
+        if let Some(feature) = import::feature_of(&record) {
+            app.membership.require(feature)?;
+        }
+        if key.kind() == RecordKind::BackupFile {
+            files.add(read(&record)?);
+        }
+    }
+    Ok(files)
+}
+
+/// The files whose blobs are here.
+#[derive(Debug, Default)]
+struct RestoredFiles {
+    /// The first blobs of originals, uploaded captions and chosen posters.
+    uploaded: HashSet<BlobKey>,
+    /// The generations with all their files, as `VIDEO/GENERATION`.
+    generations: HashSet<String>,
+}
+
+impl RestoredFiles {
+    fn add(&mut self, file: BackupFile) {
+        if file.is_encoded {
+            self.generations.insert(generation_in(file.first.as_str()));
+        } else {
+            self.uploaded.insert(file.first);
+        }
+    }
+
+    /// The record as it has to be written here, or `None` if its content is missing.
+    fn adapt(&self, record: MetadataRecord, restored: &mut Restored) -> Result<Option<MetadataRecord>, ApiError> {
+        let kind = RecordKind::of(&record.key);
+        restored.people += u64::from(kind == RecordKind::User);
+        if kind == RecordKind::Video {
+            let Some(video) = self.adapt_video(read(&record)?) else { return Ok(None) };
+            restored.videos += 1;
+            restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
+            return Ok(Some(MetadataRecord { value: to_raw_value(&video).map_err(ApiError::internal)?, ..record }));
+        }
+        let is_of_generation = matches!(kind, RecordKind::Plan | RecordKind::Track);
+        let is_missing = is_of_generation && !self.generations.contains(&generation_in(&record.key));
+        Ok((!is_missing && kind != RecordKind::BackupFile).then_some(record))
+    }
+
+    fn adapt_video(&self, mut video: VideoRecord) -> Option<VideoRecord> {
+        let (id, has) = (video.id, |key: Option<BlobKey>| key.is_some_and(|key| self.uploaded.contains(&key)));
+        if !has(Some(VideoRecord::original_part(id, 0))) {
+            return None;
+        }
+        video.captions.retain(|caption| has(CaptionRecord::blob(id, Generation::new(0), &caption.file)));
+        video.chosen_poster.take_if(|name| !has(VideoRecord::chosen_poster_blob(id, name)));
+        let is_missing =
+            |published: &mut Published| !self.generations.contains(&format!("{id}/{}", published.generation));
+        let was_playing = video.published.take_if(is_missing).is_some();
+        if was_playing || matches!(video.state, VideoState::Queued | VideoState::Processing) {
+            backlog::add(&mut video);
+        }
+        Some(video)
+    }
+}
+
+/// The second and third part of the key of a blob, a plan or a track.
+fn generation_in(key: &str) -> String {
+    key.split('/').skip(1).take(2).collect::<Vec<_>>().join("/")
+}
+
+fn read<T: DeserializeOwned>(record: &MetadataRecord) -> Result<T, ImportError> {
+    serde_json::from_str(record.value.get()).map_err(|error| ImportError::NotUnderstood {
+        key: RecordKey::from_stored(record.key.clone()),
+        reason: error.to_string(),
+    })
+}
+
+async fn is_needed(app: &App, record: &MetadataRecord) -> Result<bool, ApiError> {
+    let key = RecordKey::from_stored(record.key.clone());
+    if key.kind() == RecordKind::UserName
+        && let Some(here) = app.store.get::<Value>(&key).await?
+        && here.value != read::<Value>(record)?
+    {
+        let detail = "Somebody created an account here during the restore, with a user name from the backup. Start \
+                      web-svc with a new data directory, and restore again.";
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    }
+    // An empty installation can have settings, which those of the backup replace.
+    Ok(key.kind() == RecordKind::Site || app.store.get::<IgnoredAny>(&key).await?.is_none())
+}
+
+async fn write(app: &App, batch: &mut Batch) -> Result<(), ApiError> {
+    let records = batch.take();
+    if records.is_empty() {
+        return Ok(());
+    }
+    let mut change = Change::new();
+    for MetadataRecord { key, value } in records {
+        let expect = if RecordKind::of(&key) == RecordKind::Site { Expect::Anything } else { Expect::Absent };
+        change = change.put(RecordKey::from_stored(key), expect, &value)?;
+    }
+    Ok(app.journal.commit(change).await.map(drop)?)
+}

@@ -1,0 +1,141 @@
+//! Divides the blobs of a video into the files of a backup.
+
+use std::{collections::BTreeMap, path::Path};
+
+use triton_api::{
+    BlobHash, BlobKey, Generation, RecordKind,
+    rest::{
+        backup::{BackupFile, BackupQuery, NumberedBlobs},
+        video::VideoState,
+    },
+};
+use triton_media::INIT_FILE;
+use triton_metadata::{
+    journal::RecordKey,
+    records::{CaptionRecord, PART_BYTES, Published, RENDITIONS_MAX, TrackRecord, VideoRecord},
+    store::{Snapshot, StoreError},
+};
+
+use crate::jobs::stills_job::{CUES, SPRITE};
+
+/// The maximum length of the extension that an original keeps.
+const EXTENSION_BYTES_MAX: usize = 8;
+
+/// The files of a video with the keys of their records. An unfinished upload has none.
+pub(in crate::transfer) async fn of(
+    snapshot: &mut Snapshot,
+    video: &VideoRecord,
+    query: BackupQuery,
+) -> Result<BTreeMap<RecordKey, BackupFile>, StoreError> {
+    if video.state == VideoState::Uploading {
+        return Ok(BTreeMap::new());
+    }
+    let mut files = uploaded(video);
+    let is_wanted = |published: &&Published| query.renditions && published.growing_since.is_none();
+    if let Some(published) = video.published.as_ref().filter(is_wanted) {
+        let prefix = RecordKey::tracks_prefix(video.id, published.generation);
+        let tracks = snapshot.list::<TrackRecord>(&prefix, "", RENDITIONS_MAX).await?;
+        files.extend(tracks.iter().filter_map(|(_, track)| rendition(video, published.generation, track)));
+        files.extend(stills_and_captions(video, published));
+    }
+    let key = |file: &BackupFile| RecordKey::from_stored(format!("{}/{}", RecordKind::BackupFile.name(), file.path));
+    Ok(files.into_iter().map(|file| (key(&file), file)).collect())
+}
+
+/// The original, the uploaded captions and the chosen poster.
+fn uploaded(video: &VideoRecord) -> Vec<BackupFile> {
+    let (id, len_bytes) = (video.id, video.original.len_bytes);
+    let last = video.original.parts().saturating_sub(1);
+    let original = BackupFile {
+        len_bytes_min: len_bytes,
+        blob_bytes_max: len_bytes.min(PART_BYTES),
+        further: Some(NumberedBlobs { prefix: format!("v/{id}/0/original-"), digits: 6, suffix: String::new(), last }),
+        ..single(video, &original_name(&video.original.file_name), VideoRecord::original_part(id, 0))
+    };
+    let captions = video.captions.iter().filter_map(|CaptionRecord { file, .. }| {
+        Some(single(video, &format!("captions/{file}"), CaptionRecord::blob(id, Generation::new(0), file)?))
+    });
+    let poster = video.chosen_poster.iter().filter_map(|name| {
+        Some(single(video, &format!("posters/{name}.jpg"), VideoRecord::chosen_poster_blob(id, name)?))
+    });
+    std::iter::once(original).chain(captions).chain(poster).collect()
+}
+
+/// Only the extension is kept, because some file systems change or refuse other characters.
+fn original_name(file_name: &str) -> String {
+    let extension = Path::new(file_name).extension().and_then(|extension| extension.to_str()).unwrap_or_default();
+    let is_plain = extension.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    if is_plain && (1..=EXTENSION_BYTES_MAX).contains(&extension.len()) {
+        format!("original.{}", extension.to_ascii_lowercase())
+    } else {
+        "original".to_owned()
+    }
+}
+
+/// The init segment and all segments, which together are an MP4 file.
+fn rendition(video: &VideoRecord, generation: Generation, track: &TrackRecord) -> Option<BackupFile> {
+    let (name, sizes) = (track.name.as_str(), track.segments.iter().map(|(_, bytes)| *bytes));
+    // After a restore, the number of a generation can come again with other content.
+    let hash = BlobHash::of(&sizes.clone().flat_map(u64::to_le_bytes).collect::<Vec<u8>>()).to_string();
+    let path = format!("encoded/{generation}/{name}-{hash:.8}.mp4");
+    let (prefix, last) = (format!("v/{}/{generation}/{name}/seg-", video.id), track.segments.len() as u64);
+    Some(BackupFile {
+        is_encoded: true,
+        len_bytes_min: sizes.clone().sum(),
+        blob_bytes_max: sizes.max().unwrap_or(0),
+        further: Some(NumberedBlobs { prefix, digits: 5, suffix: ".m4s".to_owned(), last }),
+        ..single(video, &path, VideoRecord::media_file(video.id, generation, name, INIT_FILE)?)
+    })
+}
+
+fn stills_and_captions(video: &VideoRecord, published: &Published) -> Vec<BackupFile> {
+    let (id, generation) = (video.id, published.generation);
+    let stills = [("poster.jpg", published.poster), (SPRITE, published.storyboard), (CUES, published.storyboard)];
+    let stills = stills.into_iter().filter(|(_, exists)| *exists);
+    let stills = stills.map(|(name, _)| (name.to_owned(), VideoRecord::still_file(id, generation, name)));
+    let captions = published.captions.iter().filter_map(|CaptionRecord { file, .. }| {
+        Some((format!("captions/{file}"), CaptionRecord::blob(id, generation, file)?))
+    });
+    let file =
+        |(name, key)| BackupFile { is_encoded: true, ..single(video, &format!("encoded/{generation}/{name}"), key) };
+    stills.chain(captions).map(file).collect()
+}
+
+/// A file with one blob. `name` is its path in the folder of the video.
+fn single(video: &VideoRecord, name: &str, first: BlobKey) -> BackupFile {
+    BackupFile {
+        video_id: video.id,
+        title: video.title.clone(),
+        path: format!("videos/{}/{name}", video.id),
+        is_encoded: false,
+        len_bytes_min: 0,
+        blob_bytes_max: 0,
+        first,
+        further: None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use triton_api::VideoId;
+
+    use super::*;
+
+    #[test]
+    fn original_has_all_its_parts() {
+        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
+        for (len_bytes, parts) in [(1, 1), (PART_BYTES, 1), (2 * PART_BYTES + 1, 3)] {
+            video.original.len_bytes = len_bytes;
+            let expected: Vec<BlobKey> = (0..parts).map(|part| VideoRecord::original_part(video.id, part)).collect();
+            assert_eq!(uploaded(&video)[0].blobs().collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn original_keeps_only_a_plain_extension() {
+        assert_eq!(original_name("Übung 3.final.MOV"), "original.mov");
+        for name in ["", "a", "a.", ".mp4", "a.mp4/../..", "a.mp#1", "a.vidéo", "a.verylongending"] {
+            assert_eq!(original_name(name), "original", "{name}");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! The backlog: videos that are queued without a plan, after a restore or a recovery.
+//!
+//! The leader begins one whenever no other job waits, so new uploads never queue behind a whole library. A video that
+//! somebody opens begins at once.
+
+use std::{
+    collections::HashSet,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
+
+use jiff::Timestamp;
+use serde::de::IgnoredAny;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+use triton_api::{
+    VideoId,
+    rest::video::{FailureCause, VideoState},
+};
+use triton_http::{ApiError, background::BackgroundWork};
+use triton_media::{PipelineError, Plan};
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey},
+    records::{JobRecord, VideoRecord},
+};
+
+use super::{edit, generation};
+use crate::{app::App, uploads::UploadError};
+
+/// The time between two checks while there is a backlog, and while there is none.
+const BUSY_INTERVAL: Duration = Duration::from_millis(250);
+const IDLE_INTERVAL: Duration = Duration::from_secs(2);
+/// The time after which videos that could not begin are tried again.
+const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+/// The number of videos that one process examines at once.
+const BEGINNING_MAX: usize = 16;
+
+/// Puts a video into the backlog. Its current generation must have no plan.
+pub(crate) fn add(video: &mut VideoRecord) {
+    // A generation that plays keeps its plan, so the video needs another number.
+    if video.published.as_ref().is_some_and(|published| published.generation == video.generation) {
+        video.generation = video.generation.next();
+    }
+    (video.state, video.reason, video.cause, video.receiving_process) = (VideoState::Queued, None, None, None);
+}
+
+/// The videos of the backlog that this process is about to begin.
+#[derive(Debug, Clone, Default)]
+pub struct Beginning(Arc<Mutex<HashSet<VideoId>>>);
+
+/// Removes a video from [`Beginning`] when it is dropped.
+struct Claim(Beginning, VideoId);
+
+impl Beginning {
+    fn claim(&self, id: VideoId) -> Option<Claim> {
+        let mut ids = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        (ids.len() < BEGINNING_MAX && ids.insert(id)).then(|| Claim(self.clone(), id))
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.0.0.lock().unwrap_or_else(PoisonError::into_inner).remove(&self.1);
+    }
+}
+
+/// Begins a video that somebody wants to watch, if it is in the backlog.
+pub(crate) fn hurry(app: &App, video: &VideoRecord) {
+    if video.state == VideoState::Queued
+        && let Some(claim) = app.beginning.claim(video.id)
+    {
+        let worker = app.clone();
+        app.uploads.tasks.spawn(async move { begin(&worker, claim).await });
+    }
+}
+
+/// Begins the videos of the backlog, the newest first. Only the leader runs this.
+pub(crate) struct Backlog {
+    app: App,
+    pause: Duration,
+    /// Videos that could not begin. They must not block the others.
+    postponed: HashSet<VideoId>,
+    last_attempt: Instant,
+}
+
+impl Backlog {
+    pub(crate) fn new(app: App) -> Self {
+        Self { app, pause: Duration::ZERO, postponed: HashSet::new(), last_attempt: Instant::now() }
+    }
+
+    async fn begin_next(&mut self) -> Result<(), ApiError> {
+        let store = &self.app.store;
+        if !store.runnable_jobs(Timestamp::now(), JobRecord::EXTRA_PRIORITY, 1).await?.is_empty() {
+            return Ok(());
+        }
+        let limit = u32::try_from(self.postponed.len() + 1).unwrap_or(u32::MAX);
+        let next = store.videos_without_plan(limit).await?.into_iter().find(|id| !self.postponed.contains(id));
+        self.pause = if next.is_some() { BUSY_INTERVAL } else { IDLE_INTERVAL };
+        if next.is_none() && self.last_attempt.elapsed() > RETRY_INTERVAL {
+            self.postponed.clear();
+        }
+        if let Some(claim) = next.and_then(|id| self.app.beginning.claim(id)) {
+            if !begin(&self.app, claim).await {
+                self.postponed.extend(next);
+            }
+            self.last_attempt = Instant::now();
+        }
+        Ok(())
+    }
+}
+
+impl BackgroundWork for Backlog {
+    const NAME: &'static str = "begin restored videos";
+
+    async fn wait(&mut self) {
+        sleep(self.pause.max(BUSY_INTERVAL)).await;
+    }
+
+    async fn work(&mut self, _: &CancellationToken) {
+        if let Err(error) = self.begin_next().await {
+            self.pause = IDLE_INTERVAL;
+            tracing::warn!(?error, "cannot look for videos that wait for their encoding");
+        }
+    }
+}
+
+/// Returns false if the video has to be tried again.
+async fn begin(app: &App, claim: Claim) -> bool {
+    let begun = Box::pin(try_begin(app, claim.1)).await;
+    begun.inspect_err(|error| tracing::warn!(video.id = %claim.1, ?error, "cannot begin to encode a video yet")).is_ok()
+}
+
+async fn try_begin(app: &App, id: VideoId) -> Result<(), ApiError> {
+    let video = app.store.video(id).await?.map(|video| video.value);
+    let Some(video) = video.filter(|video| video.state == VideoState::Queued) else { return Ok(()) };
+    if app.store.get::<IgnoredAny>(&RecordKey::plan(id, video.generation)).await?.is_some() {
+        return Ok(());
+    }
+    // Browsers may have cached the segments of the former generation, so the new one needs its own number.
+    let next = video.generation.next();
+    let failure = match make_plan(app, &video).await {
+        Ok(plan) => write_jobs(app, &video, &plan).await.map(|()| None)?,
+        Err(error) if error.is_permanent() => Some(error.to_string()),
+        Err(error) => return Err(UploadError::from(error).into()),
+    };
+    let switched = edit(app, id, |record, _| {
+        // Otherwise another process was faster.
+        if (record.state, record.generation) == (video.state, video.generation) {
+            record.generation = next;
+            if failure.is_some() {
+                (record.state, record.cause) = (VideoState::Failed, Some(FailureCause::File));
+                record.reason.clone_from(&failure);
+            }
+        }
+        Ok(())
+    });
+    match switched.await {
+        Err(_) if app.store.video(id).await?.is_none() => Ok(generation::discard(app, id, next).await?),
+        switched => switched.map(drop),
+    }
+}
+
+async fn make_plan(app: &App, video: &VideoRecord) -> Result<Plan, PipelineError> {
+    let source = app.sources.open(video.id, video.original.len_bytes);
+    let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
+    app.pipeline.plan(info, source.source(), &app.shutdown).await
+}
+
+/// Writes the next generation. If two processes with different settings do this at once, the first plan counts.
+async fn write_jobs(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
+    let (key, next) = (RecordKey::plan(video.id, video.generation.next()), video.generation.next());
+    match app.journal.commit(Change::new().put(key.clone(), Expect::Absent, plan)?).await {
+        Ok(_) | Err(JournalError::Conflict { .. }) => {}
+        Err(error) => return Err(error.into()),
+    }
+    let stored = app.store.get::<Plan>(&key).await?.ok_or_else(|| super::not_found(video.id))?;
+    Ok(generation::prepare(app, video.id, next, &stored.value).await?)
+}
