@@ -6,6 +6,7 @@ use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
 use reqwest::Url;
 
+use crate::backup::BackupArguments;
 use crate::commands::{
     cluster_command::ClusterCommand, job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand,
     rebalance_command::RebalanceCommand, token_command::TokenCommand, user_command::UserCommand,
@@ -22,7 +23,7 @@ Exit codes:
 
 /// Operate a TritonTube installation: storage nodes, rebalancing, videos, jobs
 #[derive(Debug, Parser)]
-#[command(name = "tritonctl", version = triton_version::version!(), after_help = EXIT_CODES, after_long_help = EXIT_CODES)]
+#[command(name = "tritonctl", version, after_help = EXIT_CODES, after_long_help = EXIT_CODES)]
 pub(crate) struct Arguments {
     #[command(flatten)]
     pub(crate) connection: Connection,
@@ -61,6 +62,8 @@ pub(crate) enum Command {
     /// Show an overview of the cluster
     #[command(subcommand)]
     Cluster(ClusterCommand),
+    /// Back up everything while the service runs: create, list, verify, prune, restore
+    Backup(BackupArguments),
     /// Export all metadata to a file, or import it into another installation
     #[command(subcommand)]
     Metadata(MetadataCommand),
@@ -153,6 +156,10 @@ mod tests {
             "metadata import metadata.jsonl",
             "metadata import - --node http://10.0.0.10:8090 --node http://10.0.0.11:8090",
             "metadata import metadata.jsonl --without-nodes",
+            "backup create /mnt/backup --renditions --recheck --take-over",
+            "backup verify s3://bucket/prefix 3 --instance-credentials",
+            "backup prune /mnt/backup --keep 7 --force",
+            "backup restore /mnt/backup 3 --skip-damaged",
             "user list",
             "user add anna --role admin --password-file x",
             "user add ben --group staff --group board --display-name Ben",
@@ -195,6 +202,9 @@ mod tests {
             "metadata export",
             "metadata import x --node nonsense",
             "metadata import x --node http://h:1 --without-nodes",
+            "backup prune x",
+            "backup prune x --keep 0",
+            "backup restore x newest",
             "user add",
             "user set ben",
             "user set ben --disable --enable",

@@ -1,6 +1,7 @@
 //! `tritonctl`: the operator's command line for TritonTube.
 
 mod args;
+mod backup;
 mod commands;
 mod completions;
 mod connection;

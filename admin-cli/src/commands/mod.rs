@@ -14,7 +14,7 @@ mod upload_command;
 pub(crate) mod user_command;
 pub(crate) mod video_command;
 
-use crate::{args::Command, completions, connection::Session, failure::Failure};
+use crate::{args::Command, backup, completions, connection::Session, failure::Failure};
 
 pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failure> {
     match command {
@@ -23,6 +23,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Video(command) => video_command::run(session, command).await,
         Command::Job(command) => job_command::run(session, command).await,
         Command::Cluster(command) => cluster_command::run(session, command).await,
+        Command::Backup(arguments) => backup::run(session, arguments).await,
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,

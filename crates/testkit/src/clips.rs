@@ -1,6 +1,7 @@
 //! Creates clips with the real ffmpeg, and uses it to check playable media.
 
 use std::{
+    io::{Read as _, Write as _},
     path::{Path, PathBuf},
     process::Command,
     time::SystemTime,
@@ -22,6 +23,21 @@ pub fn clip(dir: &Path, name: &str, seconds: u32, size: &str) -> PathBuf {
 /// If ffmpeg fails.
 pub fn recorded_clip(dir: &Path, name: &str, seconds: u32, size: &str) -> PathBuf {
     encoded_clip(dir, name, seconds, size, "-preset veryfast -g 60 -maxrate 4M -bufsize 8M")
+}
+
+/// Creates a clip of one second that is `padding_bytes` longer than necessary, so that a large original costs little
+/// encoding. The padding depends on `name`.
+///
+/// # Panics
+///
+/// If ffmpeg fails.
+pub fn padded_clip(dir: &Path, name: &str, padding_bytes: u32) -> PathBuf {
+    let path = clip(dir, name, 1, "160x90");
+    let mut file = std::fs::File::options().append(true).open(&path).unwrap();
+    file.write_all(&[(padding_bytes + 8).to_be_bytes(), *b"free"].concat()).unwrap();
+    let padding = blake3::Hasher::new().update(name.as_bytes()).finalize_xof();
+    std::io::copy(&mut padding.take(padding_bytes.into()), &mut file).unwrap();
+    path
 }
 
 fn encoded_clip(dir: &Path, name: &str, seconds: u32, size: &str, options: &str) -> PathBuf {

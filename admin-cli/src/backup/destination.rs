@@ -1,0 +1,174 @@
+//! The directory or the prefix in S3 that contains backups. Every write is atomic and durable.
+
+use std::{fmt, fs, io, path::PathBuf, sync::Arc};
+
+use futures_util::TryStreamExt as _;
+use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, local::LocalFileSystem, path::Path};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::value::RawValue;
+use triton_api::BlobHash;
+use uuid::Uuid;
+
+use super::s3;
+use crate::failure::Failure;
+
+/// The folder with the records of each backup.
+pub(super) const BACKUPS: &str = "backups";
+/// The folder with the files of the videos, which all backups share.
+pub(super) const VIDEOS: &str = "videos";
+/// The file that names the installation to which the destination belongs.
+const OWNER: &str = "tritontube-backup.json";
+/// The version of the layout that this program writes, and the newest one that it reads.
+const VERSION: u32 = 1;
+/// The longest JSON file. The sums of an original with a million parts fit.
+const JSON_BYTES_MAX: u64 = 160 * 1024 * 1024;
+
+#[derive(Debug)]
+pub(super) struct Destination {
+    pub(super) store: Arc<dyn ObjectStore>,
+    /// `None` for S3.
+    pub(super) dir: Option<PathBuf>,
+    name: String,
+}
+
+/// The result of reading a JSON file.
+#[derive(Debug)]
+pub(super) enum Found<T> {
+    Good(T),
+    Damaged,
+    Missing,
+}
+
+/// A JSON file that contains the hash of its own content.
+#[derive(Serialize, Deserialize)]
+struct Sealed<'a> {
+    blake3: String,
+    #[serde(borrow)]
+    content: &'a RawValue,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Owner {
+    v: u32,
+    pub(super) installation: Uuid,
+}
+
+impl Destination {
+    /// With `create`, a missing directory is created, but not its parent: that may be a disk that is not mounted.
+    pub(super) fn open(name: &str, instance_credentials: bool, create: bool) -> Result<Self, Failure> {
+        if let Some(place) = name.strip_prefix("s3://") {
+            return Ok(Self { store: s3::open(place, instance_credentials)?, dir: None, name: name.to_owned() });
+        }
+        if name.is_empty() || name.contains("://") {
+            return Err(Failure::Usage(format!("`{name}` is neither a directory nor s3://bucket/prefix.")));
+        }
+        let unusable = |cause: &dyn fmt::Display| Failure::Failed(format!("Cannot use the directory {name}: {cause}."));
+        if create && let Err(error) = fs::create_dir(name) {
+            match error.kind() {
+                io::ErrorKind::AlreadyExists => {}
+                io::ErrorKind::NotFound => {
+                    return Err(Failure::Failed(format!("The parent of {name} does not exist. Is the disk mounted?")));
+                }
+                _ => return Err(unusable(&error)),
+            }
+        }
+        let dir = fs::read_dir(name).and_then(|_| fs::canonicalize(name)).map_err(|error| unusable(&error))?;
+        let store = LocalFileSystem::new_with_prefix(&dir).map_err(|error| unusable(&error))?;
+        let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
+        Ok(Self { store, name: dir.display().to_string(), dir: Some(dir) })
+    }
+
+    /// The installation to which the destination belongs.
+    ///
+    /// # Errors
+    /// Refuses the backups of a newer version.
+    pub(super) async fn owner(&self) -> Result<Found<Owner>, Failure> {
+        match self.read_json::<Owner>(&OWNER.into()).await? {
+            Found::Good(owner) if owner.v > VERSION => Err(Failure::Failed(format!(
+                "A newer version of TritonTube wrote the backups in {self}: use that version."
+            ))),
+            found => Ok(found),
+        }
+    }
+
+    pub(super) async fn set_owner(&self, installation: Uuid) -> Result<(), Failure> {
+        self.write_json(&OWNER.into(), &Owner { v: VERSION, installation }).await
+    }
+
+    pub(super) async fn read_json<T: DeserializeOwned>(&self, path: &Path) -> Result<Found<T>, Failure> {
+        let file = match self.store.get(path).await {
+            Err(object_store::Error::NotFound { .. }) => return Ok(Found::Missing),
+            file => file.map_err(|error| self.failed("read", &error))?,
+        };
+        if file.meta.size > JSON_BYTES_MAX {
+            return Ok(Found::Damaged);
+        }
+        let bytes = file.bytes().await.map_err(|error| self.failed("read", &error))?;
+        Ok(unseal(&bytes).map_or(Found::Damaged, Found::Good))
+    }
+
+    pub(super) async fn write_json(&self, path: &Path, content: &impl Serialize) -> Result<(), Failure> {
+        let bytes = seal(content).map_err(|error| self.failed("write to", &error))?;
+        self.store.put(path, bytes.into()).await.map(drop).map_err(|error| self.failed("write to", &error))
+    }
+
+    /// All files in a folder and its subfolders.
+    pub(super) async fn list(&self, folder: &Path) -> Result<Vec<ObjectMeta>, Failure> {
+        self.store.list(Some(folder)).try_collect().await.map_err(|error| self.failed("list", &error))
+    }
+
+    /// Deletes a file, if it exists.
+    pub(super) async fn delete(&self, path: &Path) -> Result<(), Failure> {
+        match self.store.delete(path).await {
+            Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),
+            Err(error) => Err(self.failed("delete in", &error)),
+        }
+    }
+
+    /// Describes a failed operation with its innermost cause.
+    pub(super) fn failed(&self, verb: &str, error: &(dyn std::error::Error + 'static)) -> Failure {
+        let cause = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string();
+        // S3 servers answer with a document, of which one element is meant for people.
+        let message = cause.split_once("<Message>").and_then(|(_, rest)| rest.split_once("</Message>"));
+        let cause = message.map_or(cause.as_str(), |(message, _)| message).trim_end_matches('.');
+        let advice = if self.dir.is_none() { " Check the bucket and the AWS_* variables." } else { "" };
+        Failure::Failed(format!("Cannot {verb} {self}: {cause}.{advice}"))
+    }
+}
+
+impl fmt::Display for Destination {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+fn seal(content: &impl Serialize) -> serde_json::Result<Vec<u8>> {
+    let content = serde_json::value::to_raw_value(content)?;
+    serde_json::to_vec(&Sealed { blake3: BlobHash::of(content.get().as_bytes()).to_string(), content: &content })
+}
+
+fn unseal<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+    let Sealed { blake3, content } = serde_json::from_slice(bytes).ok()?;
+    let is_whole = blake3 == BlobHash::of(content.get().as_bytes()).to_string();
+    serde_json::from_str(content.get()).ok().filter(|_| is_whole)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    #[test]
+    fn every_flipped_bit_and_every_cut_of_a_json_file_is_found() {
+        let content = json!({"title": "Übung", "blobs": [1, 20]});
+        let file = seal(&content).unwrap();
+        assert_eq!(unseal::<Value>(&file), Some(content));
+        for bit in 0..8 * file.len() {
+            let mut flipped = file.clone();
+            flipped[bit / 8] ^= 1 << (bit % 8);
+            assert_eq!(unseal::<Value>(&flipped), None, "bit {bit}");
+            assert_eq!(unseal::<Value>(&file[..bit / 8]), None);
+        }
+    }
+}

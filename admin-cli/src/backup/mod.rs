@@ -1,0 +1,100 @@
+//! `tritonctl backup`. `docs/backup.md` describes the files in a destination.
+
+mod create;
+mod destination;
+mod lock;
+mod prune;
+mod record_file;
+mod restore;
+mod s3;
+mod stored_file;
+mod summary;
+mod verify;
+mod workload;
+
+use std::num::NonZeroUsize;
+
+use clap::{Args, Subcommand, builder::BoolishValueParser};
+use rustix::{fs::Mode, process::umask};
+
+use self::destination::Destination;
+use crate::{connection::Session, failure::Failure};
+
+#[derive(Debug, Args)]
+pub(crate) struct BackupArguments {
+    #[command(subcommand)]
+    command: BackupCommand,
+    /// Without keys in the `AWS_*` variables, ask the cloud for the credentials of this machine or container
+    #[arg(long, global = true, env = "TRITON_S3_INSTANCE_CREDENTIALS", value_parser = BoolishValueParser::new())]
+    instance_credentials: bool,
+}
+
+#[derive(Debug, Args)]
+struct Place {
+    /// A directory, or `s3://BUCKET/PREFIX` with the keys in `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`
+    #[arg(value_name = "DEST")]
+    destination: String,
+}
+
+#[derive(Debug, Subcommand)]
+enum BackupCommand {
+    /// Back up all records and videos. Only new files are copied, also after an interruption
+    Create {
+        #[command(flatten)]
+        place: Place,
+        #[command(flatten)]
+        options: create::Options,
+    },
+    /// List the backups
+    List(Place),
+    /// Read every byte, and name the videos that are damaged
+    Verify {
+        #[command(flatten)]
+        place: Place,
+        /// The number of one backup [default: all]
+        backup: Option<u64>,
+    },
+    /// Delete old backups, and the files that only they need
+    Prune {
+        #[command(flatten)]
+        place: Place,
+        /// The number of complete backups that stay
+        #[arg(long, value_name = "N")]
+        keep: NonZeroUsize,
+        /// Also if the newest backup lacks most videos of an older one
+        #[arg(long)]
+        force: bool,
+    },
+    /// Restore a backup into an empty installation. Run it again to continue after an interruption
+    Restore {
+        #[command(flatten)]
+        place: Place,
+        /// The number of the backup [default: the newest]
+        backup: Option<u64>,
+        /// Leave out damaged originals, captions and posters instead of stopping
+        #[arg(long)]
+        skip_damaged: bool,
+    },
+}
+
+pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result<(), Failure> {
+    // A backup contains private videos and the hashes of passwords.
+    umask(Mode::RWXG | Mode::RWXO);
+    let open = |place: &Place, create| Destination::open(&place.destination, arguments.instance_credentials, create);
+    match arguments.command {
+        BackupCommand::Create { place, options } => create::run(session, &open(&place, true)?, options).await,
+        BackupCommand::List(place) => summary::show_all(session.output, &open(&place, false)?).await,
+        BackupCommand::Verify { place, backup } => verify::run(session.output, &open(&place, false)?, backup).await,
+        BackupCommand::Prune { place, keep, force } => {
+            prune::run(session.output, &open(&place, false)?, keep, force).await
+        }
+        BackupCommand::Restore { place, backup, skip_damaged } => {
+            restore::run(session, &open(&place, false)?, backup, skip_damaged).await
+        }
+    }
+}
+
+/// A number with its noun, such as "1 video" or "2 videos".
+fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
