@@ -4,7 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh bench
-read -ra services <<<"${WHAT:-storage-svc web-svc}"
+read -ra services <<<"${WHAT:-storage-svc web-svc admin-cli}"
 [[ " ${services[*]} " != *" web-svc "* ]] || scripts/ui.sh
 say "Building"
 packages=(--package triton-bench)

@@ -40,7 +40,7 @@ const fn ratio(id: &'static str, what: &'static str, bound: Bound) -> Goal {
 use Bound::{AtLeast, AtMost};
 
 /// All topics in the order of the report.
-pub(crate) const TOPICS: &[Topic] = &[TRANSCODING, SEARCH, SERVING, READ_COST, WRITES, REBALANCING];
+pub(crate) const TOPICS: &[Topic] = &[TRANSCODING, SEARCH, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
 
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
@@ -56,6 +56,24 @@ const TRANSCODING: Topic = Topic {
         ratio("ladder-cpu", "processor time of all ffmpeg runs / one decode + each encode alone", AtMost(1.1)),
         ratio("followed", "speed of the transcode with 30 event streams / without any", AtLeast(0.9)),
         ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
+    ],
+    remarks: &[],
+};
+
+const BACKUP: Topic = Topic {
+    title: "Backups",
+    method: "The installation has eight originals of 10 to 800 MB, 2 GB in all. The destination is a directory on the \
+             same disk. Both sides read from the page cache.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("backup", "time of the first backup / `cp` and `sync`", AtMost(1.5)),
+        figure("backup-again", "bytes of videos that an unchanged second backup copies", AtMost(0.0), "bytes"),
+        figure(
+            "backup-memory",
+            "peak resident memory of tritonctl in the backup and its restore",
+            AtMost(200.0),
+            "MiB",
+        ),
     ],
     remarks: &[],
 };

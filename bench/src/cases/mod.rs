@@ -1,5 +1,6 @@
 //! The benchmark cases, one file per topic. `CASES` lists them.
 
+mod backup_speed;
 mod durable_put;
 mod followed_video;
 mod ladder_cost;
@@ -71,5 +72,6 @@ pub(crate) const CASES: &[Case] = &[
         what: "searches in 10,000 videos with 1,000,000 spoken lines",
         run: search_speed::million_lines,
     },
+    Case { name: "backup", what: "a backup of 2 GB, and a plain copy", run: backup_speed::two_gigabytes },
     Case { name: "put-memory", what: "memory of a node under 16 PUTs of 64 MiB", run: durable_put::memory },
 ];
