@@ -8,7 +8,12 @@ use triton_cluster::Cluster;
 use triton_http::background::run_counted;
 use triton_metadata::journal::Term;
 
-use crate::{app::App, jobs::reaper::Reaper, videos::{backlog::Backlog, janitor::Janitor}};
+use crate::{
+    app::App,
+    jobs::reaper::Reaper,
+    machines::HealthRecorder,
+    videos::{backlog::Backlog, janitor::Janitor},
+};
 
 /// Leads whenever this process is elected, until `app.shutdown`.
 pub(crate) async fn run(app: App, cluster: Cluster) {
@@ -56,6 +61,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),
     );
 }

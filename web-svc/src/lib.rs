@@ -6,6 +6,7 @@ pub mod config;
 pub mod http;
 pub mod jobs;
 mod leader_tasks;
+mod machines;
 pub mod service;
 mod transfer;
 pub mod uploads;

@@ -31,7 +31,7 @@ use utoipa::openapi::OpenApi;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use self::viewing::{history_routes, search_routes};
-use crate::{access::with_grants_in_paths, app::App, transfer};
+use crate::{access::with_grants_in_paths, app::App, machines, transfer};
 
 /// The service's name in metrics and logs.
 const NAME: &str = "web-svc";
@@ -45,6 +45,7 @@ pub fn service(app: App, cluster: &Cluster, readiness: health_routes::Readiness,
     let (admin, admin_document) = admin_routes()
         .with_state(app.clone())
         .merge(cluster.routes())
+        .merge(machines::routes(app.clone(), cluster.clone()))
         .merge(transfer::routes(app, cluster.clone()))
         .split_for_parts();
     let (service, service_document) = health_routes::routes::<()>(readiness).split_for_parts();
@@ -76,6 +77,7 @@ pub fn openapi() -> OpenApi {
             media_routes().into_openapi(),
             admin_routes().into_openapi(),
             triton_cluster::document(),
+            machines::document(),
             transfer::document(),
             service,
         ],

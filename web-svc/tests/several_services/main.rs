@@ -13,6 +13,7 @@ mod distributed_jobs;
     reason = "shared with the tests of the media crate, which use more of it"
 )]
 mod fixture;
+mod health_verdicts;
 mod installation;
 mod leadership;
 mod moving_upload;

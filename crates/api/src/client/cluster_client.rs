@@ -7,6 +7,7 @@ use crate::{
     NodeId, Page,
     rest::{
         cluster::{Cluster, NewNode, Node, NodeChange, route},
+        health::{self, Health},
         job::Job,
         rebalance::{ApplyRequest, LossQuery, LostBlob, Rebalance, RebalancePlan},
     },
@@ -16,6 +17,11 @@ impl WebClient {
     /// An overview of the cluster.
     pub async fn cluster(&self) -> Result<Cluster, ClientError> {
         self.get(route::CLUSTER).await
+    }
+
+    /// The verdicts about the installation.
+    pub async fn health(&self) -> Result<Health, ClientError> {
+        self.get(health::route::HEALTH).await
     }
 
     /// The storage nodes.

@@ -7,6 +7,7 @@ pub mod caption;
 pub mod cluster;
 pub mod feature;
 pub mod file_notice;
+pub mod health;
 pub mod job;
 pub mod layout;
 mod open_enum;

@@ -2,9 +2,12 @@
 
 use jiff::Timestamp;
 use sqlx::Row;
-use triton_api::{Generation, VideoId};
+use triton_api::{Generation, VideoId, rest::video::VideoState};
 
-use super::{During, Store, StoreError, Stored, decode_row, projection::UNKNOWN_FORMAT};
+use super::{
+    During, Store, StoreError, Stored, decode_row,
+    projection::{UNKNOWN_FORMAT, enum_name},
+};
 use crate::{journal::RecordKey, records::JobRecord};
 
 /// A job with its record's key and revision.
@@ -81,6 +84,13 @@ impl Store {
         let query = query.bind(before.as_millisecond()).bind(UNKNOWN_FORMAT).bind(limit);
         let rows = query.fetch_all(&self.readers).await.during("looking for idle jobs")?;
         Ok(rows.into_iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+
+    /// The number of videos in one state. Jobs cannot tell this, because a restored video waits without any.
+    pub async fn count_videos_in_state(&self, state: VideoState) -> Result<u64, StoreError> {
+        let query = sqlx::query("SELECT COUNT(*) FROM videos WHERE state = ?").bind(enum_name(&state));
+        let row = query.fetch_one(&self.readers).await.during("counting videos")?;
+        Ok(row.get::<i64, _>(0).unsigned_abs())
     }
 
     /// The number of jobs in each state, including zeros.

@@ -1,0 +1,42 @@
+//! The names that administrators give to machines.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use triton_api::{NodeId, ProblemType, UnknownFields, rest::health::MACHINE_NAME_CHARS_MAX};
+use triton_cluster::{Cluster, ClusterError};
+use triton_http::ApiError;
+use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+
+use super::hosts;
+use crate::app::App;
+
+/// The record of the names. They belong to nodes, because the address of a machine can change.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct MachineNames {
+    pub(super) names: BTreeMap<NodeId, String>,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    rest: UnknownFields,
+}
+
+/// Names the machine of a node, and forgets the names of nodes that have left. An empty name removes the name.
+pub(super) async fn rename(app: &App, cluster: &Cluster, id: NodeId, name: &str) -> Result<(), ApiError> {
+    if name.chars().count() > MACHINE_NAME_CHARS_MAX || name.chars().any(char::is_control) {
+        let detail = format!("The name of a machine is one line of at most {MACHINE_NAME_CHARS_MAX} characters.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    let name = name.trim();
+    let hosts = hosts::of(&cluster.nodes().await?).await;
+    let machine = &hosts.get(&id).ok_or(ClusterError::UnknownNode(id))?.address;
+    decide(&*app.journal, || async {
+        let stored = app.store.get::<MachineNames>(&RecordKey::machine_names()).await?;
+        let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
+        let mut record = stored.map(|stored| stored.value).unwrap_or_default();
+        record.names.retain(|id, _| hosts.get(id).is_some_and(|host| host.address != *machine));
+        let nodes = hosts.iter().filter(|(_, host)| host.address == *machine && !name.is_empty());
+        record.names.extend(nodes.map(|(id, _)| (*id, name.to_owned())));
+        Ok(((), Some(Change::new().put(RecordKey::machine_names(), expect, &record)?)))
+    })
+    .await
+}

@@ -1,0 +1,219 @@
+//! Lists the problems of an installation, and advice. `docs/machines.md` has a table of the codes.
+
+use std::cmp::Reverse;
+
+use jiff::Timestamp;
+use triton_api::rest::{
+    cluster::Node,
+    health::{
+        Finding,
+        Severity::{self, Advice, Critical, Good, Warning},
+        VerdictValues, VideoSpace,
+    },
+    layout::NodeState,
+    rebalance::RebalancePhase,
+    storage::DiskState,
+};
+
+use super::{
+    Facts,
+    space::upload_bytes,
+    storage::{NodeGroup, Partition, Storage, is_down, refuses_uploads},
+};
+
+/// A weekly backup stays below this age.
+const BACKUP_DAYS_MAX: u64 = 8;
+/// The time that an administrator gets to add space.
+const SPACE_DAYS_MIN: u64 = 30;
+
+/// All findings, the worst first.
+pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> Vec<Finding> {
+    let mut findings = outages(storage);
+    findings.extend(storage.machines.iter().filter_map(|machine| absence(storage, machine)));
+    findings.extend(storage.machines.iter().flat_map(disk_faults));
+    findings.extend(services(facts));
+    findings.extend(space.days_left.filter(|days| *days <= SPACE_DAYS_MIN).map(space_ending));
+    findings.extend(slowness(storage));
+    findings.extend(backup(facts));
+    findings.extend(videos(facts));
+    findings.extend(unfinished_work(facts));
+    findings.sort_by_key(|finding| Reverse(finding.severity));
+    findings
+}
+
+/// The summary if nothing needs an administrator.
+pub(super) fn all_clear(storage: &Storage<'_>) -> Finding {
+    if let Some(waiting) = slowness(storage) {
+        return waiting;
+    }
+    let copies = |partition: &Partition<'_>| storage.machines_with(partition, |id| storage.serves(partition, id));
+    let copies = storage.partitions.iter().map(copies).min().unwrap_or(0);
+    if storage.survey.layout.next.is_none() && storage.partitions.iter().any(|part| part.copies.needs_repair) {
+        return finding(Good, "repairing", "Everything works", "The machines are completing some copies.");
+    }
+    if copies < 2 {
+        let advice = "Videos are stored on only one machine. If it breaks, only a backup brings them back.";
+        return finding(Good, "one-copy", "Everything works", advice);
+    }
+    let advice = format!("There are {copies} copies of everything, on different machines.");
+    counting(copies as u64, finding(Good, "safe", "Every video is safe", &advice))
+}
+
+/// A node counts only when it is down, because a single missed answer should not raise an alarm.
+fn outages(storage: &Storage<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let is_gone = |partition: &Partition<'_>| partition.replicas.iter().all(|id| storage.node(*id).is_none_or(is_down));
+    if storage.partitions.iter().any(is_gone) {
+        let machines = storage.names(|node| is_down(node) && node.partitions > 0);
+        let advice = format!("Their copies are on machines that do not answer. Bring back {}.", machines.join(", "));
+        findings.push(naming(machines, finding(Critical, "videos-unavailable", "Some videos do not play", &advice)));
+    }
+    let is_blocked = |node: &Node| is_down(node) || refuses_uploads(node);
+    if !storage.accepts_uploads(|node| !is_blocked(node)) {
+        let machines = storage.names(|node| is_blocked(node) && node.state == NodeState::Active);
+        let advice = format!("Too few machines can store new videos. Check {}.", machines.join(", "));
+        findings.push(naming(machines, finding(Critical, "uploads-fail", "Uploads fail", &advice)));
+    }
+    findings
+}
+
+fn absence(storage: &Storage<'_>, machine: &NodeGroup<'_>) -> Option<Finding> {
+    let node = machine.nodes.iter().filter(|node| is_down(node)).max_by_key(|node| node.partitions)?;
+    let name = &machine.name;
+    let text = format!("{name} does not answer");
+    let found = match (node.partitions, node.state) {
+        (0, NodeState::Draining) => {
+            finding(Advice, "machine-unused", &text, "It gets no new videos. If it was empty, you can remove it.")
+        }
+        (0, NodeState::Down) => {
+            let advice = "The other machines have made new copies. Bring it back, or remove it for good.";
+            finding(Warning, "machine-replaced", &format!("{name} is out of use"), advice)
+        }
+        _ => {
+            let at = replacement_time(storage, node);
+            let later = at.map(|at| at.strftime(" From %F %R UTC, the other machines make new copies.").to_string());
+            let advice = format!("Check that it is on, connected, and runs storage-svc.{}", later.unwrap_or_default());
+            let values = VerdictValues { at, ..VerdictValues::default() };
+            Finding { values, ..finding(Warning, "machine-away", &text, &advice) }
+        }
+    };
+    Some(naming(vec![name.clone()], found))
+}
+
+/// The time at which other nodes take over, if there are enough of them and each partition has another copy.
+fn replacement_time(storage: &Storage<'_>, away: &Node) -> Option<Timestamp> {
+    let survey = storage.survey;
+    let replicas = usize::from(survey.layout.current.replicas);
+    let (down, up): (Vec<_>, Vec<_>) =
+        survey.nodes.iter().filter(|node| node.state == NodeState::Active).partition(|node| is_down(node));
+    let is_possible = replicas > 1 && down.len() == 1 && up.len() >= replicas && survey.layout.next.is_none();
+    away.health_since.filter(|_| is_possible)?.checked_add(survey.replace_after?).ok()
+}
+
+fn disk_faults(machine: &NodeGroup<'_>) -> Vec<Finding> {
+    let (name, mut findings) = (&machine.name, Vec::new());
+    if machine.nodes.iter().any(|node| node.disk == Some(DiskState::ReadOnly)) {
+        let advice = "It accepts no more writes. Check or replace the disk, and then restart the service.";
+        findings.push(finding(Warning, "disk-failing", &format!("A disk of {name} is failing"), advice));
+    }
+    if machine.nodes.iter().any(|node| node.partitions > 0 && upload_bytes(node) == Some(0)) {
+        let advice = "Delete videos and empty the trash, free other space on the disk, or add a machine.";
+        findings.push(finding(Warning, "disk-full", &format!("A disk of {name} is full"), advice));
+    }
+    // This number includes old damage that is long repaired, so it must not be a warning.
+    let damaged: u64 = machine.nodes.iter().map(|node| node.quarantined).sum();
+    if damaged > 0 {
+        let advice = format!("Damaged files so far: {damaged}. If this number grows, replace the disk.");
+        let text = format!("A disk of {name} has damaged some files");
+        findings.push(counting(damaged, finding(Advice, "copies-damaged", &text, &advice)));
+    }
+    findings.into_iter().map(|found| naming(vec![name.clone()], found)).collect()
+}
+
+fn services(facts: &Facts) -> Vec<Finding> {
+    let (services, mut findings) = (&facts.services, Vec::new());
+    if let Some(obstacle) = &services.obstacle {
+        let advice = format!("Check etcd. The cause: {}.", obstacle.trim_end_matches('.'));
+        findings.push(finding(Critical, "changes-blocked", "Nothing can be uploaded or changed", &advice));
+    }
+    if !services.has_slots && facts.queue.waiting + facts.queue.processing > 0 {
+        let advice = "Start a worker, or start web-svc without `--transcode-slots 0`.";
+        findings.push(finding(Warning, "no-worker", "No machine processes the waiting videos", advice));
+    }
+    if !services.feature_warnings.is_empty() {
+        let advice = services.feature_warnings.join(" ");
+        findings.push(finding(Warning, "older-processes", "Some services still run an older version", &advice));
+    }
+    findings
+}
+
+fn space_ending(days: u64) -> Finding {
+    let days = days.max(1);
+    let text = format!("The space ends in about {}", plural(days, "day"));
+    counting(days, finding(Warning, "space-ending", &text, "Add a machine or a larger disk, or delete videos."))
+}
+
+fn backup(facts: &Facts) -> Option<Finding> {
+    let Some(backup) = &facts.last_backup else {
+        let advice = "Create one with `tritonctl backup create DEST`.";
+        return Some(finding(Advice, "backup-missing", "There is no backup yet", advice));
+    };
+    let days = u64::try_from(facts.now.duration_since(backup.taken_at).as_hours() / 24).ok()?;
+    let text = format!("The last backup is {days} days old");
+    let advice = "Run `tritonctl backup create DEST`, or check why the nightly backup fails.";
+    (days >= BACKUP_DAYS_MAX).then(|| counting(days, finding(Warning, "backup-old", &text, advice)))
+}
+
+fn videos(facts: &Facts) -> Vec<Finding> {
+    let (lost, failed, mut findings) = (facts.lost_originals, facts.queue.failed, Vec::new());
+    if lost > 0 {
+        let text = format!("The catalog lacks {}", plural(lost, "stored video"));
+        let advice = "Restore a newer backup, or run `web-svc recover` to get the originals back as private videos.";
+        findings.push(counting(lost, finding(Warning, "lost-originals", &text, advice)));
+    }
+    if failed > 0 {
+        let text = format!("{} could not be processed", plural(failed, "video"));
+        let advice = "The page of each video has the reason. You can try them again on the Machines page.";
+        findings.push(counting(failed, finding(Advice, "videos-failed", &text, advice)));
+    }
+    findings
+}
+
+fn unfinished_work(facts: &Facts) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    if facts.rebalance.phase == RebalancePhase::Paused {
+        findings.push(finding(Advice, "move-paused", "The move of videos is paused", "Resume it, or undo it."));
+    }
+    if !facts.rebalance.staged.is_empty() {
+        let advice = "`tritonctl rebalance plan` shows them, and `tritonctl rebalance apply` starts them.";
+        findings.push(finding(Advice, "changes-staged", "Changes of the machines have not started yet", advice));
+    }
+    findings
+}
+
+/// Names the machines that are not down, but do not serve all of their content either.
+fn slowness(storage: &Storage<'_>) -> Option<Finding> {
+    let machines = storage.names(|node| !is_down(node) && !storage.answers(node.id));
+    let text = format!("Waiting for {}", machines.join(", "));
+    let advice = "A machine that is starting or busy can take a moment to answer. If this lasts, check its disk.";
+    (!machines.is_empty()).then(|| naming(machines, finding(Advice, "machine-slow", &text, advice)))
+}
+
+fn finding(severity: Severity, code: &str, text: &str, advice: &str) -> Finding {
+    let (code, text, advice) = (code.to_owned(), format!("{text}."), advice.to_owned());
+    Finding { code, severity, values: VerdictValues::default(), text, advice }
+}
+
+fn naming(machines: Vec<String>, mut finding: Finding) -> Finding {
+    finding.values.machines = machines;
+    finding
+}
+
+fn counting(count: u64, mut finding: Finding) -> Finding {
+    finding.values.count = Some(count);
+    finding
+}
+
+fn plural(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

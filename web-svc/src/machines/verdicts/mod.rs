@@ -1,0 +1,95 @@
+//! Judges an installation. Pure, and the only source of the verdicts on the page and in `tritonctl doctor`.
+
+mod findings;
+#[cfg(test)]
+mod sample;
+pub(super) mod space;
+mod storage;
+mod switch_off;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use triton_api::{
+    NodeId,
+    rest::{
+        backup::LastBackup,
+        health::{Health, Machine, SpaceSample, VideoQueue},
+        rebalance::Rebalance,
+    },
+};
+use triton_cluster::nodes::survey::Survey;
+
+use self::storage::Storage;
+
+/// Everything that the verdicts depend on.
+#[derive(Debug, Clone)]
+pub(super) struct Facts {
+    pub(super) now: Timestamp,
+    pub(super) survey: Survey,
+    /// The machine of each node.
+    pub(super) hosts: BTreeMap<NodeId, Host>,
+    /// The names that administrators have chosen.
+    pub(super) names: BTreeMap<NodeId, String>,
+    pub(super) rebalance: Rebalance,
+    pub(super) services: Services,
+    pub(super) queue: VideoQueue,
+    pub(super) history: Vec<SpaceSample>,
+    pub(super) last_backup: Option<LastBackup>,
+    /// The number of videos whose original is stored, but which the metadata does not know.
+    pub(super) lost_originals: u64,
+}
+
+/// The machine on which a node runs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Host {
+    /// The address that identifies the machine; `None` for the machine of this process.
+    pub(super) address: Option<String>,
+    /// The default name of the machine.
+    pub(super) name: String,
+}
+
+/// The web services and workers.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Services {
+    pub(super) uses_etcd: bool,
+    /// True if another web service or worker runs. Its machine is unknown.
+    pub(super) has_others: bool,
+    /// True if any process transcodes.
+    pub(super) has_slots: bool,
+    /// The reason why the metadata cannot be changed now.
+    pub(super) obstacle: Option<String>,
+    /// One text for each feature that older processes block.
+    pub(super) feature_warnings: Vec<String>,
+}
+
+/// Turns the facts into verdicts.
+pub(super) fn judge(facts: &Facts) -> Health {
+    let storage = Storage::of(facts);
+    let space = space::of(&storage, &facts.history, facts.now);
+    let findings = findings::all(facts, &storage, &space);
+    let worst = findings.first().filter(|finding| finding.severity.needs_attention());
+    let machines = storage.machines.iter().map(|machine| {
+        let disks = space::disks(machine);
+        Machine {
+            name: machine.name.clone(),
+            runs_website: machine.runs_website,
+            capacity_bytes: disks.iter().map(|disk| disk.capacity_bytes).sum(),
+            free_bytes: disks.iter().map(|disk| disk.free_bytes).sum(),
+            switch_off: switch_off::of(facts, &storage, machine),
+            nodes: machine.nodes.iter().copied().cloned().collect(),
+        }
+    });
+    Health {
+        summary: worst.cloned().unwrap_or_else(|| findings::all_clear(&storage)),
+        machines: machines.collect(),
+        findings,
+        space,
+        queue: facts.queue.clone(),
+        rebalance: facts.rebalance.clone(),
+        last_backup: facts.last_backup.clone(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+    }
+}

@@ -1,0 +1,196 @@
+use triton_api::rest::{
+    cluster::NodeHealth,
+    health::{Severity, SpaceSample},
+    rebalance::RebalancePhase,
+    storage::DiskState,
+};
+
+use super::{
+    Facts, judge,
+    sample::{GIB, KEPT_BYTES, days_ago, id, installation, kill, let_differ},
+    space::with_sample,
+};
+
+/// The answer and the reason for each machine.
+fn answers(facts: &Facts) -> Vec<String> {
+    let machines = judge(facts).machines.into_iter();
+    machines.map(|machine| format!("{:?} {}", machine.switch_off.answer, machine.switch_off.code)).collect()
+}
+
+fn codes(facts: &Facts) -> Vec<String> {
+    judge(facts).findings.into_iter().map(|finding| finding.code).collect()
+}
+
+#[test]
+fn healthy_machine_may_go_only_if_two_others_have_its_videos() {
+    assert_eq!(answers(&installation(&["a"], 3)), ["No videos-stop"]);
+    assert_eq!(answers(&installation(&["a", "b"], 3)), ["No uploads-stop"; 2]);
+    assert_eq!(answers(&installation(&["a", "b", "c"], 3)), ["Yes copies-elsewhere"; 3]);
+    assert_eq!(answers(&installation(&["a", "b", "c", "d"], 3)), ["Yes copies-elsewhere"; 4]);
+    assert_eq!(answers(&installation(&["a", "b", "c"], 2)), ["No one-copy-left"; 3]);
+    assert_eq!(answers(&installation(&["a", "b", "c"], 1)), ["No videos-stop"; 3]);
+}
+
+#[test]
+fn dead_machine_makes_the_others_wait_for_it() {
+    let without_first = |machines| {
+        let mut facts = installation(machines, 3);
+        kill(&mut facts, 0);
+        facts
+    };
+    assert_eq!(answers(&without_first(&["a", "b"])), ["NotNow not-answering", "No videos-stop"]);
+    assert_eq!(answers(&without_first(&["a", "b", "c"]))[1..], ["NotNow uploads-stop"; 2]);
+    let four = without_first(&["a", "b", "c", "d"]);
+    assert_eq!(answers(&four)[1..], ["NotNow one-copy-left"; 3]);
+    assert_eq!(judge(&four).machines[1].switch_off.values.machines, ["a"]);
+}
+
+#[test]
+fn nodes_of_one_machine_stop_together() {
+    let facts = installation(&["a", "a", "b"], 3);
+    assert_eq!(answers(&facts), ["No uploads-stop", "No one-copy-left"]);
+    assert_eq!(judge(&facts).summary.values.count, Some(2));
+    assert_eq!(judge(&installation(&["a", "a", "a"], 3)).summary.code, "one-copy");
+}
+
+#[test]
+fn website_and_etcd_are_never_taken_for_granted() {
+    let mut facts = installation(&["web", "b", "c"], 3);
+    assert_eq!(answers(&facts)[..2], ["No runs-website", "Yes copies-elsewhere"]);
+    facts.services.uses_etcd = true;
+    assert_eq!(answers(&facts)[..2], ["No runs-website", "CheckFirst check-etcd"]);
+    facts.services.has_others = true;
+    assert_eq!(answers(&facts)[0], "CheckFirst check-website");
+    kill(&mut facts, 2);
+    assert_eq!(answers(&facts)[0], "NotNow uploads-stop");
+}
+
+#[test]
+fn incomplete_copies_keep_their_machines_on() {
+    let mut facts = installation(&["a", "b", "c", "d"], 3);
+    let_differ(&mut facts, &[&[0, 1]]);
+    assert_eq!(answers(&facts), ["NotNow repairing", "NotNow repairing", "NotNow repairing", "Yes copies-elsewhere"]);
+    assert_eq!(judge(&facts).summary.code, "repairing");
+
+    // Only `a` has the newest content, so nobody may promise that all videos play without it.
+    let mut facts = installation(&["a", "b", "c"], 3);
+    let_differ(&mut facts, &[&[0], &[1]]);
+    kill(&mut facts, 2);
+    assert_eq!(answers(&facts)[0], "NotNow repairing");
+}
+
+#[test]
+fn move_keeps_all_machines_on() {
+    let mut facts = installation(&["a", "b", "c", "d"], 3);
+    facts.rebalance.phase = RebalancePhase::Paused;
+    assert_eq!(answers(&facts), ["NotNow moving"; 4]);
+    assert_eq!(codes(&facts), ["move-paused"]);
+}
+
+#[test]
+fn full_failing_or_starting_nodes_cannot_take_over() {
+    let healthy = installation(&["a", "b", "c"], 3);
+    let (mut full, mut failing, mut starting) = (healthy.clone(), healthy.clone(), healthy);
+    full.survey.nodes[0].free_bytes = Some(KEPT_BYTES);
+    failing.survey.nodes[0].disk = Some(DiskState::ReadOnly);
+    starting.survey.nodes[0].reconciling = true;
+    for (facts, code) in [(&full, "disk-full"), (&failing, "disk-failing"), (&starting, "machine-slow")] {
+        assert_eq!(answers(facts)[1..], ["NotNow uploads-stop"; 2], "{code}");
+        assert_eq!(codes(facts), [code]);
+    }
+    assert_eq!(answers(&full)[0], "Yes copies-elsewhere");
+}
+
+#[test]
+fn worst_finding_comes_first_and_is_the_summary() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    assert_eq!((judge(&facts).summary.text.as_str(), codes(&facts).len()), ("Every video is safe.", 0));
+    (facts.last_backup, facts.queue.failed) = (None, 2);
+    assert_eq!(judge(&facts).summary.severity, Severity::Good, "advice needs no administrator");
+    facts.lost_originals = 1;
+    facts.names.insert(id(0), "basement".to_owned());
+    kill(&mut facts, 0);
+    assert_eq!(judge(&facts).summary.text, "basement does not answer.");
+    facts.services.obstacle = Some("etcd has no quorum".to_owned());
+    assert_eq!(codes(&facts), ["changes-blocked", "machine-away", "lost-originals", "backup-missing", "videos-failed"]);
+    kill(&mut facts, 1);
+    assert_eq!(judge(&facts).summary.code, "uploads-fail");
+    kill(&mut facts, 2);
+    assert_eq!(judge(&facts).summary.code, "videos-unavailable");
+}
+
+#[test]
+fn one_missed_answer_raises_no_alarm() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    kill(&mut facts, 0);
+    facts.survey.nodes[0].health = NodeHealth::Suspect;
+    let summary = judge(&facts).summary;
+    assert_eq!((summary.severity, summary.text.as_str()), (Severity::Advice, "Waiting for a."));
+    assert_eq!(answers(&facts)[1], "NotNow uploads-stop");
+}
+
+#[test]
+fn unreadable_partition_is_not_called_safe() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    facts.survey.partitions[7].readable_on.remove(&id(0));
+    assert_eq!(judge(&facts).summary.code, "machine-slow");
+    assert_eq!(answers(&facts), ["NotNow not-answering", "NotNow uploads-stop", "NotNow uploads-stop"]);
+}
+
+#[test]
+fn new_copies_are_promised_only_if_enough_machines_are_left() {
+    for (machines, at) in [(&["a", "b", "c"][..], None), (&["a", "b", "c", "d"], Some(days_ago(-1)))] {
+        let mut facts = installation(machines, 3);
+        kill(&mut facts, 0);
+        assert_eq!(judge(&facts).summary.values.at, at);
+    }
+}
+
+#[test]
+fn old_backup_and_a_queue_without_workers_are_warnings() {
+    let mut facts = installation(&["web"], 3);
+    facts.services.has_slots = false;
+    facts.last_backup.as_mut().unwrap().taken_at = days_ago(7);
+    assert!(codes(&facts).is_empty());
+    facts.last_backup.as_mut().unwrap().taken_at = days_ago(8);
+    assert_eq!(judge(&facts).summary.text, "The last backup is 8 days old.");
+    facts.queue.waiting = 1;
+    assert_eq!(codes(&facts), ["no-worker", "backup-old"]);
+}
+
+#[test]
+fn free_space_counts_copies_reserves_and_shared_disks() {
+    let free_gib = |facts: &Facts| judge(facts).space.free_bytes.unwrap() / GIB;
+    assert_eq!(free_gib(&installation(&["a", "b", "c"], 3)), 300);
+    assert_eq!(free_gib(&installation(&["a", "b", "c", "d"], 3)), 400);
+    let mut facts = installation(&["a", "a", "a"], 3);
+    assert_eq!((free_gib(&facts), judge(&facts).machines[0].capacity_bytes), (100, 1000 * GIB));
+    facts.survey.nodes[0].capacity_bytes += GIB;
+    assert_eq!(free_gib(&facts), 150, "only two nodes share a disk");
+}
+
+#[test]
+fn forecast_needs_a_week_of_growth_and_ignores_older_months() {
+    let mut facts = installation(&["a"], 3);
+    facts.survey.nodes[0].free_bytes = Some(KEPT_BYTES + 2 * GIB);
+    let mut days_left = |samples: &[(i64, u64)]| {
+        facts.history =
+            samples.iter().map(|&(days, used_bytes)| SpaceSample { at: days_ago(days), used_bytes }).collect();
+        (judge(&facts).space.days_left, codes(&facts))
+    };
+    assert_eq!(days_left(&[(6, 0)]), (None, vec![]));
+    assert_eq!(days_left(&[(10, GIB)]), (None, vec![]));
+    assert_eq!(days_left(&[(10, 2 * GIB)]), (None, vec![]));
+    assert_eq!(days_left(&[(10, 0)]), (Some(20), vec!["space-ending".to_owned()]));
+    assert_eq!(days_left(&[(40, 0), (30, GIB / 2)]), (Some(120), vec![]));
+}
+
+#[test]
+fn history_has_one_sample_per_day_and_a_limit() {
+    let sample = |days| SpaceSample { at: days_ago(days), used_bytes: 1 };
+    assert_eq!(with_sample(&[sample(0)], sample(0)), None);
+    assert_eq!(with_sample(&[sample(1), sample(-400)], sample(0)), Some(vec![sample(1), sample(0)]));
+    let long: Vec<_> = (1..=180).rev().map(sample).collect();
+    let next = with_sample(&long, sample(0)).unwrap();
+    assert_eq!((next.len(), next[0], next[179]), (180, sample(179), sample(0)));
+}
