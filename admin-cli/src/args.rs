@@ -62,6 +62,8 @@ pub(crate) enum Command {
     /// Show an overview of the cluster
     #[command(subcommand)]
     Cluster(ClusterCommand),
+    /// Check if all videos are safe; exits with 1 if something needs you
+    Doctor,
     /// Back up everything while the service runs: create, list, verify, prune, restore
     Backup(BackupArguments),
     /// Export all metadata to a file, or import it into another installation
@@ -160,6 +162,7 @@ mod tests {
             "backup verify s3://bucket/prefix 3 --instance-credentials",
             "backup prune /mnt/backup --keep 7 --force",
             "backup restore /mnt/backup 3 --skip-damaged",
+            "doctor",
             "user list",
             "user add anna --role admin --password-file x",
             "user add ben --group staff --group board --display-name Ben",

@@ -4,6 +4,7 @@ mod account_command;
 mod activity_command;
 mod captions_command;
 pub(crate) mod cluster_command;
+mod doctor_command;
 pub(crate) mod job_command;
 pub(crate) mod metadata;
 pub(crate) mod node_command;
@@ -24,6 +25,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Job(command) => job_command::run(session, command).await,
         Command::Cluster(command) => cluster_command::run(session, command).await,
         Command::Backup(arguments) => backup::run(session, arguments).await,
+        Command::Doctor => doctor_command::run(session).await,
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,

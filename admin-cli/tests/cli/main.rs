@@ -3,6 +3,7 @@
 
 mod captions_cli;
 mod connection_loss;
+mod doctor_cli;
 mod lists;
 mod metadata_cli;
 mod newer_server;

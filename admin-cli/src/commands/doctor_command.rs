@@ -1,0 +1,72 @@
+//! `tritonctl doctor`.
+
+use triton_api::rest::health::{Finding, Health, Machine, VideoQueue, VideoSpace};
+
+use crate::{
+    connection::Session,
+    failure::Failure,
+    quantities::bytes,
+    table::{self, enum_name, fields},
+};
+
+const BLIND_SPOTS: &str = "Machines are told apart by their addresses. Containers and virtual machines on one computer \
+                           stop together.";
+
+pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
+    let health = session.client.health().await.map_err(|error| match Failure::from(error) {
+        Failure::NotFound(_) => {
+            Failure::Failed("This server is too old for `doctor`. Run `tritonctl cluster status`.".to_owned())
+        }
+        other => other,
+    })?;
+    let shown = session.output.show(&health, render);
+    // Monitoring gets the exit code even if it does not read the output.
+    if health.summary.severity.needs_attention() {
+        return Err(Failure::Failed(health.summary.text));
+    }
+    shown
+}
+
+fn render(health: &Health) -> String {
+    let others = health.findings.iter().filter(|finding| **finding != health.summary);
+    let findings: Vec<String> = [&health.summary].into_iter().chain(others).map(finding).collect();
+    let backup = health.last_backup.as_ref().map_or_else(
+        || "none".to_owned(),
+        |backup| format!("{}, in {}", backup.taken_at.strftime("%F %R UTC"), backup.destination),
+    );
+    let figures = fields(&[
+        ("Space", space(&health.space)),
+        ("Queue", queue(&health.queue)),
+        ("Last backup", backup),
+        ("Version", health.version.clone()),
+    ]);
+    let mut parts = vec![findings.join("\n"), figures, machines(&health.machines)];
+    if health.machines.len() > 1 {
+        parts.push(BLIND_SPOTS.to_owned());
+    }
+    parts.join("\n\n")
+}
+
+fn finding(finding: &Finding) -> String {
+    format!("{:<9} {}\n{:<9} {}", enum_name(&finding.severity), finding.text, "", finding.advice)
+}
+
+fn space(space: &VideoSpace) -> String {
+    let free = space.free_bytes.map_or_else(|| "an unknown amount".to_owned(), bytes);
+    let end = space.days_left.map(|days| format!(", for about {days} days")).unwrap_or_default();
+    format!("{} used, {free} free{end}", bytes(space.used_bytes))
+}
+
+fn queue(queue: &VideoQueue) -> String {
+    format!("{} in progress, {} waiting, {} failed", queue.processing, queue.waiting, queue.failed)
+}
+
+fn machines(machines: &[Machine]) -> String {
+    let mut rows = table::with_headings(&["MACHINE", ">FREE", "SAFE TO SWITCH OFF?"]);
+    for Machine { name, capacity_bytes, free_bytes, switch_off, .. } in machines {
+        let free = if *capacity_bytes == 0 { "-".to_owned() } else { bytes(*free_bytes) };
+        let answer = enum_name(&switch_off.answer).replace('-', " ");
+        table::add(&mut rows, [name.clone(), free, format!("{answer}: {}", switch_off.text)]);
+    }
+    table::render(&rows, "No machines.")
+}
