@@ -1,4 +1,4 @@
-//! Tests that `docs/metrics.md` lists exactly the metrics of the services.
+//! Tests that `docs/metrics.md` lists exactly the metrics of the services, and that the alert rules use no others.
 //!
 //! The test reads the source, because a running service shows most metrics only after their event has happened.
 
@@ -30,6 +30,15 @@ fn every_documented_metric_is_in_the_code() {
     let in_code = in_code();
     let unknown: Vec<_> = documented().into_keys().filter(|name| !in_code.contains_key(name)).collect();
     assert!(unknown.is_empty(), "docs/metrics.md lists metrics that no service records: {unknown:?}");
+}
+
+#[test]
+fn alert_rules_use_only_documented_metrics() {
+    let (rules, documented) = (fs::read_to_string(root().join("deploy/alerts.yml")).unwrap(), documented());
+    let words = rules.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+    let used: BTreeSet<_> = words.filter(|word| PREFIXES.iter().any(|prefix| word.starts_with(prefix))).collect();
+    let unknown: Vec<_> = used.iter().filter(|name| !documented.contains_key(**name)).collect();
+    assert!(!used.is_empty() && unknown.is_empty(), "deploy/alerts.yml uses unknown metrics: {unknown:?}");
 }
 
 #[test]

@@ -1,0 +1,169 @@
+# Unit tests of the alert rules. scripts/alerts.sh runs them.
+rule_files: [alerts.yml]
+# One test covers eight days, which takes long with shorter steps.
+evaluation_interval: 5m
+
+tests:
+  - name: a restart raises no alert, and neither do other jobs
+    interval: 5m
+    input_series:
+      - { series: 'up{job="triton", instance="node"}', values: "1 0 1 0 0" }
+      - { series: 'up{job="other", instance="printer"}', values: "0 0 0 0 0" }
+    alert_rule_test:
+      - { alertname: TritonTubeProcessDown, eval_time: 5m, exp_alerts: [] }
+      - alertname: TritonTubeProcessDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: node }
+            exp_annotations:
+              summary: "node does not answer. Check that it runs."
+
+  - name: a leader is missing, also when no web service is left
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="web"}', values: "1 1 0 0 1 stale" }
+    alert_rule_test:
+      - { alertname: TritonTubeNoLeader, eval_time: 10m, exp_alerts: [] }
+      - alertname: TritonTubeNoLeader
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: No web service leads, so nothing is repaired. Check the web services and etcd.
+      - { alertname: TritonTubeNoLeader, eval_time: 20m, exp_alerts: [] }
+      - alertname: TritonTubeNoLeader
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: No web service leads, so nothing is repaired. Check the web services and etcd.
+
+  - name: only the leader's findings count
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="leader"}', values: "1+0x9" }
+      - { series: 'triton_leads{job="triton", instance="former"}', values: "0+0x9" }
+      - { series: 'triton_findings{job="triton", instance="leader", severity="critical"}', values: "0 0 1 1" }
+      - { series: 'triton_findings{job="triton", instance="leader", severity="warning"}', values: "0 0 1+0x7" }
+      - { series: 'triton_findings{job="triton", instance="leader", severity="advice"}', values: "1+0x9" }
+      - { series: 'triton_findings{job="triton", instance="former", severity="critical"}', values: "1+0x9" }
+      - { series: 'triton_findings{job="triton", instance="former", severity="warning"}', values: "1+0x9" }
+    alert_rule_test:
+      - { alertname: TritonTubeOutage, eval_time: 10m, exp_alerts: [] }
+      - alertname: TritonTubeOutage
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: triton, instance: leader }
+            exp_annotations:
+              summary: People cannot watch or upload. Run `tritonctl doctor`.
+      - { alertname: TritonTubeNeedsAdministrator, eval_time: 35m, exp_alerts: [] }
+      - alertname: TritonTubeNeedsAdministrator
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader }
+            exp_annotations:
+              summary: Something needs an administrator. Run `tritonctl doctor`.
+
+  - name: several web services raise one alert about missing copies and about etcd
+    interval: 5m
+    input_series:
+      - { series: 'triton_cluster_partitions_degraded{job="triton", instance="one"}', values: "0 768 768 768" }
+      - { series: 'triton_cluster_partitions_degraded{job="triton", instance="two"}', values: "0 768 768 768" }
+      - { series: 'triton_etcd_full{job="triton", instance="one"}', values: "0 1" }
+      - { series: 'triton_etcd_full{job="triton", instance="two"}', values: "0 1" }
+    alert_rule_test:
+      - { alertname: TritonTubeCopiesMissing, eval_time: 10m, exp_alerts: [] }
+      - alertname: TritonTubeCopiesMissing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Some videos have fewer copies than they should, because a storage node does not answer.
+      - { alertname: TritonTubeEtcdFull, eval_time: 0m, exp_alerts: [] }
+      - alertname: TritonTubeEtcdFull
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: etcd has reached its quota, and refuses changes. Compact and defragment it, and disarm its alarm.
+
+  - name: disks fail and fill up, and old damage raises no alert
+    interval: 5m
+    input_series:
+      - { series: 'triton_disk_read_only{job="triton", instance="node"}', values: "0 0 1" }
+      - { series: 'triton_store_quarantined{job="triton", instance="node"}', values: "4 4 5" }
+      - { series: 'triton_disk_capacity_bytes{job="triton", instance="node"}', values: "100+0x7" }
+      - { series: 'triton_disk_free_bytes{job="triton", instance="node"}', values: "11 11 11 11 9 9 9 9" }
+    alert_rule_test:
+      - { alertname: TritonTubeDiskFailing, eval_time: 5m, exp_alerts: [] }
+      - alertname: TritonTubeDiskFailing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: triton, instance: node }
+            exp_annotations:
+              summary: "The disk of node accepts no more writes. Check it, and restart the service."
+      - { alertname: TritonTubeDiskDamagesCopies, eval_time: 5m, exp_alerts: [] }
+      - alertname: TritonTubeDiskDamagesCopies
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: node }
+            exp_annotations:
+              summary: "The disk of node has damaged a copy. If this happens again, replace the disk."
+      - { alertname: TritonTubeDiskAlmostFull, eval_time: 30m, exp_alerts: [] }
+      - alertname: TritonTubeDiskAlmostFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: node }
+            exp_annotations:
+              summary: "The disk of node is more than 90 % full. Delete videos, or add a machine."
+
+  - name: the space ends only if there is a forecast
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="leader"}', values: "1+0x44" }
+      - { series: 'triton_leads{job="triton", instance="former"}', values: "0+0x44" }
+      - { series: 'triton_space_days_left{job="triton", instance="leader"}', values: "-1+0x14 31+0x14 20+0x14" }
+      - { series: 'triton_space_days_left{job="triton", instance="former"}', values: "5+0x44" }
+    alert_rule_test:
+      - { alertname: TritonTubeSpaceEnding, eval_time: 70m, exp_alerts: [] }
+      - { alertname: TritonTubeSpaceEnding, eval_time: 145m, exp_alerts: [] }
+      - alertname: TritonTubeSpaceEnding
+        eval_time: 220m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader }
+            exp_annotations:
+              summary: "The space ends in about 20 days. Delete videos, or add a machine."
+
+  - name: a backup becomes old, but not one that was never made
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="leader"}', values: "1+0x2320" }
+      - { series: 'triton_leads{job="triton", instance="former"}', values: "0+0x2320" }
+      - { series: 'triton_leads{job="triton", instance="without-backup"}', values: "1+0x2320" }
+      - { series: 'triton_last_backup_timestamp_seconds{job="triton", instance="leader"}', values: "3600+0x2320" }
+      - { series: 'triton_last_backup_timestamp_seconds{job="triton", instance="former"}', values: "1+0x2320" }
+      - { series: 'triton_last_backup_timestamp_seconds{job="triton", instance="without-backup"}', values: "0+0x2320" }
+    alert_rule_test:
+      - { alertname: TritonTubeBackupOld, eval_time: 192h55m, exp_alerts: [] }
+      - alertname: TritonTubeBackupOld
+        eval_time: 193h
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader }
+            exp_annotations:
+              summary: The last complete backup is too old. Check why the backups fail.
+
+  - name: originals are lost
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="leader"}', values: "1+0x1" }
+      - { series: 'triton_leads{job="triton", instance="former"}', values: "0+0x1" }
+      - { series: 'triton_lost_originals{job="triton", instance="leader"}', values: "0 2" }
+      - { series: 'triton_lost_originals{job="triton", instance="former"}', values: "2 2" }
+    alert_rule_test:
+      - { alertname: TritonTubeLostOriginals, eval_time: 0m, exp_alerts: [] }
+      - alertname: TritonTubeLostOriginals
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader }
+            exp_annotations:
+              summary: The catalog lacks videos that the storage nodes have. Restore a newer backup, or run `web-svc recover`.

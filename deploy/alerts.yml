@@ -1,0 +1,89 @@
+# Alert rules for Prometheus. Add this file to `rule_files`, and scrape every TritonTube process in a job whose name
+# begins with "triton". docs/metrics.md explains the metrics, and `tritonctl doctor` names the next step.
+#
+# The rules assume one installation per Prometheus. A former leader keeps the last values of its gauges, so the rules
+# read such gauges only where `triton_leads` is 1.
+groups:
+  - name: tritontube
+    rules:
+      - alert: TritonTubeProcessDown
+        expr: up{job=~"triton.*"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Check that it runs."
+
+      - alert: TritonTubeNoLeader
+        expr: (sum(triton_leads) or vector(0)) == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: No web service leads, so nothing is repaired. Check the web services and etcd.
+
+      - alert: TritonTubeOutage
+        expr: triton_findings{severity="critical"} > 0 and on (job, instance) triton_leads == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: People cannot watch or upload. Run `tritonctl doctor`.
+
+      # This covers all warnings of `tritonctl doctor`, also those without a rule of their own.
+      - alert: TritonTubeNeedsAdministrator
+        expr: triton_findings{severity="warning"} > 0 and on (job, instance) triton_leads == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: Something needs an administrator. Run `tritonctl doctor`.
+
+      - alert: TritonTubeCopiesMissing
+        expr: max(triton_cluster_partitions_degraded) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Some videos have fewer copies than they should, because a storage node does not answer.
+
+      - alert: TritonTubeDiskFailing
+        expr: triton_disk_read_only == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} accepts no more writes. Check it, and restart the service."
+
+      # The counter does not exist before the first damaged copy, so `increase` would miss that one.
+      - alert: TritonTubeDiskDamagesCopies
+        expr: delta(triton_store_quarantined[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has damaged a copy. If this happens again, replace the disk."
+
+      - alert: TritonTubeDiskAlmostFull
+        expr: triton_disk_free_bytes / triton_disk_capacity_bytes < 0.1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is more than 90 % full. Delete videos, or add a machine."
+
+      - alert: TritonTubeSpaceEnding
+        expr: (triton_space_days_left >= 0) <= 30 and on (job, instance) triton_leads == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The space ends in about {{ $value }} days. Delete videos, or add a machine."
+
+      # Lower the 8 days if you make a backup every night.
+      - alert: TritonTubeBackupOld
+        expr: time() - (triton_last_backup_timestamp_seconds > 0) >= 8 * 86400 and on (job, instance) triton_leads == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The last complete backup is too old. Check why the backups fail.
+
+      - alert: TritonTubeLostOriginals
+        expr: triton_lost_originals > 0 and on (job, instance) triton_leads == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The catalog lacks videos that the storage nodes have. Restore a newer backup, or run `web-svc recover`.
+
+      - alert: TritonTubeEtcdFull
+        expr: max(triton_etcd_full) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: etcd has reached its quota, and refuses changes. Compact and defragment it, and disarm its alarm.

@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# Checks the alert rules for Prometheus, and runs their unit tests.
+source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+
+command -v promtool >/dev/null || fail "promtool is missing. \`make test\` installs it."
+promtool check rules --lint-fatal deploy/alerts.yml
+promtool test rules deploy/alerts.test.yml
