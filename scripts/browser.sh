@@ -6,6 +6,7 @@ shopt -s extglob
 
 [ -z "${TRITON_SCREENSHOTS:-}" ] || TRITON_SCREENSHOTS=$(realpath --canonicalize-missing "$TRITON_SCREENSHOTS")
 readonly TESTS=web-svc/ui/tests/browser
+export TRITON_PROGRAMS="$TARGET/debug"
 
 run_tests() { TRITON_URL="http://$ADDRESS" TRITON_CLIP="$SCRATCH/clip.mp4" node --test --test-concurrency=1 "$@"; }
 
