@@ -34,6 +34,7 @@ pub use discontinuities::Discontinuity;
 pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file};
 pub use error::{PipelineError, SourceFault};
 pub use extract::chosen_poster::FramePlace;
+pub use extract::logo::Logo;
 pub use extract::notices::Notice;
 pub use extract::poster::poster_size;
 pub use extract::small_poster::small_poster;
@@ -161,7 +162,7 @@ impl Default for Limits {
     }
 }
 
-/// The maximum number of chosen posters that are made at the same time. One can need some hundred megabytes.
+/// The maximum number of chosen posters and logos that are made at the same time. One can need some hundred megabytes.
 const CHOSEN_POSTERS_MAX: usize = 2;
 /// The niceness of background work, which is the highest one.
 const NICENESS_MAX: i32 = 19;

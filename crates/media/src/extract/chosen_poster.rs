@@ -4,6 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use bytes::Bytes;
+use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use super::small_poster::BOTH_SIZES;
@@ -12,6 +13,7 @@ use crate::{
     encode::video_input::InputContext,
     error::{PipelineError, SourceFault},
     ffmpeg::{
+        command::Arguments,
         messages::{reports_external_problem, user_message},
         runner::{RunError, private_directory},
     },
@@ -74,11 +76,31 @@ impl Pipeline {
         work_dir: &Path,
         cancel: &CancellationToken,
     ) -> Result<Bytes, PipelineError> {
+        let _permit = self.chosen_posters.acquire(cancel).await?;
+        let (directory, mut arguments, upright) = self.picture_input(OPERATION, picture, work_dir).await?;
+        let graph = format!(
+            "color=white:s={width}x{height}[ground];\
+             [0:v]{upright}crop='min(iw,ih*{width}/{height})':'min(ih,iw*{height}/{width})',\
+             scale={width}:{height},format=rgba[picture];[ground][picture]overlay=shortest=1:format=gbrp,\
+             scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p,setsar=1,sidedata=delete,{BOTH_SIZES}"
+        );
+        arguments.option("-filter_complex", graph);
+        let poster = self.render_poster(arguments, InputContext::default(), directory.path(), 0.0, cancel).await;
+        poster.map_err(|error| picture_error(OPERATION, error))
+    }
+
+    /// Writes an uploaded picture into a new directory. Returns the directory, the arguments with which ffmpeg reads
+    /// the picture there, and the beginning of a filter graph that turns it upright.
+    pub(super) async fn picture_input(
+        &self,
+        operation: &'static str,
+        picture: &[u8],
+        work_dir: &Path,
+    ) -> Result<(TempDir, Arguments, &'static str), PipelineError> {
         let demuxer =
             picture_demuxer(picture).ok_or(SourceFault::NotAVideo("This is no JPEG, PNG or WebP picture."))?;
-        let _permit = self.chosen_posters.acquire(cancel).await?;
-        let directory = private_directory(OPERATION, work_dir)?;
-        let failed = |error| PipelineError::transient(OPERATION, error);
+        let directory = private_directory(operation, work_dir)?;
+        let failed = |error| PipelineError::transient(operation, error);
         let picture = if demuxer == PNG { &without_png_metadata(picture)[..] } else { picture };
         tokio::fs::write(directory.path().join(PICTURE_FILE), picture).await.map_err(failed)?;
         let mut arguments = self.common_arguments();
@@ -88,25 +110,7 @@ impl Pipeline {
             .option("-f", demuxer)
             .option("-i", PICTURE_FILE);
         // Only some versions of ffmpeg turn photos by themselves.
-        let upright = upright_filter(orientation(picture));
-        let graph = format!(
-            "color=white:s={width}x{height}[ground];\
-             [0:v]{upright}crop='min(iw,ih*{width}/{height})':'min(ih,iw*{height}/{width})',\
-             scale={width}:{height},format=rgba[picture];[ground][picture]overlay=shortest=1:format=gbrp,\
-             scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p,setsar=1,sidedata=delete,{BOTH_SIZES}"
-        );
-        arguments.option("-filter_complex", graph);
-        let poster = self.render_poster(arguments, InputContext::default(), directory.path(), 0.0, cancel).await;
-        poster.map_err(|error| match error {
-            RunError::Failed { stderr, .. } if !reports_external_problem(&stderr) => {
-                SourceFault::Undecodable(user_message(&stderr)).into()
-            }
-            // ffmpeg can end without an error although it could decode nothing.
-            RunError::Read(error) if error.kind() == ErrorKind::NotFound => {
-                SourceFault::Undecodable("it cannot be read".to_owned()).into()
-            }
-            other => other.for_operation(OPERATION),
-        })
+        Ok((directory, arguments, upright_filter(orientation(picture))))
     }
 
     /// Returns a frame as a JPEG of this size, in pixels. `segments` are the init segment of the rendition, and the
@@ -136,6 +140,20 @@ impl Pipeline {
         arguments.option("-filter_complex", graph);
         let poster = self.render_poster(arguments, InputContext::default(), directory.path(), 0.0, cancel).await;
         poster.map_err(|error| error.for_operation(OPERATION))
+    }
+}
+
+/// Tells an unreadable picture from a failure of the machine.
+pub(super) fn picture_error(operation: &'static str, error: RunError) -> PipelineError {
+    match error {
+        RunError::Failed { stderr, .. } if !reports_external_problem(&stderr) => {
+            SourceFault::Undecodable(user_message(&stderr)).into()
+        }
+        // ffmpeg can end without an error although it could decode nothing.
+        RunError::Read(error) if error.kind() == ErrorKind::NotFound => {
+            SourceFault::Undecodable("it cannot be read".to_owned()).into()
+        }
+        other => other.for_operation(operation),
     }
 }
 

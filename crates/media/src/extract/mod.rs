@@ -2,6 +2,7 @@
 
 pub(crate) mod chosen_poster;
 pub(crate) mod file_chapters;
+pub(crate) mod logo;
 pub(crate) mod notices;
 pub(crate) mod poster;
 pub(crate) mod small_poster;

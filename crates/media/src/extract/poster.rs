@@ -130,7 +130,7 @@ impl Pipeline {
 }
 
 /// Reads an image that ffmpeg has written, unless it is too large.
-async fn read_image(directory: &Path, name: &str) -> Result<Bytes, RunError> {
+pub(super) async fn read_image(directory: &Path, name: &str) -> Result<Bytes, RunError> {
     let path = directory.join(name);
     if tokio::fs::metadata(&path).await?.len() > IMAGE_BYTES_MAX {
         return Err(RunError::TooMuchOutput);
