@@ -125,9 +125,15 @@ def complete(operation: str, case, kwargs: dict):
             kwargs["data"] = CAPTIONS
         case "putPoster" if case.media_type == "application/json":
             case.body["time_ms"] = 0
-        case "putPoster":
+        case "putPoster" | "putLogo":
             # Any picture is fine: the service looks at the content and not at the type.
             kwargs["data"] = api.send("GET", f"/media/{FACTS['video']}/poster.jpg").content
+        case "editSite":
+            use_plain_names(case.body)
+            if case.body.get("legal_url"):
+                case.body["legal_url"] = "https://example.org/imprint"
+        case "showLogo":
+            api.send("PUT", "/api/v1/site/logo", data=api.send("GET", f"/media/{FACTS['video']}/poster.jpg").content)
         case "editVideo" if case.body.get("shared_with"):
             case.body["shared_with"]["users"] = ["admin"]
         case "createUpload":

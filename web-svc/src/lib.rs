@@ -8,6 +8,7 @@ pub mod jobs;
 mod leader_tasks;
 mod machines;
 pub mod service;
+mod site;
 mod transfer;
 pub mod uploads;
 pub mod videos;

@@ -4,7 +4,10 @@ use std::str::FromStr;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::rest::activity::{Activity, ActivityKind};
+use triton_api::rest::{
+    activity::{Activity, ActivityKind},
+    site,
+};
 use triton_metadata::journal::{Change, Expect, JournalError, RecordKey};
 use uuid::Uuid;
 
@@ -43,6 +46,9 @@ pub(crate) struct ActivityRecord {
     pub(crate) v: u32,
     /// The time at which it is deleted.
     pub(crate) expires_at: Timestamp,
+    /// True for a change of the site's settings. Its kind is unknown, so older versions leave it out of their lists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_of_site: bool,
     #[serde(flatten)]
     pub(crate) activity: Activity,
 }
@@ -63,7 +69,10 @@ impl Accounts {
         let detail = detail.map(|detail| detail.0.as_str());
         // The surrounding span has the request id.
         tracing::info!(target: "audit", who = who.log_name(), method, path, created, detail, "change");
-        let Some(kind) = kind_of(method, path, detail.is_some()) else { return };
+        // Without a detail, all settings have kept their values.
+        let is_of_site = matches!(path, site::route::SITE | site::route::LOGO) && detail.is_some();
+        let kind = if is_of_site { Some(ActivityKind::Unknown) } else { kind_of(method, path, detail.is_some()) };
+        let Some(kind) = kind else { return };
         let subject = created.unwrap_or(path);
         let activity = Activity {
             // Later ids are smaller, so the newest change has the first key.
@@ -77,14 +86,14 @@ impl Accounts {
             subject: None,
             detail: detail.map(str::to_owned),
         };
-        if let Err(error) = self.save(activity).await {
+        if let Err(error) = self.save(activity, is_of_site).await {
             tracing::warn!(%error, "the list of changes may lack this one, which is in the audit log");
         }
     }
 
-    async fn save(&self, activity: Activity) -> Result<(), JournalError> {
+    async fn save(&self, activity: Activity, is_of_site: bool) -> Result<(), JournalError> {
         let key = RecordKey::activity(&activity.id);
-        let record = ActivityRecord { v: 1, expires_at: activity.at + KEPT_FOR, activity };
+        let record = ActivityRecord { v: 1, expires_at: activity.at + KEPT_FOR, is_of_site, activity };
         let change = Change::new().put(key, Expect::Absent, &record)?;
         let surplus = self.store().surplus_activities(ACTIVITIES_MAX, SURPLUS).await;
         let surplus = surplus.map_err(JournalError::Unavailable)?;
@@ -165,7 +174,7 @@ mod tests {
             subject: None,
             detail: None,
         };
-        accounts.save(newest).await.unwrap();
+        accounts.save(newest, false).await.unwrap();
 
         let oldest_of_ben = keys.len() - 2 - SURPLUS as usize..keys.len() - 2;
         keys.drain(oldest_of_ben);

@@ -4,32 +4,55 @@
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_xml::escape::escape;
-use triton_api::rest::video::Visibility;
+use triton_api::rest::{site::Site, video::Visibility};
 
 use triton_media::poster_size;
 use triton_metadata::records::VideoRecord;
 
-/// The part of the page between these marks is replaced by the tags of a video.
-const BEGIN: &str = "<!--preview-->";
-const END: &str = "<!--/preview-->";
-
 /// The maximum length of a description in a preview, in characters. Chats show two or three lines.
 const DESCRIPTION_CHARS_MAX: usize = 300;
 
-/// Adds the tags of a video to the page. Returns `None` for a restricted video, and if the page has no marks.
-pub(super) fn page_of(page: &str, video: &VideoRecord, origin: &str) -> Option<String> {
-    if video.visibility.is_restricted() {
-        return None;
+/// Adds the tags of the site to the page, and those of the video unless it is restricted. Returns `None` if the page
+/// has no marks.
+pub(super) fn page_of(page: &str, site: &Site, video: Option<&VideoRecord>, origin: Option<&str>) -> Option<String> {
+    let mut tags = match video.filter(|video| !video.visibility.is_restricted()).zip(origin) {
+        Some((video, origin)) => video_tags(site, video, origin),
+        None => site_tags(site, origin),
+    };
+    tags.property("og:site_name", &site.name);
+    if let Some(accent) = &site.accent {
+        // Some chats colour the preview with it. Browsers use the page's own tag, which comes first.
+        tags.name("theme-color", accent);
     }
-    let (before, rest) = page.split_once(BEGIN)?;
-    let (_, after) = rest.split_once(END)?;
-    Some(format!("{before}{}{after}", tags(video, origin)))
+    // The page reads this before its first paint, so it needs no request and never shows the defaults.
+    tags.name("site-settings", &serde_json::to_string(site).ok()?);
+    let page = replaced(page, "preview", &tags.0)?;
+    let Some(logo) = &site.logo else { return Some(page) };
+    let mut icon = Tags(String::new());
+    icon.link("icon", &logo.url);
+    replaced(&page, "icon", &icon.0)
 }
 
-fn tags(video: &VideoRecord, origin: &str) -> String {
+/// Replaces the part of the page between `<!--mark-->` and `<!--/mark-->`.
+fn replaced(page: &str, mark: &str, tags: &str) -> Option<String> {
+    let (before, rest) = page.split_once(&format!("<!--{mark}-->"))?;
+    let (_, after) = rest.split_once(&format!("<!--/{mark}-->"))?;
+    Some(format!("{before}{tags}{after}"))
+}
+
+fn site_tags(site: &Site, origin: Option<&str>) -> Tags {
+    let mut tags = Tags(format!("<title>{}</title>", escape(&site.name)));
+    tags.name("description", "A self-hosted video platform.");
+    tags.property("og:type", "website");
+    tags.property("og:title", &site.name);
+    tags.small_card(site, origin);
+    tags
+}
+
+fn video_tags(site: &Site, video: &VideoRecord, origin: &str) -> Tags {
     let (title, description) = (&*video.title, summary(&video.description));
     let address = format!("{origin}/v/{}", video.id);
-    let mut tags = Tags(format!("<title>{} – TritonTube</title>", escape(title)));
+    let mut tags = Tags(format!("<title>{} – {}</title>", escape(title), escape(&site.name)));
     tags.link("canonical", &address);
     if video.visibility == Visibility::Unlisted {
         tags.name("robots", "noindex");
@@ -40,7 +63,6 @@ fn tags(video: &VideoRecord, origin: &str) -> String {
         &escape(format!("{origin}/oembed?{query}")),
         "\" />",
     ]);
-    tags.property("og:site_name", "TritonTube");
     tags.property("og:type", "video.other");
     tags.property("og:url", &address);
     tags.property("og:title", title);
@@ -51,8 +73,8 @@ fn tags(video: &VideoRecord, origin: &str) -> String {
         tags.name("twitter:description", &description);
     }
     let Some(published) = &video.published else {
-        tags.name("twitter:card", "summary");
-        return tags.0;
+        tags.small_card(site, Some(origin));
+        return tags;
     };
     // Chats that support this play the video inside the preview.
     tags.property("og:video:url", &format!("{origin}/embed/{}", video.id));
@@ -60,8 +82,7 @@ fn tags(video: &VideoRecord, origin: &str) -> String {
     tags.property("og:video:width", &published.width.to_string());
     tags.property("og:video:height", &published.height.to_string());
     tags.property("video:duration", &published.duration_ms.div_ceil(1000).to_string());
-    let poster = video.poster_path();
-    if let Some(path) = &poster {
+    if let Some(path) = video.poster_path() {
         let image = format!("{origin}{path}");
         let (width, height) = poster_size(published.width, published.height);
         tags.property("og:image", &image);
@@ -70,15 +91,27 @@ fn tags(video: &VideoRecord, origin: &str) -> String {
         tags.property("og:image:height", &height.to_string());
         tags.property("og:image:alt", title);
         tags.name("twitter:image", &image);
+        tags.name("twitter:card", "summary_large_image");
+    } else {
+        tags.small_card(site, Some(origin));
     }
-    tags.name("twitter:card", if poster.is_some() { "summary_large_image" } else { "summary" });
-    tags.0
+    tags
 }
 
 /// HTML tags. All values are escaped, because users can write anything into them.
 struct Tags(String);
 
 impl Tags {
+    /// Asks for a preview without a poster. It shows the logo, if the site has one.
+    fn small_card(&mut self, site: &Site, origin: Option<&str>) {
+        self.name("twitter:card", "summary");
+        if let Some((logo, origin)) = site.logo.as_ref().zip(origin) {
+            self.property("og:image", &format!("{origin}{}", logo.url));
+            self.property("og:image:width", &logo.width.to_string());
+            self.property("og:image:height", &logo.height.to_string());
+        }
+    }
+
     fn property(&mut self, name: &str, value: &str) {
         self.push(&["<meta property=\"", name, "\" content=\"", &escape(value), "\" />"]);
     }
@@ -119,6 +152,11 @@ mod tests {
 
     const PAGE: &str = "<head><!--preview--><title>TritonTube</title><!--/preview--></head><body></body>";
 
+    fn preview(video: &VideoRecord, origin: &str) -> String {
+        let site = serde_json::from_value(json!({"name": "TritonTube"})).unwrap();
+        page_of(PAGE, &site, Some(video), Some(origin)).unwrap()
+    }
+
     fn video(visibility: &str, title: &str) -> VideoRecord {
         let published = json!({"generation": 2, "duration_ms": 61_500, "width": 3840, "height": 2160, "renditions": [],
             "poster": true, "storyboard": true});
@@ -131,7 +169,7 @@ mod tests {
 
     #[test]
     fn preview_of_a_public_video_has_its_title_and_poster() {
-        let page = page_of(PAGE, &video("public", "Cats & Co"), "https://tube.example").unwrap();
+        let page = preview(&video("public", "Cats & Co"), "https://tube.example");
         for tag in [
             "<title>Cats &amp; Co – TritonTube</title>",
             "<link rel=\"canonical\" href=\"https://tube.example/v/AZkAAAAAcACAAAAAAAAAAQ\" />",
@@ -148,14 +186,16 @@ mod tests {
         assert!(
             page.starts_with("<head><title>") && page.ends_with("</head><body></body>") && !page.contains("noindex")
         );
-        assert!(page_of(PAGE, &video("unlisted", "x"), "http://a").unwrap().contains("noindex"));
+        assert!(preview(&video("unlisted", "x"), "http://a").contains("noindex"));
     }
 
     #[test]
     fn titles_are_escaped_and_private_videos_have_no_preview() {
-        let page = page_of(PAGE, &video("public", "\"/><script>alert('1')</script>"), "http://a").unwrap();
+        let page = preview(&video("public", "\"/><script>alert('1')</script>"), "http://a");
         assert!(!page.contains("<script") && !page.contains("\"/>"), "{page}");
-        assert_eq!(page_of(PAGE, &video("private", "secret"), "http://a"), None);
-        assert_eq!(page_of(PAGE, &video("internal", "secret"), "http://a"), None);
+        for visibility in ["private", "internal"] {
+            let page = preview(&video(visibility, "secret"), "http://a");
+            assert!(!page.contains("secret") && !page.contains("AZkA"), "{page}");
+        }
     }
 }

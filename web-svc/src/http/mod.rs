@@ -12,6 +12,7 @@ mod oembed;
 mod page;
 mod posters;
 mod share_links;
+mod site_routes;
 mod tus;
 mod video_events;
 mod video_list;
@@ -101,6 +102,7 @@ fn open_routes() -> OpenApiRouter<App> {
             ("uploads", "Resumable uploads with the tus protocol, version 1.0.0 (https://tus.io)."),
             ("media", "Manifests, segments, images and captions for players."),
             ("accounts", "People, their sessions and API tokens."),
+            ("site", "The name and the look of the site, and the audience of new uploads."),
             ("cluster", "Storage nodes, rebalancing, jobs and metadata, for operators."),
         ],
     );
@@ -128,6 +130,8 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(captions::put))
         .routes(routes!(captions::post))
         .routes(routes!(captions::delete))
+        .routes(routes!(site_routes::show, site_routes::edit))
+        .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
         .merge(tus::routes())
 }
 
@@ -142,6 +146,7 @@ fn media_routes() -> OpenApiRouter<Arc<App>> {
         .routes(routes!(media::storyboard_sprite))
         .routes(routes!(captions::file))
         .routes(routes!(media::file))
+        .routes(routes!(site_routes::show_logo))
 }
 
 fn admin_routes() -> OpenApiRouter<App> {

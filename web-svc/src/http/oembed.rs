@@ -17,7 +17,7 @@ use triton_metadata::records::VideoRecord;
 use utoipa::{IntoParams, ToSchema};
 
 use super::cross_origin;
-use crate::app::App;
+use crate::{app::App, site};
 
 /// The path of the oEmbed API.
 pub(super) const OEMBED: &str = "/oembed";
@@ -50,8 +50,8 @@ pub(super) struct Oembed {
     kind: &'static str,
     /// Always `1.0`.
     version: &'static str,
-    /// Always `TritonTube`.
-    provider_name: &'static str,
+    /// The name of the site.
+    provider_name: String,
     /// The address of this installation.
     provider_url: String,
     /// The title of the video.
@@ -109,7 +109,7 @@ pub(super) async fn oembed(
     let mut response = Json(Oembed {
         kind: "video",
         version: "1.0",
-        provider_name: "TritonTube",
+        provider_name: site::read(&app.store).await?.name,
         provider_url: address("/"),
         html: player(&address(&format!("/embed/{id}{start}")), &video.title, width, height),
         title: video.title,

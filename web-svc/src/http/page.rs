@@ -11,9 +11,10 @@ use percent_encoding::percent_decode_str;
 use rust_embed::{EmbeddedFile, RustEmbed};
 use triton_api::VideoId;
 use triton_http::public_url::own_origin;
+use triton_metadata::store::StoreError;
 
 use super::{immutable_content::IMMUTABLE, link_preview};
-use crate::app::App;
+use crate::{app::App, site};
 
 #[derive(RustEmbed)]
 #[folder = "ui/dist"]
@@ -52,7 +53,7 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
         None if path.starts_with("assets/") => StatusCode::NOT_FOUND.into_response(),
         None => match Files::get("index.html") {
             Some(index) => {
-                let (content, hash) = match preview(&app, path, &index.data, &request).await {
+                let (content, hash) = match with_tags(&app, path, &index.data, &request).await {
                     Some(page) => {
                         let hash = *blake3::hash(page.as_bytes()).as_bytes();
                         (Cow::Owned(page.into_bytes()), hash)
@@ -83,15 +84,18 @@ fn compressed(path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
     accepts_gzip.then(|| Files::get(&format!("{path}.gz")))?
 }
 
-/// Adds link preview tags to the page if the path belongs to a video.
-async fn preview(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
-    let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"))?;
-    let id = id.trim_end_matches('/').parse().ok()?;
-    let found = app.store.video(id).await;
-    let video = found.inspect_err(|error| tracing::warn!(%error, "cannot add the link preview to a page")).ok()??;
-    let origin = own_origin(app.public_url.as_deref(), request)?;
-    let video = Some(video.value).filter(|video| video.deleted_at.is_none())?;
-    link_preview::page_of(std::str::from_utf8(index).ok()?, &video, &origin)
+/// Adds the settings of the site and the tags for link previews to the page. Without them, the page still works.
+async fn with_tags(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
+    let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings or the link preview to a page");
+    let site = site::read(&app.store).await.inspect_err(warn).ok()?;
+    let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
+    let video = match id.and_then(|id| id.trim_end_matches('/').parse().ok()) {
+        Some(id) => app.store.video(id).await.inspect_err(warn).ok().flatten(),
+        None => None,
+    };
+    let video = video.map(|video| video.value).filter(|video| video.deleted_at.is_none());
+    let origin = own_origin(app.public_url.as_deref(), request);
+    link_preview::page_of(std::str::from_utf8(index).ok()?, &site, video.as_ref(), origin.as_deref())
 }
 
 /// Returns true if the page shows nothing but a player at this path. At every other one, it may show its menu, and

@@ -95,7 +95,9 @@ async fn read_choice(request: Request) -> Result<Choice, ApiError> {
                 <Json<PosterTime> as FromRequest<()>>::from_request(request, &()).await?;
             Ok(Choice::Frame(time_ms))
         }
-        Some("image/jpeg" | "image/png" | "image/webp") => read_picture(request).await.map(Choice::File),
+        Some("image/jpeg" | "image/png" | "image/webp") => {
+            read_picture(request, POSTER_BYTES_MAX).await.map(Choice::File)
+        }
         _ => {
             unread_body::drain_request(request).await;
             let detail = "Send a picture with the content type image/jpeg, image/png or image/webp, or the time of a \
@@ -105,14 +107,15 @@ async fn read_choice(request: Request) -> Result<Choice, ApiError> {
     }
 }
 
-async fn read_picture(request: Request) -> Result<Bytes, ApiError> {
+/// Reads a body that consists of a picture.
+pub(super) async fn read_picture(request: Request, bytes_max: usize) -> Result<Bytes, ApiError> {
     let (mut request, rest) = shared_body::share(request);
-    DefaultBodyLimit::max(POSTER_BYTES_MAX).apply(&mut request);
+    DefaultBodyLimit::max(bytes_max).apply(&mut request);
     match timeout(PICTURE_TIME_MAX, Bytes::from_request(request, &())).await {
         Ok(Ok(picture)) => Ok(picture),
         Ok(Err(rejection)) if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE => {
             unread_body::drain(rest).await;
-            let detail = format!("A picture has at most {POSTER_BYTES_MAX} bytes.");
+            let detail = format!("A picture has at most {bytes_max} bytes.");
             Err(ApiError::new(ProblemType::TooLarge, detail))
         }
         Ok(Err(_)) => Err(ApiError::bad_request("The connection was lost during the upload.")),

@@ -7,19 +7,23 @@ use triton_metadata::{
 };
 
 use super::UploadError;
-use crate::app::App;
+use crate::{app::App, site};
 
 /// Creates the record of a video that this process is receiving.
 ///
-/// The video is private until the form is complete, because a later field may say so. Without accounts it is public,
-/// because the page lists only public videos.
+/// The video is private until the form is complete, because a later field may say so. Without accounts it has the
+/// audience of new uploads, because the page lists only public videos.
 pub(super) async fn begin(
     app: &App,
     id: VideoId,
     owner: Option<UserId>,
     file_name: &str,
 ) -> Result<VideoRecord, UploadError> {
-    let visibility = if app.accounts.is_protected().await? { Visibility::Private } else { Visibility::default() };
+    let visibility = if app.accounts.is_protected().await? {
+        Visibility::Private
+    } else {
+        site::default_visibility(&app.store).await?
+    };
     let receiving_process = Some(app.process_id.to_string());
     let record = VideoRecord { receiving_process, visibility, ..VideoRecord::uploading(id, owner, file_name) };
     let change = Change::new().put(RecordKey::video(id), Expect::Absent, &record)?;

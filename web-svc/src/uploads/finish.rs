@@ -18,6 +18,7 @@ use triton_metadata::{
 use super::UploadError;
 use crate::{
     app::App,
+    site,
     videos::generation::{self, delete_jobs},
 };
 
@@ -39,6 +40,14 @@ impl Details {
             app.membership.require(Feature::Accounts)?;
         }
         Ok(())
+    }
+
+    /// Uses the site's audience of new uploads if the sender named none.
+    pub(super) async fn complete_visibility(&mut self, app: &App) -> Result<(), UploadError> {
+        if self.visibility.is_none() {
+            self.visibility = Some(site::default_visibility(&app.store).await?);
+        }
+        self.check_visibility(app)
     }
 
     /// Copies the details into the video's record.

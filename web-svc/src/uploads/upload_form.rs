@@ -30,7 +30,7 @@ struct Received {
 }
 
 /// Reads the whole form and queues its video. If anything fails, everything received so far is removed. `visibility`
-/// applies unless the form names one.
+/// applies unless the form names one. Without either, the settings of the site decide.
 pub async fn upload_form(
     app: &App,
     uploader: &Uploader,
@@ -110,7 +110,9 @@ async fn read_form(
         }
     }
     let missing = || UploadError::Form("The form has no field `file`. With curl: -F file=@clip.mp4".into());
-    Ok((received.ok_or_else(missing)?, details))
+    let received = received.ok_or_else(missing)?;
+    details.complete_visibility(app).await?;
+    Ok((received, details))
 }
 
 async fn receive_file(

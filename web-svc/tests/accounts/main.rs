@@ -16,6 +16,7 @@ mod restricted_videos;
 mod sessions;
 mod sharing;
 mod signed_requests;
+mod site_settings;
 mod typed_text;
 mod viewing;
 

@@ -62,8 +62,18 @@ async fn features_wait_until_every_process_knows_them() {
     assert!(refused["detail"].as_str().unwrap().contains("would let viewers download"), "{refused}");
     let warning = warnings().await[0].as_str().unwrap().to_owned();
     assert!(warning.starts_with("Turning downloads off is refused") && warning.contains("0199a000"), "{warning}");
+    // It would also publish uploads that name no audience.
+    let set_default = async |visibility: &str, status| {
+        admin.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": visibility}), status).await
+    };
+    for visibility in ["unlisted", "internal", "private"] {
+        let refused = set_default(visibility, 409).await;
+        assert!(refused["detail"].as_str().unwrap().contains("would publish uploads"), "{refused}");
+    }
+    set_default("public", 200).await;
     gateway.delete(&endpoint, older).await;
     eventually(crate::READY_DEADLINE, async || !is_known().await).await;
     owner.send(Method::PATCH, &path, json!({"allow_download": false}), 200).await;
+    set_default("private", 200).await;
     assert!(warnings().await.is_null());
 }

@@ -43,6 +43,8 @@ fn access(operation: &str) -> Option<Access> {
         | "metrics"
         | "openLink"
         | "oembed"
+        | "showSite"
+        | "showLogo"
         | "showInvitation"
         | "acceptInvitation"
         | "beginProviderSignIn"
@@ -59,7 +61,7 @@ fn access(operation: &str) -> Option<Access> {
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
         | "listSessions" | "deleteSession" => Access::SignedIn,
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
-        | "deleteUser" | "linkIdentity" | "listActivity" => Access::Admins,
+        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" => Access::Admins,
         _ => return None,
     })
 }

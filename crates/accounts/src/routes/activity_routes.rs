@@ -3,8 +3,8 @@
 use axum::extract::State;
 use serde::Deserialize;
 use triton_api::{
-    Page, Problem,
-    rest::activity::{Activity, ActivityKind, ActivityQuery, route},
+    Problem,
+    rest::activity::{Activity, ActivityKind, ActivityPage, ActivityQuery, SiteChange, route},
 };
 use triton_http::{
     ApiError,
@@ -23,12 +23,12 @@ const PAGE: u32 = 100;
 
 /// List who changed what.
 ///
-/// The list shows who changed people and the audience of videos, who created invitations, API tokens and share links, and who
-/// deleted or restored videos. It has the changes of the last 90 days, at most 10,000.
+/// The list shows who changed people and the audience of videos, who created invitations, API tokens and share links, who
+/// deleted or restored videos, and who changed the settings of the site. It has the changes of the last 90 days, at most 10,000.
 #[utoipa::path(
     get, path = route::ACTIVITY, tag = "accounts", operation_id = "listActivity", params(ActivityQuery),
     responses(
-        (status = 200, description = "A page of changes, newest first.", body = Page<Activity>),
+        (status = 200, description = "A page of changes, newest first.", body = ActivityPage),
         (status = 403, description = "Only administrators can list changes.", body = Problem, content_type = "application/problem+json"),
     )
 )]
@@ -36,28 +36,41 @@ pub(super) async fn list_activity(
     State(accounts): State<Accounts>,
     _: Admin,
     Query(query): Query<ActivityQuery>,
-) -> Result<Json<Page<Activity>>, ApiError> {
+) -> Result<Json<ActivityPage>, ApiError> {
     let ActivityQuery { cursor, person, video } = query;
-    let is_listed = |activity: &Activity| {
+    let is_listed = |ActivityRecord { activity, is_of_site, .. }: &ActivityRecord| {
         let is_of_person = person.is_none() || activity.who_id == person || activity.person_id == person;
         // A newer version has written the other kinds, and the API document of this one does not list them.
-        activity.kind != ActivityKind::Unknown && is_of_person && (video.is_none() || activity.video_id == video)
+        let is_known = *is_of_site || activity.kind != ActivityKind::Unknown;
+        is_known && is_of_person && (video.is_none() || activity.video_id == video)
     };
-    let (first, mut items) = (cursor.unwrap_or_default(), Vec::new());
+    let (first, mut listed) = (cursor.unwrap_or_default(), Vec::new());
     // The cursor is the id of the next entry. If entries are left out, all may have to be read to find it.
     for read_max in [PAGE + 1, ACTIVITIES_MAX] {
         let records = accounts.store().list_from::<ActivityRecord>("activity/", &first, read_max).await?;
-        let found = records.into_iter().map(|(_, record)| record.value.activity).filter(is_listed);
-        items = found.take(PAGE as usize + 1).collect();
-        if items.len() > PAGE as usize {
+        let found = records.into_iter().map(|(_, record)| record.value).filter(is_listed);
+        listed = found.take(PAGE as usize + 1).collect();
+        if listed.len() > PAGE as usize {
             break;
         }
     }
-    let next = if items.len() > PAGE as usize { items.pop() } else { None };
-    for activity in &mut items {
-        add_names(&accounts, activity).await?;
+    let next = if listed.len() > PAGE as usize { listed.pop() } else { None };
+    let next_cursor = next.map(|next| next.activity.id);
+    let mut page = ActivityPage { items: Vec::new(), site_changes: Vec::new(), next_cursor };
+    for ActivityRecord { mut activity, is_of_site, .. } in listed {
+        add_names(&accounts, &mut activity).await?;
+        if is_of_site {
+            page.site_changes.push(site_change(activity));
+        } else {
+            page.items.push(activity);
+        }
     }
-    Ok(Json(Page { items, next_cursor: next.map(|next| next.id) }))
+    Ok(Json(page))
+}
+
+fn site_change(Activity { id, at, who, who_id, detail, .. }: Activity) -> SiteChange {
+    let settings = detail.unwrap_or_default().split_whitespace().map(str::to_owned).collect();
+    SiteChange { id, at, who, who_id, settings }
 }
 
 /// The name of a person, or the title of a video. Newer versions may have changed all other fields of the record.

@@ -262,7 +262,9 @@ pub struct UserPatch {
 
 /// Distinguishes a field that is null from one that is absent.
 #[expect(clippy::option_option, reason = "the outer one tells if the field is present")]
-fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Option<u64>>, D::Error> {
+pub(super) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+    deserializer: D,
+) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(deserializer).map(Some)
 }
 

@@ -88,3 +88,34 @@ pub struct Activity {
     #[schema(required, example = "public")]
     pub detail: Option<String>,
 }
+
+/// A change of the site's settings.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SiteChange {
+    /// The id of the change.
+    pub id: String,
+    /// The time of the change.
+    pub at: Timestamp,
+    /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.
+    pub who: String,
+    /// The person who made the change. Null for requests without an account.
+    #[schema(required)]
+    pub who_id: Option<UserId>,
+    /// The names of the changed settings.
+    #[schema(example = json!(["name", "logo"]))]
+    pub settings: Vec<String>,
+}
+
+/// One page of the list of changes. To merge its two lists, sort their entries by `id`.
+// Released clients refuse a new `ActivityKind`, so changes of the site have a list of their own.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ActivityPage {
+    /// Changes of people and videos, newest first.
+    pub items: Vec<Activity>,
+    /// Changes of the site's settings in the same period, newest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub site_changes: Vec<SiteChange>,
+    /// Pass this value as `cursor` to get the next page. Null on the last page.
+    #[schema(required)]
+    pub next_cursor: Option<String>,
+}

@@ -7,17 +7,20 @@ pub enum Feature {
     Accounts,
     /// Videos that viewers may not download.
     DownloadSwitch,
+    /// An audience other than everybody for uploads that name none.
+    DefaultAudience,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 2] = [Self::Accounts, Self::DownloadSwitch];
+    pub const ALL: [Self; 3] = [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience];
 
     /// The name with which processes announce the feature. It never changes.
     pub fn name(self) -> &'static str {
         match self {
             Self::Accounts => "accounts",
             Self::DownloadSwitch => "download-switch",
+            Self::DefaultAudience => "default-audience",
         }
     }
 
@@ -26,6 +29,7 @@ impl Feature {
         match self {
             Self::Accounts => "show private videos to everybody",
             Self::DownloadSwitch => "let viewers download a video whose downloads are off",
+            Self::DefaultAudience => "publish uploads that name no audience",
         }
     }
 
@@ -34,6 +38,7 @@ impl Feature {
         match self {
             Self::Accounts => "Creating accounts and restricting videos",
             Self::DownloadSwitch => "Turning downloads off",
+            Self::DefaultAudience => "Limiting who can watch new uploads",
         }
     }
 }

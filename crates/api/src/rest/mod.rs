@@ -15,6 +15,7 @@ pub mod problem;
 pub mod rebalance;
 pub mod schema;
 pub mod share;
+pub mod site;
 pub mod storage;
 pub mod upload;
 pub mod video;

@@ -376,7 +376,7 @@ pub struct VideoForm {
     /// The description, at most 10,000 characters.
     #[schema(value_type = String, required = false, max_length = 10_000)]
     pub description: Option<String>,
-    /// The audience that can find the video. The default is `public`.
+    /// The audience that can find the video. The default is `public`, unless the settings of the site name another one.
     #[schema(value_type = Visibility, required = false)]
     pub visibility: Option<Visibility>,
     /// The video file.

@@ -51,7 +51,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     let owner = new.uploader.owner;
     let mut metadata = tus_metadata::parse(&new.metadata)?;
     metadata.details.visibility = metadata.details.visibility.or(new.visibility);
-    metadata.details.check_visibility(app)?;
+    metadata.details.complete_visibility(app).await?;
     let known_bytes =
         if new.kind == UploadKind::Final { Some(total(app, owner, &new.pieces).await?) } else { new.len_bytes };
     let (len_bytes, bytes_max) = (known_bytes.unwrap_or(app.upload_bytes_max), app.upload_bytes_max);

@@ -1,0 +1,75 @@
+//! The settings of the site: its name, its look, and the audience of new uploads.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::{account::present, schema::Name, video::Visibility};
+
+/// Paths of the settings.
+pub mod route {
+    /// Read and change the settings.
+    pub const SITE: &str = "/api/v1/site";
+    /// Read, replace and remove the logo.
+    pub const LOGO: &str = "/api/v1/site/logo";
+}
+
+/// The name of a site until an administrator chooses one.
+pub const DEFAULT_NAME: &str = "TritonTube";
+/// The maximum length of the address of the imprint, in bytes after percent-encoding.
+pub const LEGAL_URL_BYTES_MAX: usize = 2000;
+/// The maximum length of an uploaded logo.
+pub const LOGO_BYTES_MAX: usize = 2 << 20;
+
+/// The settings of the site.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Site {
+    /// The name of the site.
+    #[schema(example = "Riverside School")]
+    pub name: String,
+    /// The accent colour as `#rrggbb`. Null for the built-in one.
+    #[schema(required, example = "#b4400a")]
+    pub accent: Option<String>,
+    /// The logo. Null for the built-in one.
+    #[schema(required)]
+    pub logo: Option<SiteLogo>,
+    /// The address of an imprint or a privacy notice, if there is one.
+    #[schema(required, example = "https://example.org/imprint")]
+    pub legal_url: Option<String>,
+    /// The audience of new uploads that name none. If it is null, they are public.
+    #[serde(default, deserialize_with = "super::open_enum::optional")]
+    #[schema(required)]
+    pub default_visibility: Option<Visibility>,
+}
+
+/// The logo of the site, a PNG picture.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SiteLogo {
+    /// The path of the picture. It changes with the picture.
+    pub url: String,
+    /// Width in pixels.
+    pub width: u32,
+    /// Height in pixels.
+    pub height: u32,
+}
+
+/// A change of the settings. Absent fields stay as they are, and null restores the default.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SitePatch {
+    /// The name of the site, at most 64 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Name>)]
+    pub name: Option<Option<String>>,
+    /// The accent colour as `#rrggbb`. The page derives readable shades from it.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<String>, pattern = "^#[0-9A-Fa-f]{6}$")]
+    pub accent: Option<Option<String>>,
+    /// The address of an imprint or a privacy notice: http or https, without a user name, and at most 2,000 bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 2000, pattern = "^[Hh][Tt][Tt][Pp][Ss]?://")]
+    pub legal_url: Option<Option<String>>,
+    /// The audience of new uploads that name none.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Visibility>)]
+    pub default_visibility: Option<Option<Visibility>>,
+}

@@ -1,0 +1,125 @@
+//! The record of the site's settings, and the rules for their values.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use thiserror::Error;
+use triton_api::{
+    UnknownFields,
+    rest::{
+        account::NAME_CHARS_MAX,
+        site::{DEFAULT_NAME, LEGAL_URL_BYTES_MAX, Site, SiteLogo, SitePatch, route},
+        video::Visibility,
+    },
+};
+use triton_media::Logo;
+use url::Url;
+
+use super::logo::version_of;
+
+/// The reasons why a setting is refused.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+pub(super) enum InvalidSetting {
+    #[error("The name must have 1 to {NAME_CHARS_MAX} characters, all on one line.")]
+    Name,
+    #[error("The colour must have the form #rrggbb, such as #0a6f77.")]
+    Accent,
+    #[error(
+        "The link must be a web address that begins with http:// or https://, without a user name, and with at most \
+         {LEGAL_URL_BYTES_MAX} bytes."
+    )]
+    LegalUrl,
+}
+
+/// The stored settings. An import or a newer version can write any value, so the fields have no types, and
+/// [`Self::view`] checks each of them again. A bad value affects only its own setting.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct SettingsRecord {
+    /// The version of this shape.
+    v: Value,
+    name: Value,
+    accent: Value,
+    /// The version and the size of the logo, so that pages do not have to read the picture.
+    logo: Value,
+    legal_url: Value,
+    default_visibility: Value,
+    #[serde(flatten)]
+    rest: UnknownFields,
+}
+
+#[derive(Deserialize)]
+struct LogoSummary {
+    version: String,
+    width: u32,
+    height: u32,
+}
+
+impl SettingsRecord {
+    pub(super) fn new() -> Self {
+        Self { v: 1.into(), ..Self::default() }
+    }
+
+    /// Converts the record to the API type. Invalid values count as absent.
+    pub(super) fn view(&self) -> Site {
+        // An audience that this version does not know must not publish a video.
+        let default_visibility = Option::deserialize(&self.default_visibility).unwrap_or(Some(Visibility::Private));
+        let logo = LogoSummary::deserialize(&self.logo).ok().filter(|logo| is_hex(&logo.version, 1..=64));
+        Site {
+            name: self.name.as_str().and_then(|text| name(text).ok()).unwrap_or_else(|| DEFAULT_NAME.to_owned()),
+            accent: self.accent.as_str().and_then(|text| accent(text).ok()),
+            logo: logo.map(|LogoSummary { version, width, height }| SiteLogo {
+                url: format!("{}?v={version}", route::LOGO),
+                width,
+                height,
+            }),
+            legal_url: self.legal_url.as_str().and_then(|text| legal_url(text).ok()),
+            default_visibility,
+        }
+    }
+
+    pub(super) fn apply(&mut self, patch: &SitePatch) -> Result<(), InvalidSetting> {
+        if let Some(text) = &patch.name {
+            self.name = text.as_deref().map(name).transpose()?.into();
+        }
+        if let Some(text) = &patch.accent {
+            self.accent = text.as_deref().map(accent).transpose()?.into();
+        }
+        if let Some(text) = &patch.legal_url {
+            self.legal_url = text.as_deref().map(legal_url).transpose()?.into();
+        }
+        if let Some(visibility) = patch.default_visibility {
+            self.default_visibility = json!(visibility);
+        }
+        Ok(())
+    }
+
+    pub(super) fn set_logo(&mut self, logo: Option<&Logo>) {
+        let summary = |logo: &Logo| json!({"version": version_of(logo), "width": logo.width, "height": logo.height});
+        self.logo = logo.map(summary).into();
+    }
+}
+
+fn name(text: &str) -> Result<String, InvalidSetting> {
+    let is_short_line = text.chars().count() <= NAME_CHARS_MAX && !text.chars().any(char::is_control);
+    let name = text.trim();
+    (is_short_line && !name.is_empty()).then(|| name.to_owned()).ok_or(InvalidSetting::Name)
+}
+
+fn accent(text: &str) -> Result<String, InvalidSetting> {
+    let is_colour = text.strip_prefix('#').is_some_and(|digits| is_hex(digits, 6..=6));
+    is_colour.then(|| text.to_ascii_lowercase()).ok_or(InvalidSetting::Accent)
+}
+
+/// Returns the address in the form that browsers use.
+fn legal_url(text: &str) -> Result<String, InvalidSetting> {
+    let is_web = |scheme: &str| ["http", "https"].iter().any(|known| scheme.eq_ignore_ascii_case(known));
+    let has_scheme = text.split_once("://").is_some_and(|(scheme, _)| is_web(scheme));
+    // Everybody can read the link, so it must not contain a password.
+    let is_public = |url: &Url| url.username().is_empty() && url.password().is_none();
+    let url = Url::parse(text).ok().filter(|url| has_scheme && is_public(url)).map(String::from);
+    url.filter(|url| url.len().max(text.len()) <= LEGAL_URL_BYTES_MAX).ok_or(InvalidSetting::LegalUrl)
+}
+
+fn is_hex(text: &str, len: std::ops::RangeInclusive<usize>) -> bool {
+    len.contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
