@@ -6,11 +6,12 @@
   import { isReachable } from './lib/load-code';
   import { followLink, navigation } from './lib/navigation.svelte';
   import type { Route } from './lib/route';
-  import { session } from './lib/session.svelte';
+  import { isIsolated, session } from './lib/session.svelte';
   import { toaster } from './lib/toast.svelte';
   import { PAGES } from './pages';
   import { m } from './paraglide/messages';
   import Shell from './shell/Shell.svelte';
+  import { site } from './site/site.svelte';
   import { uploadStatus } from './upload/upload-status.svelte';
   import { prepareCode, prepareVideo } from './watch/prepare';
 
@@ -45,9 +46,11 @@
     }
   }
 
-  /** Somebody may have signed in or out in another tab. */
+  /** Somebody may have signed in or out in another tab, or changed who can watch new uploads. */
   function refreshSession(): void {
-    if (!document.hidden) void session.load();
+    if (document.hidden || isIsolated) return;
+    void session.load();
+    void site.load();
   }
 
   /** The back button can show this document from the browser's memory, although somebody has signed out since. */

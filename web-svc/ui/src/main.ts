@@ -1,5 +1,6 @@
 import { mount } from 'svelte';
 import App from './App.svelte';
+import { site } from './site/site.svelte';
 import './styles/tokens.css';
 import './styles/base.css';
 import './styles/shell.css';
@@ -13,5 +14,7 @@ import './styles/contrast.css';
 
 const target = document.getElementById('app');
 if (!target) throw new Error('index.html has no #app element');
+
+site.start();
 
 export default mount(App, { target });

@@ -2,6 +2,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
   import NameForm from './NameForm.svelte';
   import PasswordForm from './PasswordForm.svelte';
   import Sessions from './Sessions.svelte';
@@ -11,7 +12,7 @@
   let passwordChanges = $state(0);
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_your_account() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_your_account())}</title></svelte:head>
 
 <Gate allowed={session.hasAccount} needsAccounts>
   {#if session.user}

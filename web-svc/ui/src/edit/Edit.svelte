@@ -10,6 +10,7 @@
   import { navigation } from '../lib/navigation.svelte';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import { dropPrepared } from '../watch/prepare';
   import { WatchedVideo } from '../watch/watched-video.svelte';
   import Captions from './Captions.svelte';
@@ -42,7 +43,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.edit_title() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.edit_title())}</title></svelte:head>
 
 {#if loading.error}
   <Notice error={loading.error} />

@@ -2,6 +2,7 @@
   import { isPlayable, type Video } from '../api/video';
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
+  import { site } from '../site/site.svelte';
 
   interface Props {
     /** Null while the video loads. */
@@ -17,7 +18,7 @@
   const { video, message, page, start_s, autoplay, onMissing }: Props = $props();
 </script>
 
-<svelte:head><title>{video?.title || 'TritonTube'}</title></svelte:head>
+<svelte:head><title>{video?.title || site.current.name}</title></svelte:head>
 
 <main class="embed-frame">
   {#if message}

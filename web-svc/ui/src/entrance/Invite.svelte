@@ -7,6 +7,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import JoinForm from './JoinForm.svelte';
 
   interface Props {
@@ -32,7 +33,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.account_invitation() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.account_invitation())}</title></svelte:head>
 
 {#if ended}
   <EmptyState title={m.account_invitation_ended()} icon={MailX}>

@@ -8,6 +8,7 @@
   import type { ProviderProblem } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from './focus-first-empty';
   import picture from './pictures/sea.webp';
@@ -48,7 +49,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_sign_in() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_sign_in())}</title></svelte:head>
 
 <Entrance title={m.shell_sign_in()} hint={session.needsSetup ? m.account_none_yet() : m.account_sign_in_hint()} {picture}>
   <form onsubmit={submit} {@attach focusFirstEmpty}>

@@ -8,6 +8,7 @@
   import { loginPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from './focus-first-empty';
   import picture from './pictures/dawn.webp';
@@ -24,7 +25,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: session.open ? m.shell_protect() : m.account_welcome() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(session.open ? m.shell_protect() : m.account_welcome())}</title></svelte:head>
 <svelte:window onhashchange={() => (token = setupToken(location.hash))} />
 
 {#if session.known && !session.needsSetup}

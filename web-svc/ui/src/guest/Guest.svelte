@@ -13,6 +13,7 @@
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
+  import { pageTitle, site } from '../site/site.svelte';
   import Description from '../watch/Description.svelte';
   import Pending from '../watch/Pending.svelte';
   import Progress from '../watch/Progress.svelte';
@@ -38,7 +39,7 @@
 </script>
 
 <svelte:head>
-  <title>{video ? m.shell_title({ page: video.title || m.shell_untitled() }) : 'TritonTube'}</title>
+  <title>{video ? pageTitle(video.title || m.shell_untitled()) : site.current.name}</title>
   <meta name="robots" content="noindex" />
 </svelte:head>
 

@@ -46,8 +46,8 @@
     padding-block: var(--space-4);
   }
 
-  /* The logo is on the picture, too. */
-  :global(body:has(.door) .brand) {
+  /* The logo and the link to the imprint are on the picture, too. */
+  :global(body:has(.door) :is(.brand, a.legal)) {
     color: var(--media-text);
   }
 

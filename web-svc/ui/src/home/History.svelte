@@ -14,6 +14,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
   import { takeLastWatched } from '../watch/resume';
   import { groupByDay, nameDay } from './history-days';
 
@@ -44,7 +45,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_history() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_history())}</title></svelte:head>
 
 <Gate allowed={session.user !== null}>
   <div class="section-head"><h1>{m.shell_history()}</h1></div>

@@ -11,6 +11,7 @@
   import { navigation } from '../lib/navigation.svelte';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { site } from '../site/site.svelte';
   import CardRow from './CardRow.svelte';
   import { expectsBegun, HomeLists, NEW_VIDEOS } from './home-lists.svelte';
   import NoVideos from './NoVideos.svelte';
@@ -45,7 +46,7 @@
   }
 </script>
 
-<svelte:head><title>TritonTube</title></svelte:head>
+<svelte:head><title>{site.current.name}</title></svelte:head>
 
 <h1 class="visually-hidden">{m.shell_home()}</h1>
 

@@ -16,6 +16,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
   import { VideoList } from './video-list.svelte';
 
   const KEPT_DAYS = 30;
@@ -59,7 +60,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_trash() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_trash())}</title></svelte:head>
 
 <Gate allowed={session.mayUpload}>
   <div class="section-head"><h1>{m.shell_trash()}</h1></div>

@@ -9,6 +9,7 @@
   import { videosPath, type VideoFilters } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import { begunPositions } from '../watch/resume';
   import NoVideos from './NoVideos.svelte';
   import { VideoList } from './video-list.svelte';
@@ -30,7 +31,7 @@
   });
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_videos() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_videos())}</title></svelte:head>
 
 <div class="section-head">
   <h1>{m.shell_videos()}</h1>

@@ -15,8 +15,10 @@ export type Route =
   | { page: 'trash' }
   | { page: 'login'; next: string; problem?: ProviderProblem; invitation?: string }
   | { page: 'setup' }
+  | { page: 'machines' }
   | { page: 'people' }
   | { page: 'activity'; person?: string }
+  | { page: 'settings' }
   | { page: 'account' }
   | { page: 'unknown' };
 
@@ -46,7 +48,7 @@ export interface SearchFilters {
 }
 
 /** Pages whose address is their name. */
-type SimplePage = 'history' | 'upload' | 'trash' | 'people' | 'account' | 'setup';
+type SimplePage = 'history' | 'upload' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
 
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
@@ -73,7 +75,9 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/history':
     case '/upload':
     case '/trash':
+    case '/machines':
     case '/people':
+    case '/settings':
     case '/account':
     case '/setup':
       return { page: path.slice(1) as SimplePage };

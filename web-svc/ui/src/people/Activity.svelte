@@ -2,7 +2,7 @@
   import { ScrollText } from 'lucide';
   import { untrack } from 'svelte';
   import { roleName, type Role } from '../api/accounts';
-  import { listActivity, type Activity } from '../api/activity';
+  import { listActivity, type Activity, type SiteChange } from '../api/activity';
   import { audienceName } from '../api/audiences';
   import type { Visibility } from '../api/video';
   import LoadMore from '../cards/LoadMore.svelte';
@@ -15,6 +15,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
 
   interface Props {
     /** The id of a person. Without it, the page shows the changes of everybody. */
@@ -37,13 +38,21 @@
     'link-created': m.people_activity_link_created,
   };
 
+  const SETTINGS: Record<string, (() => string) | undefined> = {
+    name: m.site_name,
+    logo: m.site_logo,
+    accent: m.site_accent,
+    legal_url: m.shell_legal,
+    default_visibility: m.site_audience,
+  };
+
   const list = $derived(session.isAdmin ? navigation.keep(`activity ${person ?? ''}`, createList) : null);
   $effect(() => {
     const opened = list;
     return untrack(() => opened?.open());
   });
 
-  function createList(): PagedList<Activity> {
+  function createList(): PagedList<Activity | SiteChange> {
     return new PagedList((cursor, signal) => listActivity({ cursor, person }, signal), ({ id }) => id);
   }
 
@@ -59,7 +68,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_activity() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_activity())}</title></svelte:head>
 
 <Gate allowed={session.isAdmin} needsAccounts>
   <div class="section-head">
@@ -72,16 +81,20 @@
     <p class="muted hint">{m.people_activity_hint()}</p>
     <ul aria-busy={list?.loading}>
       {#each list?.items ?? [] as activity (activity.id)}
-        {@const detail = detailOf(activity)}
         <li>
           <Avatar name={activity.who} />
           <div>
             <p>
               {#if activity.who_id}<a href={activityPath(activity.who_id)}>{activity.who}</a>{:else}{m.people_activity_operator()}{/if}
-              {KINDS[activity.kind]()}
+              {'settings' in activity ? m.people_activity_site_changed() : KINDS[activity.kind]()}
             </p>
             <p class="muted">
-              {#if activity.subject}<a href={subjectPath(activity)}>{activity.subject}</a>{detail && ' · '}{/if}{detail}
+              {#if 'settings' in activity}
+                {activity.settings.map((name) => SETTINGS[name]?.() ?? name).join(' · ')}
+              {:else}
+                {@const detail = detailOf(activity)}
+                {#if activity.subject}<a href={subjectPath(activity)}>{activity.subject}</a>{detail && ' · '}{/if}{detail}
+              {/if}
             </p>
           </div>
           <time class="muted" datetime={activity.at} title={new Date(activity.at).toLocaleString(regionalLocale())}>{formatAgo(activity.at)}</time>

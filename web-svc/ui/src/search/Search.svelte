@@ -9,6 +9,7 @@
   import { searchPath, type SearchFilters } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
   import { rememberSearch } from './recent-searches';
   import Result from './Result.svelte';
   import { loadResults } from './search-pages';
@@ -47,7 +48,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: q || m.shell_search() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(q || m.shell_search())}</title></svelte:head>
 
 {#if !q}
   <EmptyState title={m.search_start()} icon={Search}><p>{m.search_start_hint()}</p></EmptyState>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { LogOut, Settings, ShieldCheck, User } from 'lucide';
+  import { LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
   import { MediaQuery } from 'svelte/reactivity';
   import { explain } from '../api/problem';
   import Avatar from '../components/Avatar.svelte';
@@ -10,6 +10,7 @@
   import { themeChoice, type Theme } from '../lib/theme.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
+  import { site } from '../site/site.svelte';
   import { places } from './places';
 
   const user = $derived(session.hasAccount ? session.user : null);
@@ -42,6 +43,7 @@
     const withoutTab = isPhone.current ? [...main, ...administration].filter((place) => !place.hasTab) : [];
     const links: MenuEntry[] = withoutTab.map(({ name, icon, path }) => ({ label: name, icon, href: path }));
     if (session.open) links.push({ label: m.shell_protect(), icon: ShieldCheck, href: '/setup' });
+    if (site.current.legal_url) links.push({ label: m.shell_legal(), icon: Scale, href: site.current.legal_url });
     if (user) {
       links.push({ label: m.shell_your_account(), icon: Settings, href: '/account' });
       links.push({ label: m.shell_sign_out(), icon: LogOut, onSelect: () => void signOut() });

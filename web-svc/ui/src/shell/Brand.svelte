@@ -1,9 +1,9 @@
 <script lang="ts">
-  import logo from '../logo.svg';
   import { m } from '../paraglide/messages';
+  import { site } from '../site/site.svelte';
+  import SiteMark from '../site/SiteMark.svelte';
+
+  const { name, logo } = $derived(site.current);
 </script>
 
-<a class="brand" href="/" aria-label={m.shell_brand()}>
-  <img src={logo} alt="" width="28" height="28" />
-  <span>TritonTube</span>
-</a>
+<a class="brand" href="/" aria-label={m.shell_brand({ name })}><SiteMark {name} {logo} /></a>

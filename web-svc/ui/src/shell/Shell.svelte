@@ -3,6 +3,8 @@
   import type { Route } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { session } from '../lib/session.svelte';
+  import LegalLink from '../site/LegalLink.svelte';
+  import { site } from '../site/site.svelte';
   import Brand from './Brand.svelte';
   import DropAnywhere from './DropAnywhere.svelte';
   import SideBar from './SideBar.svelte';
@@ -21,6 +23,9 @@
   /** Pages for people who are not in yet, or who only see one video. */
   const isPlain = $derived(['login', 'setup', 'invite', 'guest'].includes(page));
 
+  /** Only administrators load this code. If it does not arrive, the page works without the banner. */
+  const loadBanner = () => import('../machines/HealthBanner.svelte').catch(() => null);
+
   function skip(event: MouseEvent): void {
     event.preventDefault();
     main?.focus();
@@ -33,13 +38,21 @@
   <div class="plain">
     <header><Brand /></header>
     <main id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
+    {#if site.current.legal_url}<footer><LegalLink /></footer>{/if}
   </div>
 {:else}
   <div class="app" data-sidebar={sidebar.isRail ? 'rail' : undefined}>
     <a class="skip" href="#main" onclick={skip}>{m.shell_skip()}</a>
     <TopBar />
     <SideBar />
-    <main class="sheet" id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
+    <main class="sheet" id="main" tabindex="-1" bind:this={main}>
+      {#if session.isAdmin}
+        {#await loadBanner() then banner}
+          {#if banner}<banner.default />{/if}
+        {/await}
+      {/if}
+      {@render children()}
+    </main>
     <TabBar />
   </div>
   {#if session.mayUpload}<DropAnywhere />{/if}
@@ -65,14 +78,27 @@
     padding: var(--space-4) var(--space-6);
   }
 
+  /* Leaves room for the picture beside the form. */
+  .plain > header > :global(.brand) {
+    max-width: 24rem;
+  }
+
   .plain > main {
     padding: 0 var(--space-4);
+  }
+
+  .plain > footer {
+    padding: var(--space-2) var(--space-4) var(--space-4);
   }
 
   /* Aligned with the content. */
   @media (max-width: 39.99rem) {
     .plain > header {
       padding-inline: var(--space-4);
+    }
+
+    .plain > footer {
+      padding-inline: var(--space-2);
     }
   }
 </style>

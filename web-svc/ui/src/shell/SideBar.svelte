@@ -2,6 +2,7 @@
   import Icon from '../components/Icon.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { m } from '../paraglide/messages';
+  import LegalLink from '../site/LegalLink.svelte';
   import { places, type Place } from './places';
 
   const { main, administration } = $derived(places());
@@ -19,4 +20,5 @@
     <p class="nav-heading">{m.shell_administration()}</p>
     {#each administration as place (place.page)}{@render link(place)}{/each}
   {/if}
+  <LegalLink />
 </nav>

@@ -29,7 +29,7 @@
   <button class="icon-button sidebar-toggle" type="button" aria-label={m.shell_fold()} aria-pressed={sidebar.isRail} onclick={() => sidebar.toggle()}>
     <Icon icon={PanelLeft} />
   </button>
-  <Brand />
+  <div class="topbar-brand"><Brand /></div>
   {#if isSearching}
     <button class="icon-button search-end" type="button" aria-label={m.shell_close()} onclick={() => (isSearching = false)}><Icon icon={ArrowLeft} /></button>
   {/if}

@@ -2,9 +2,10 @@
   import { Compass } from 'lucide';
   import EmptyState from '../components/EmptyState.svelte';
   import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.shell_unknown() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.shell_unknown())}</title></svelte:head>
 
 <EmptyState title={m.shell_unknown()} icon={Compass}>
   <p>{m.shell_unknown_hint()}</p>

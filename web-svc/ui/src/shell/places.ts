@@ -1,6 +1,6 @@
 /** The links of the sidebar, the tab bar and the account menu. */
 
-import { CirclePlus, Film, History, House, ScrollText, Trash2, Users, type IconNode } from 'lucide';
+import { CirclePlus, Film, History, House, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
 import type { Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { m } from '../paraglide/messages';
@@ -23,13 +23,17 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
   ];
   if (isKnown) main.push({ page: 'history', path: '/history', name: m.shell_history(), icon: History, hasTab: true });
   if (session.mayUpload) main.push({ page: 'trash', path: '/trash', name: m.shell_trash(), icon: Trash2, hasTab: false });
-  const administration: Place[] = [
-    { page: 'people', path: '/people', name: m.shell_people(), icon: Users, hasTab: false },
-    { page: 'activity', path: '/activity', name: m.shell_activity(), icon: ScrollText, hasTab: false },
-  ];
+  const administration: Place[] = [{ page: 'machines', path: '/machines', name: m.machines_title(), icon: Server, hasTab: false }];
+  if (session.hasAccount) {
+    administration.push(
+      { page: 'people', path: '/people', name: m.shell_people(), icon: Users, hasTab: false },
+      { page: 'activity', path: '/activity', name: m.shell_activity(), icon: ScrollText, hasTab: false },
+    );
+  }
+  administration.push({ page: 'settings', path: '/settings', name: m.shell_site(), icon: SlidersHorizontal, hasTab: false });
   return {
     main,
-    administration: session.isAdmin && session.hasAccount ? administration : [],
+    administration: session.isAdmin ? administration : [],
     upload: session.mayUpload ? { page: 'upload', path: '/upload', name: m.shell_upload(), icon: CirclePlus, hasTab: true } : null,
   };
 }

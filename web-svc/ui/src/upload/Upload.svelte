@@ -10,6 +10,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
   import { VIDEO_TYPES } from './dropped-files';
   import { timeLeft } from './transfer';
   import UploadDetails from './UploadDetails.svelte';
@@ -123,7 +124,7 @@
   }
 </script>
 
-<svelte:head><title>{m.shell_title({ page: m.upload_title() })}</title></svelte:head>
+<svelte:head><title>{pageTitle(m.upload_title())}</title></svelte:head>
 
 <Gate allowed={session.mayUpload}>
   <div class={['upload-page', { wide: isWide }]} bind:clientWidth={width_px}>

@@ -6,6 +6,7 @@ import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Video, VideoPatch, Visibility } from '../api/video';
 import { session } from '../lib/session.svelte';
 import { readChoice, saveChoice } from '../lib/storage';
+import { site } from '../site/site.svelte';
 import { isWorthRetrying } from './upload-request';
 
 export interface Details extends AudienceChoice {
@@ -21,8 +22,9 @@ const RETRY_MS = 3_000;
 /** Contains the person's id, because people share computers. */
 const lastVisibilityKey = (): string => `visibility ${session.user?.id ?? ''}`;
 
-/** New videos get the audience that the person chose last. */
+/** New videos get the audience that the site has for them, or else the one that the person chose last. */
 export function startingVisibility(): Visibility {
+  if (site.current.default_visibility) return site.current.default_visibility;
   const last = readChoice(lastVisibilityKey());
   if (last === 'public' || last === 'unlisted') return last;
   // The other audiences need accounts.

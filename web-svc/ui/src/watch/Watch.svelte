@@ -14,6 +14,7 @@
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
+  import { pageTitle } from '../site/site.svelte';
   import type { Tab } from './panel/SidePanel.svelte';
   import Pending from './Pending.svelte';
   import { takePrepared } from './prepare';
@@ -101,7 +102,7 @@
 </script>
 
 <svelte:head>
-  <title>{m.shell_title({ page: watched.gone ? m.watch_gone() : video?.title || m.shell_untitled() })}</title>
+  <title>{pageTitle(watched.gone ? m.watch_gone() : video?.title || m.shell_untitled())}</title>
 </svelte:head>
 
 {#if watched.gone}

@@ -1,0 +1,14 @@
+<script lang="ts">
+  import { session } from '../lib/session.svelte';
+  import { m } from '../paraglide/messages';
+  import Gate from '../shell/Gate.svelte';
+  import SettingsForm from './SettingsForm.svelte';
+  import { pageTitle } from './site.svelte';
+</script>
+
+<svelte:head><title>{pageTitle(m.site_title())}</title></svelte:head>
+
+<Gate allowed={session.isAdmin}>
+  <div class="section-head"><h1>{m.site_title()}</h1></div>
+  <SettingsForm />
+</Gate>

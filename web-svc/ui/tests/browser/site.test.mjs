@@ -1,0 +1,108 @@
+/** Tests the settings of the site. Other tests use the same server, so the defaults return at the end. */
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+
+const NAME = 'Riverside <b>School</b> & "Friends"';
+const IMPRINT = 'https://example.org/imprint';
+
+/** @type {Session} */
+let session;
+let uploadId;
+
+before(async () => {
+  session = await Session.open();
+});
+
+after(async () => {
+  await session.close();
+  await session.send('PATCH', '/api/v1/site', JSON.stringify({ name: null, accent: null, legal_url: null, default_visibility: null }));
+  await session.send('DELETE', '/api/v1/site/logo');
+  if (uploadId) await session.forget(uploadId);
+});
+
+const accentOf = (locator) => locator.evaluate((element) => getComputedStyle(element).getPropertyValue('--accent'));
+
+async function eventually(condition) {
+  const deadline = Date.now() + 60_000;
+  while (!(await condition())) {
+    assert.ok(Date.now() < deadline, `${condition} did not become true`);
+    await session.page.waitForTimeout(100);
+  }
+}
+
+async function drawLogo() {
+  const address = await session.page.evaluate(() => {
+    const canvas = Object.assign(document.createElement('canvas'), { width: 200, height: 100 });
+    const context = canvas.getContext('2d');
+    context.fillStyle = '#e8590c';
+    context.ellipse(100, 50, 98, 48, 0, 0, 2 * Math.PI);
+    context.fill();
+    return canvas.toDataURL();
+  });
+  return { name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from(address.split(',')[1], 'base64') };
+}
+
+test('the preview follows the form, mistakes are explained, and saving changes the frame', async () => {
+  const { page } = session;
+  await session.visit('/');
+  await page.getByRole('link', { name: 'Settings' }).click();
+  const [preview, save, file] = [
+    page.getByRole('region', { name: 'Preview' }),
+    page.getByRole('button', { name: 'Save' }),
+    page.locator('[type=file]'),
+  ];
+  await page.getByLabel('Name').fill(NAME);
+  await file.setInputFiles({ name: 'logo.svg', mimeType: 'image/svg+xml', buffer: Buffer.from('<svg/>') });
+  await page.getByText('SVG pictures can contain scripts').waitFor();
+  await file.setInputFiles(await drawLogo());
+  await preview.locator('img[src^="blob:"]').first().waitFor();
+  await page.getByLabel('Accent colour').fill('ffee00');
+  assert.equal(await accentOf(preview.getByRole('img', { name: 'Dark' })), '#ffee00');
+  await preview.getByText(NAME).first().waitFor();
+  assert.equal(await page.title(), 'Site settings – TritonTube');
+
+  await page.getByLabel('Link to your imprint').fill('javascript:alert(1)');
+  await save.click();
+  await page.getByText('Enter an address that begins with https://').waitFor();
+  await page.getByLabel('Link to your imprint').fill(IMPRINT);
+  await page.getByRole('radio', { name: 'Anyone with the link' }).check();
+  await save.click();
+  await page.getByText('The settings are saved').waitFor();
+  assert.equal(await page.title(), `Site settings – ${NAME}`);
+  await page.waitForFunction(() => document.querySelector('header .brand img').naturalWidth === 200);
+  assert.match(await page.locator('link[rel=icon]').getAttribute('href'), /^\/api\/v1\/site\/logo\?v=/);
+  await session.audit('settings with a light accent');
+  await session.picture('site-settings');
+});
+
+test('pages have the settings without a request, and link to the imprint', async () => {
+  const { page } = session;
+  await page.route('**/api/v1/site', (route) => route.fulfill({ status: 404 }));
+  await page.emulateMedia({ colorScheme: 'dark' });
+  for (const address of ['/setup', `/s/${'0'.repeat(32)}`, '/']) {
+    await session.visit(address);
+    await page.getByRole('link', { name: `${NAME}, home page` }).waitFor();
+    assert.equal(await accentOf(page.locator('html')), '#ffee00', address);
+    assert.equal(await page.getByRole('link', { name: 'Imprint and privacy' }).getAttribute('href'), IMPRINT, address);
+  }
+  await page.setViewportSize(WIDTHS.phone);
+  await page.getByRole('button', { name: 'Settings' }).click();
+  assert.equal(await page.getByRole('menuitem', { name: 'Imprint and privacy' }).getAttribute('href'), IMPRINT);
+  await page.setViewportSize(WIDTHS.desktop);
+  await page.unrouteAll();
+});
+
+test('the upload page starts with the audience of the site', async () => {
+  const { page } = session;
+  await session.visit('/upload');
+  const created = page.waitForResponse((response) => response.url().endsWith('/api/v1/uploads') && response.status() === 201);
+  await page.locator('main [type=file]').first().setInputFiles(fromEnvironment('TRITON_CLIP'));
+  uploadId = (await created).headers().location.split('/').at(-1);
+  assert.equal((await session.send('GET', `/api/v1/videos/${uploadId}`)).visibility, 'unlisted');
+  assert.ok(await page.getByRole('radio', { name: 'Anyone with the link' }).isChecked());
+  // A video cannot be deleted during its upload.
+  await eventually(async () => (await session.send('GET', `/api/v1/videos/${uploadId}`)).state !== 'uploading');
+  assert.deepEqual([...session.pageErrors, ...session.foreignRequests], []);
+});
