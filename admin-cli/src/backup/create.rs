@@ -8,6 +8,7 @@ use std::{
     collections::HashMap,
     os::unix::fs::PermissionsExt as _,
     path::PathBuf,
+    sync::Arc,
     time::Duration,
 };
 
@@ -51,7 +52,7 @@ pub(super) struct Options {
     /// Read the files that DEST already has, and copy the damaged ones again
     #[arg(long)]
     recheck: bool,
-    /// Continue the backups of another installation, which this one replaces
+    /// Continue the backups of another installation, which this one replaces, or begin anew in an emptied DEST
     #[arg(long)]
     take_over: bool,
 }
@@ -68,14 +69,14 @@ struct Report {
 pub(super) async fn run(session: &Session, destination: &Destination, options: Options) -> Result<(), Failure> {
     let installation = session.client.begin_backup().await?;
     // The first check protects the files of others from the lock's cleaning. The second one decides.
-    is_owner(destination, installation, options).await?;
+    is_owner(destination, &installation, options).await?;
     let create = async {
-        if !is_owner(destination, installation, options).await? {
+        if !is_owner(destination, &installation, options).await? {
             destination.set_owner(installation.id).await?;
         }
         Copier::new(session, destination, options).back_up().await
     };
-    let report = lock::locked(destination, session.output, create).await?;
+    let report = lock::locked(destination, session.output, Box::pin(create)).await?;
     let folder = destination.dir.as_ref().and_then(|dir| dir.join(BACKUPS).metadata().ok());
     if folder.is_some_and(|folder| folder.permissions().mode() & 0o007 != 0) {
         session.output.note(&format!("Warning: other users of this machine can read the backups in {destination}."));
@@ -95,7 +96,7 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
 }
 
 /// Returns true if the destination belongs to this installation, and false if it may take it.
-async fn is_owner(destination: &Destination, installation: Installation, options: Options) -> Result<bool, Failure> {
+async fn is_owner(destination: &Destination, installation: &Installation, options: Options) -> Result<bool, Failure> {
     let refusal = match destination.owner().await? {
         Found::Good(owner) if owner.installation == installation.id => return Ok(true),
         Found::Good(_) | Found::Damaged if options.take_over => return Ok(false),
@@ -105,6 +106,10 @@ async fn is_owner(destination: &Destination, installation: Installation, options
         }
         Found::Damaged => "has a damaged tritontube-backup.json. If these backups are yours, add --take-over",
         Found::Missing if options.take_over && !summary::numbers(destination).await?.is_empty() => return Ok(false),
+        Found::Missing if !options.take_over && installation.last_destination == Some(destination.to_string()) => {
+            "had the last backup, but has none now. If its disk is not mounted, mount it. To begin anew there, add \
+             --take-over"
+        }
         Found::Missing => {
             let mut files = stream::iter([BACKUPS, VIDEOS]).flat_map(|name| destination.store.list(Some(&name.into())));
             // The library does not list every file of a directory.
@@ -176,7 +181,8 @@ impl<'a> Copier<'a> {
         };
         records.save(self.destination, number).await?;
         let (taken_at, people, records_blake3) = (records.header.exported_at, records.people, records.blake3);
-        let missing_files = missing.len() as u64;
+        // A restore makes encoded files again.
+        let missing_files = missing.iter().filter(|fault| !fault.is_encoded).count() as u64;
         let summary = Summary { number, taken_at, videos, people, bytes, renditions, missing_files, records_blake3 };
         self.destination.write_json(&Summary::path(number), &summary).await?;
         let (copied_files, copied_bytes) = self.copied.get();
@@ -238,7 +244,8 @@ impl<'a> Copier<'a> {
             }
         }
         let part_bytes = usize::try_from(PIECE_BYTES.max(file.len_bytes_min / PARTS_MAX)).unwrap_or(usize::MAX);
-        let writer = BufWriter::with_capacity(self.destination.store.clone(), file.path.as_str().into(), part_bytes);
+        let writer =
+            BufWriter::with_capacity(Arc::clone(&self.destination.store), file.path.as_str().into(), part_bytes);
         let mut writer = writer.with_max_concurrency(2);
         let sums = match self.copy_blobs(file, &mut writer, &mut work).await {
             Ok(sums) => sums,

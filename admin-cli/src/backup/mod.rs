@@ -61,7 +61,7 @@ enum BackupCommand {
         /// The number of complete backups that stay
         #[arg(long, value_name = "N")]
         keep: NonZeroUsize,
-        /// Also if the newest backup lacks most videos of an older one
+        /// Also if the newest backup lacks most videos of an older one, or if a backup is damaged
         #[arg(long)]
         force: bool,
     },

@@ -32,7 +32,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     // A directory without backups is not ours to clean.
     summary::some_numbers(destination).await?;
-    let report = lock::locked(destination, output, prune(destination, keep, force)).await?;
+    let report = lock::locked(destination, output, Box::pin(prune(destination, keep, force))).await?;
     output.show(&report, |report| {
         let [deleted, kept] = [&report.deleted, &report.kept].map(|numbers| counted(numbers.len() as u64, "backup"));
         format!("Deleted {deleted}, and freed {}. Kept {kept}.", quantities::bytes(report.freed_bytes))
@@ -50,8 +50,17 @@ async fn prune(destination: &Destination, keep: NonZeroUsize, force: bool) -> Re
             videos.insert(file.video_id);
             needed.extend(is_kept.then(|| path_id(&file.path)));
         });
-        // Damaged backups and incomplete ones stay while they are newer than the oldest one that counts.
-        let counts = is_whole.await? && summary.is_some_and(|summary| summary.missing_files == 0);
+        if !is_whole.await? {
+            // Nobody knows which files it needs, and they may be the last copies of some videos.
+            if !force {
+                let advice = "so nothing was deleted. To delete it with the files that only it needs, add --force";
+                return Err(Failure::Failed(format!("The records of backup {number} are damaged, {advice}.")));
+            }
+            report.deleted.push(number);
+            continue;
+        }
+        // Incomplete backups stay while they are newer than the oldest one that counts.
+        let counts = summary.is_some_and(|summary| summary.missing_files == 0);
         if is_kept {
             report.kept.push(number);
             complete += usize::from(counts);
@@ -71,9 +80,10 @@ async fn prune(destination: &Destination, keep: NonZeroUsize, force: bool) -> Re
             )));
         }
     }
-    if complete > 0 {
-        report.freed_bytes = delete(destination, &report, &needed).await?;
+    if complete == 0 {
+        return Err(Failure::Failed(format!("No backup in {destination} is complete, so nothing was deleted.")));
     }
+    report.freed_bytes = delete(destination, &report, &needed).await?;
     Ok(report)
 }
 

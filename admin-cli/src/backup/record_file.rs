@@ -1,6 +1,9 @@
 //! The records of a backup in a temporary file. They are checked as a whole first, and never held in memory.
 
-use std::io::{self, SeekFrom};
+use std::{
+    io::{self, SeekFrom},
+    sync::Arc,
+};
 
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, TryStreamExt as _, stream};
@@ -105,7 +108,7 @@ impl RecordFile {
     pub(super) async fn save(&mut self, destination: &Destination, number: u64) -> Result<(), Failure> {
         self.file.seek(SeekFrom::Start(0)).await.map_err(unwritable)?;
         let mut writer =
-            ObjectWriter::new(destination.store.clone(), Summary::records_path(number)).with_max_concurrency(2);
+            ObjectWriter::new(Arc::clone(&destination.store), Summary::records_path(number)).with_max_concurrency(2);
         let saved = async {
             tokio::io::copy_buf(&mut BufReader::with_capacity(BUFFER_BYTES, &mut self.file), &mut writer).await?;
             writer.shutdown().await

@@ -85,7 +85,6 @@ async fn send_records(
     let _spinner = workload::spinner("Restoring the records");
     let paths: HashSet<&str> = damaged.iter().map(|fault| fault.path.as_str()).collect();
     // The server encodes a video again if it gets none of its encoded files.
-    let is_original = |fault: &&Fault| fault.path.split('/').nth(2).is_some_and(|name| name.starts_with("original"));
     let unplayable = damaged.iter().filter(|fault| fault.is_encoded || is_original(fault));
     let unplayable: HashSet<_> = unplayable.map(|fault| fault.video_id).collect();
     let is_left_out =
@@ -93,6 +92,10 @@ async fn send_records(
     let (file, hash) = records.without(is_left_out).await?;
     let body = Body::wrap_stream(ReaderStream::with_capacity(file, CHUNK_BYTES));
     Ok(session.client.restore_records(query, body, hash).await?)
+}
+
+fn is_original(fault: &Fault) -> bool {
+    fault.path.split('/').nth(2).is_some_and(|name| name.starts_with("original"))
 }
 
 fn render(report: &Report, destination: &Destination) -> String {
@@ -107,6 +110,10 @@ fn render(report: &Report, destination: &Destination) -> String {
     }
     if !report.damaged.is_empty() {
         lines.push(format!("These files were left out:{}", Fault::table(&report.damaged)));
+    }
+    if report.damaged.iter().any(is_original) {
+        let advice = "`web-svc recover` makes a private video of the intact beginning of each damaged original.";
+        lines.push(advice.to_owned());
     }
     lines.push(format!("To continue these backups, run `tritonctl backup create {destination} --take-over` once."));
     lines.join("\n")
@@ -132,7 +139,7 @@ impl Sender<'_> {
             }
             Ok(())
         };
-        records.videos().await?.try_for_each_concurrent(VIDEOS_AT_ONCE, |files| send_video(files)).await?;
+        records.videos().await?.try_for_each_concurrent(VIDEOS_AT_ONCE, &send_video).await?;
         Ok(damaged.take())
     }
 

@@ -25,7 +25,7 @@ pub(super) struct Summary {
     pub(super) bytes: u64,
     /// True if it contains the encoded files.
     pub(super) renditions: bool,
-    /// The number of files that the server could not deliver. A complete backup has none.
+    /// The number of uploaded files that the server could not deliver. A complete backup has none.
     pub(super) missing_files: u64,
     /// The hash in the last line of its records.
     pub(super) records_blake3: BlobHash,

@@ -48,7 +48,10 @@ pub(super) async fn run(output: Output, destination: &Destination, backup: Optio
     }
     let report = report.into_inner();
     output.show(&report, render)?;
-    let advice = if !report.damaged.is_empty() {
+    let advice = if report.damaged.iter().any(|fault| fault.is_encoded) {
+        "Some files are damaged. `tritonctl backup create DEST --recheck --renditions` copies them again if the server \
+         still has them."
+    } else if !report.damaged.is_empty() {
         "Some files are damaged. `tritonctl backup create DEST --recheck` copies them again if the server still has them."
     } else if !report.damaged_backups.is_empty() {
         "Some backups are damaged. Create a new one. The others can still be restored."
@@ -75,7 +78,7 @@ async fn check_video(
         let mut report = report.borrow_mut();
         match checked {
             Ok(len_bytes) => {
-                (report.good_files, report.good_bytes) = (report.good_files + 1, report.good_bytes + len_bytes)
+                (report.good_files, report.good_bytes) = (report.good_files + 1, report.good_bytes + len_bytes);
             }
             Err(FileError::Fault(cause)) => report.damaged.push(Fault::new(file, cause)),
             Err(FileError::Fatal(failure)) => return Err(failure),

@@ -31,7 +31,8 @@ impl S3Server {
         }
         let (dir, port) = (tempfile::tempdir().unwrap(), free_port());
         let keys = format!(r#"{{"accessKey": "{ACCESS_KEY}", "secretKey": "{SECRET_KEY}"}}"#);
-        let identities = format!(r#"{{"identities": [{{"name": "test", "actions": ["Admin"], "credentials": [{keys}]}}]}}"#);
+        let identities =
+            format!(r#"{{"identities": [{{"name": "test", "actions": ["Admin"], "credentials": [{keys}]}}]}}"#);
         let path = dir.path().display();
         std::fs::write(dir.path().join("s3.json"), identities).unwrap();
         let ports = [

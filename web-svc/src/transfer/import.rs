@@ -95,6 +95,11 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     if is_of_people(&record.key) {
         return Some(Feature::Accounts);
     }
+    if record.key == RecordKey::site_settings().as_str() {
+        let settings: Value = serde_json::from_str(record.value.get()).ok()?;
+        let audience = settings.get("default_visibility").filter(|audience| !audience.is_null())?;
+        return (audience != "public").then_some(Feature::DefaultAudience);
+    }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
     if video.downloads_off {

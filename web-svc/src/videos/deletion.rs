@@ -80,6 +80,12 @@ pub(crate) async fn delete_permanently(
     Ok(delete_jobs(app, id, generation).await?)
 }
 
+/// Gives a deleted video from a backup its whole time in the trash again. It may be the reason for the restore, and
+/// would otherwise be removed within seconds.
+pub(crate) fn restart_time_in_trash(video: &mut VideoRecord) {
+    video.deleted_at = video.deleted_at.map(|_| Timestamp::now());
+}
+
 /// Permanently deletes videos that can no longer be restored.
 pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
     let before = Timestamp::now() - RESTORABLE_FOR;

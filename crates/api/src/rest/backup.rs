@@ -31,10 +31,13 @@ pub const DESTINATION_CHARS_MAX: usize = 1024;
 pub const BATCH_BLOBS_MAX: usize = 256;
 
 /// An installation, as the destinations of its backups know it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Installation {
     /// A random id. A restored installation gets a new one.
     pub id: Uuid,
+    /// The destination of its last complete backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_destination: Option<String>,
 }
 
 /// Options for the records of a backup.
@@ -51,6 +54,7 @@ pub struct BackupQuery {
 #[into_params(parameter_in = Query)]
 pub struct BlobQuery {
     /// The key of the blob.
+    #[param(inline)]
     pub key: BlobKey,
 }
 
@@ -59,6 +63,7 @@ pub struct BlobQuery {
 #[into_params(parameter_in = Query)]
 pub struct RestoreQuery {
     /// The hash in the last line of the backup's records.
+    #[param(inline)]
     pub backup: BlobHash,
 }
 

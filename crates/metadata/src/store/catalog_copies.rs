@@ -18,6 +18,8 @@ use super::{BUSY_TIMEOUT, During as _, StoreError, migrator};
 const TIME_FORMAT: &str = "%Y-%m-%dT%H-%M-%SZ";
 /// The age of the newest copy at which the next one is due.
 const DAY: SignedDuration = SignedDuration::from_hours(24);
+/// Skips the indexes, so that the start takes less time.
+const QUICK_CHECK: &str = "PRAGMA quick_check(1)";
 /// The time between two checks if a copy is due.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60 * 60);
 
@@ -64,10 +66,19 @@ impl CatalogCopies {
             return Ok(());
         }
         let newest = migrator().iter().map(|migration| migration.version).max();
-        if let Some(schema) = check(&self.catalog).await?.filter(|schema| Some(*schema) < newest) {
-            let copy = self.copy(UPGRADE, Timestamp::now()).await?;
-            tracing::info!(schema, copy = %copy.display(), "kept a copy of the catalog from before the upgrade");
+        let schema = check_with(&self.catalog, QUICK_CHECK).await?;
+        if schema.is_none() || schema >= newest {
+            return Ok(());
         }
+        // A service whose upgrade fails starts again and again. Its copies must not displace the earlier ones.
+        let mut same = self.list()?.into_iter().find(|copy| copy.occasion == UPGRADE);
+        if let Some(copy) = &same
+            && check_with(&copy.path, QUICK_CHECK).await.ok() != Some(schema)
+        {
+            same = None;
+        }
+        let copy = self.copy(UPGRADE, Timestamp::now(), same).await?;
+        tracing::info!(schema, copy = %copy.display(), "kept a copy of the catalog from before the upgrade");
         Ok(())
     }
 
@@ -86,13 +97,18 @@ impl CatalogCopies {
         // A copy from the future, after a wrong clock, does not count.
         let is_recent = |copy: &CatalogCopy| (SignedDuration::ZERO..DAY).contains(&now.duration_since(copy.taken_at));
         if !self.list()?.iter().any(is_recent) {
-            self.copy(DAILY, now).await?;
+            self.copy(DAILY, now, None).await?;
         }
         Ok(())
     }
 
     /// Makes a copy, and only then deletes the oldest ones. So a damaged catalog displaces no good copy.
-    async fn copy(&self, occasion: Occasion, now: Timestamp) -> Result<PathBuf, StoreError> {
+    async fn copy(
+        &self,
+        occasion: Occasion,
+        now: Timestamp,
+        replaced: Option<CatalogCopy>,
+    ) -> Result<PathBuf, StoreError> {
         let part = self.dir.join("unfinished");
         let copy = self.dir.join(format!("{}{}", now.strftime(TIME_FORMAT), occasion.suffix));
         self.make_room(&part).map_err(|source| self.error(source))?;
@@ -109,7 +125,8 @@ impl CatalogCopies {
         let published = tokio::task::spawn_blocking(publish).await.map_err(io::Error::other).flatten();
         published.map_err(|source| self.error(source))?;
         let others = self.list()?.into_iter().filter(|other| other.occasion == occasion && other.path != copy);
-        for old in others.skip(occasion.copies_kept - 1) {
+        let (replaced, others): (Vec<_>, Vec<_>) = others.partition(|other| Some(other) == replaced.as_ref());
+        for old in others.into_iter().skip(occasion.copies_kept - 1).chain(replaced) {
             fs::remove_file(old.path).map_err(|source| self.error(source))?;
         }
         Ok(copy)
@@ -163,14 +180,19 @@ impl CatalogCopy {
     }
 }
 
-/// Reads all pages of a catalog. Returns the version of its schema, unless it is still empty.
+/// Reads all pages of a catalog, and compares its indexes with its tables. Returns the version of its schema, unless it
+/// is still empty.
 ///
 /// # Errors
 /// [`StoreError::Damaged`] if SQLite finds damage.
 pub async fn check(catalog: &Path) -> Result<Option<i64>, StoreError> {
+    check_with(catalog, "PRAGMA integrity_check(1)").await
+}
+
+async fn check_with(catalog: &Path, pragma: &'static str) -> Result<Option<i64>, StoreError> {
     let checked = async {
         let mut connection = connect(catalog).await?;
-        let finding = sqlx::query_scalar::<_, String>("PRAGMA quick_check(1)").fetch_one(&mut connection).await;
+        let finding = sqlx::query_scalar::<_, String>(pragma).fetch_one(&mut connection).await;
         let schema = sqlx::query_scalar("SELECT max(version) FROM _sqlx_migrations").fetch_one(&mut connection).await;
         connection.close().await.ok();
         match finding.during("checking the catalog")? {
@@ -226,8 +248,10 @@ mod tests {
         let older = migrator().iter().take(3).cloned().collect();
         sqlx::migrate::Migrator::with_migrations(older).run(&mut options.connect().await.unwrap()).await.unwrap();
         let copies = CatalogCopies::beside(&catalog);
+        copies.copy(UPGRADE, Timestamp::UNIX_EPOCH, None).await.unwrap();
         copies.before_start().await.unwrap();
         let kept = copies.list().unwrap();
+        assert!(kept.len() == 1 && kept[0].taken_at > Timestamp::UNIX_EPOCH, "one copy for each schema: {kept:?}");
         assert_eq!(check(&kept[0].path).await.unwrap(), Some(3));
 
         fs::remove_file(&kept[0].path).unwrap();

@@ -29,7 +29,7 @@ enum Listed {
 
 impl Listed {
     fn of(key: &RecordKey) -> Option<Self> {
-        #[expect(clippy::enum_glob_use, reason = "the match lists all kinds")]
+        #![allow(clippy::enum_glob_use, reason = "the match lists all kinds")]
         use RecordKind::*;
         match key.kind() {
             Video => Some(Self::Video),

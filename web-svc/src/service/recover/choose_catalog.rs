@@ -5,6 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use futures_util::TryFutureExt as _;
 use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_http::error_chain;
@@ -25,7 +26,7 @@ const SUFFIXES: [&str; 3] = ["", "-wal", "-shm"];
 pub(super) async fn open(catalog: &Path) -> Result<(Store, Origin), RecoverError> {
     let copies = CatalogCopies::beside(catalog);
     if catalog.exists() {
-        let checked = copies.before_start().await;
+        let checked = catalog_copies::check(catalog).and_then(|_| copies.before_start()).await;
         if let Some(store) = open_if_good(catalog, checked).await? {
             return Ok((store, Origin::Current));
         }

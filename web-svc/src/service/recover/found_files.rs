@@ -121,6 +121,11 @@ impl FoundFiles {
         len_bytes
     }
 
+    /// Returns true if the video was deleted, or if neither its beginning nor a rendition exists.
+    pub(super) fn is_gone(&self) -> bool {
+        self.is_deleted || (self.original_bytes() == 0 && self.generations.values().all(|is_deleted| *is_deleted))
+    }
+
     /// Returns true if a part of the original is missing although a later one exists.
     pub(super) fn has_gap(&self) -> bool {
         self.original_bytes() < self.parts.values().sum()

@@ -1,5 +1,7 @@
 //! Makes the records agree with the files on the storage nodes.
 
+use std::collections::HashMap;
+
 use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_api::{
@@ -12,7 +14,7 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, Journal, RecordKey},
-    records::{CaptionRecord, VideoRecord},
+    records::{CaptionRecord, RestoreRecord, VideoRecord},
     store::Store,
 };
 use uuid::Uuid;
@@ -22,7 +24,7 @@ use super::{
     found_files::{FoundFiles, Inventory},
     report::{Origin, Report},
 };
-use crate::videos::backlog;
+use crate::videos::{backlog, deletion};
 
 /// The number of records that one change deletes.
 const DELETES_AT_ONCE: u32 = 100;
@@ -37,6 +39,10 @@ impl Records<'_> {
     /// Current records only gain videos, because other processes may be using them. Those of a copy are corrected, too.
     pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
         let is_outdated = report.origin != Origin::Current;
+        let restore = self.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
+        if !is_outdated && restore.is_some_and(|restore| restore.value.is_running(Timestamp::now())) {
+            return Err(RecoverError::Restoring);
+        }
         if is_outdated || !self.exists(&RecordKey::layout()).await? {
             report.was_migrating = inventory.layout.next.is_some();
             let layout = LayoutRecord::settled(inventory.layout.current);
@@ -48,6 +54,7 @@ impl Records<'_> {
             self.delete_all("session/").await?;
             // The uploads went on after the copy. Their expiry would delete finished originals.
             self.delete_all("upload/").await?;
+            self.forget_videos_without_files(&inventory.videos).await?;
         }
         for (id, files) in inventory.videos {
             match self.store.video(id).await?.map(|video| video.value) {
@@ -62,6 +69,19 @@ impl Records<'_> {
         Ok(report)
     }
 
+    /// Removes videos that were deleted after the copy, and uploads of which nothing has arrived. Tombstones expire, so
+    /// an older deletion leaves no trace.
+    async fn forget_videos_without_files(&self, found: &HashMap<VideoId, FoundFiles>) -> Result<(), RecoverError> {
+        for (key, _) in self.store.list::<IgnoredAny>("video/", u32::MAX).await? {
+            let is_gone = |id: &VideoId| found.get(id).is_none_or(FoundFiles::is_gone);
+            if let Some(id) = key.video_id().filter(is_gone) {
+                self.forget_generations(id).await?;
+                self.journal.commit(Change::new().delete(key, Expect::Anything)).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns true if the parts of an original belong to an upload, or are about to be deleted.
     async fn is_accounted_for(&self, id: VideoId) -> Result<bool, RecoverError> {
         Ok(self.exists(&RecordKey::upload(id)).await? || self.exists(&RecordKey::trash(id, Generation::new(0))).await?)
@@ -74,15 +94,12 @@ impl Records<'_> {
         files: &FoundFiles,
         report: &mut Report,
     ) -> Result<(), RecoverError> {
-        if files.is_deleted {
-            self.forget_generations(video.id).await?;
-            self.journal.commit(Change::new().delete(RecordKey::video(video.id), Expect::Anything)).await?;
-            return Ok(());
-        }
         if video.state == VideoState::Uploading {
             return self.adopt(video, files, report).await;
         }
         let before = video.clone();
+        deletion::restart_time_in_trash(&mut video);
+        report.in_trash += u64::from(video.deleted_at.is_some());
         let is_deleted = |generation| files.generations.get(&generation) == Some(&true);
         let is_settled = matches!(video.state, VideoState::Ready | VideoState::Failed)
             && files.generations.keys().all(|generation| *generation <= video.generation)

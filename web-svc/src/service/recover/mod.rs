@@ -47,6 +47,9 @@ pub enum RecoverError {
     /// No node belongs to an installation.
     #[error("the storage has never been used, so there is nothing to recover. Check --data-dir and --storage")]
     Unused,
+    /// The originals of the restore would lose their titles and owners.
+    #[error("a restore is not finished here: start web-svc, and repeat `tritonctl backup restore` instead")]
+    Restoring,
     /// Videos could be overlooked, or seem shorter than they are.
     #[error("the storage node {url} does not list its content: {source}. Start it, and run this command again")]
     Node { url: NodeUrl, source: Box<ClientError> },

@@ -21,6 +21,8 @@ pub(super) struct Report {
     pub(super) origin: Origin,
     /// The number of originals that became private videos.
     pub(super) adopted: u64,
+    /// The number of videos that the copy has in the trash.
+    pub(super) in_trash: u64,
     /// Videos whose original lacks a part.
     pub(super) incomplete: Vec<VideoId>,
     pub(super) was_migrating: bool,
@@ -30,7 +32,7 @@ pub(super) struct Report {
 
 impl Report {
     pub(super) fn new(origin: Origin) -> Self {
-        Self { origin, adopted: 0, incomplete: Vec::new(), was_migrating: false, replaced: None }
+        Self { origin, adopted: 0, in_trash: 0, incomplete: Vec::new(), was_migrating: false, replaced: None }
     }
 }
 
@@ -58,6 +60,9 @@ impl fmt::Display for Report {
             0 => writeln!(f, "No original needed a new video.")?,
             1 => writeln!(f, "1 original became a private video, which administrators can watch and share.")?,
             many => writeln!(f, "{many} originals became private videos, which administrators can watch and share.")?,
+        }
+        if self.in_trash > 0 {
+            writeln!(f, "Videos in the trash: {}. Within 30 days, take out those that should stay.", self.in_trash)?;
         }
         for id in &self.incomplete {
             writeln!(f, "Warning: a part of the original of {id} is missing. Only the bytes before it are used.")?;

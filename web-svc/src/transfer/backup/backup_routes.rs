@@ -45,10 +45,12 @@ pub(super) async fn begin(
         if let Some(known) = app.store.get::<Installation>(&RecordKey::installation()).await? {
             return Ok::<_, ApiError>((known.value, None));
         }
-        let new = Installation { id: Uuid::new_v4() };
-        Ok((new, Some(Change::new().put(RecordKey::installation(), Expect::Absent, &new)?)))
+        let new = Installation { id: Uuid::new_v4(), last_destination: None };
+        let change = Change::new().put(RecordKey::installation(), Expect::Absent, &new)?;
+        Ok((new, Some(change)))
     });
-    Ok(Json(installation.await?))
+    let last = app.store.get::<LastBackup>(&RecordKey::last_backup()).await?;
+    Ok(Json(Installation { last_destination: last.map(|last| last.value.destination), ..installation.await? }))
 }
 
 /// Get the records for a backup.

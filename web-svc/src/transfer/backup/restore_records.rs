@@ -21,7 +21,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
-    videos::backlog,
+    videos::{backlog, deletion},
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
@@ -105,6 +105,7 @@ impl RestoredFiles {
         if !has(Some(VideoRecord::original_part(id, 0))) {
             return None;
         }
+        deletion::restart_time_in_trash(&mut video);
         video.captions.retain(|caption| has(CaptionRecord::blob(id, Generation::new(0), &caption.file)));
         video.chosen_poster.take_if(|name| !has(VideoRecord::chosen_poster_blob(id, name)));
         let is_missing =
