@@ -16,9 +16,9 @@ use crate::commands::{
 const EXIT_CODES: &str = "\
 Exit codes:
   0  done
-  1  the operation failed; standard error says why
+  1  the operation failed, or found a problem; standard error says why
   2  the command line is wrong
-  3  the video, node or person does not exist
+  3  the video, node, person or backup does not exist
   4  the server does not answer";
 
 /// Operate a TritonTube installation: storage nodes, rebalancing, videos, jobs

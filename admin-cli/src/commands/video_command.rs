@@ -60,7 +60,7 @@ pub(crate) enum VideoCommand {
         /// Title of a single file [default: the file's name]
         #[arg(long)]
         title: Option<String>,
-        /// The people who can watch the videos [default: public]
+        /// The people who can watch the videos [default: as in the site's settings, or else public]
         #[arg(long, value_enum)]
         visibility: Option<VisibilityName>,
         /// Return as soon as the upload is complete

@@ -13,7 +13,7 @@ use crate::{
             CreatedToken, Credentials, IdentityLink, Invitation, NewInvitation, NewToken, NewUser, Scope, SessionInfo,
             Token, User, UserPatch, route,
         },
-        activity::{self, Activity, ActivityQuery},
+        activity::{self, ActivityPage, ActivityQuery},
     },
 };
 
@@ -87,7 +87,7 @@ impl WebClient {
     }
 
     /// One page of the changes that administrators can look up.
-    pub async fn activity(&self, query: &ActivityQuery) -> Result<Page<Activity>, ClientError> {
+    pub async fn activity(&self, query: &ActivityQuery) -> Result<ActivityPage, ClientError> {
         self.get(&format!("{}?{}", activity::route::ACTIVITY, query_string(query))).await
     }
 }
