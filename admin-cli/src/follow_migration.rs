@@ -156,6 +156,7 @@ mod tests {
             errors: Vec::new(),
             staged: Vec::new(),
             reason: None,
+            aborting: false,
             last: None,
         }
     }

@@ -44,6 +44,7 @@ mod tests {
             used_bytes: 0,
             capacity_bytes: 0,
             free_bytes: None,
+            kept_bytes: None,
             blobs: 0,
             partitions: 0,
             staged: false,

@@ -28,6 +28,7 @@ fn node(staged: bool) -> Node {
         used_bytes: 0,
         capacity_bytes: 1 << 30,
         free_bytes: None,
+        kept_bytes: None,
         blobs: 0,
         partitions: if staged { 0 } else { 614 },
         staged,
@@ -58,6 +59,7 @@ fn state(phase: RebalancePhase, epoch: u64) -> Rebalance {
         errors: Vec::new(),
         staged: Vec::new(),
         reason: None,
+        aborting: false,
         last: None,
     }
 }

@@ -156,6 +156,7 @@ impl Store {
             epoch: self.layout().map(|record| record.write_epoch()),
             capacity_bytes: space.capacity_bytes,
             free_bytes: space.free_bytes,
+            kept_bytes: Some(self.disk.kept_bytes()),
             used_bytes: total.bytes,
             blobs: total.blobs,
             quarantined: self.quarantined.load(Ordering::Relaxed),

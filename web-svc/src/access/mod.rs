@@ -93,6 +93,13 @@ impl<P> Permit<P> {
     }
 }
 
+impl Permit<Manage> {
+    /// The permission for a video that does not come from the path of a request, if the caller has it.
+    pub(crate) fn of_caller(caller: &Identity, video: &VideoRecord) -> Option<Self> {
+        may(caller, Action::Manage, video).then(|| Self::new(video.id))
+    }
+}
+
 impl Permit<ManageDeleted> {
     /// The janitor may delete every video whose time is over.
     pub(crate) fn of_janitor(id: VideoId) -> Self {

@@ -62,7 +62,13 @@ pub struct Config {
     #[arg(long, global = true, env = "TRITON_METADATA", value_name = "sqlite:PATH|etcd://HOST:PORT,...")]
     metadata: Option<Metadata>,
     /// The storage for blobs: `embedded` for a storage node in this process, or the URLs of the first storage nodes
-    #[arg(long, global = true, env = "TRITON_STORAGE", default_value = "embedded", value_name = "embedded|URL,URL,...")]
+    #[arg(
+        long,
+        global = true,
+        env = "TRITON_STORAGE",
+        default_value = "embedded",
+        value_name = "embedded|URL,URL,..."
+    )]
     pub storage: Storage,
     /// Replicas of every blob, on distinct nodes; as many as there are nodes while there are fewer
     #[arg(long, env = "TRITON_REPLICAS", default_value_t = 3, value_name = "N",

@@ -4,11 +4,15 @@ use std::sync::Arc;
 
 use tokio::sync::Mutex;
 use tracing::Instrument as _;
-use triton_accounts::{Action, Identity, may};
-use triton_api::{VideoId, rest::video::VideoState};
+use triton_accounts::Identity;
+use triton_api::{ProblemType, rest::video::VideoState};
 use triton_http::ApiError;
 
-use crate::{access::Permit, app::App, videos::generation};
+use crate::{
+    access::{Manage, Permit},
+    app::App,
+    videos::generation,
+};
 
 /// The number of videos that one request retries.
 const VIDEOS_MAX: u32 = 1000;
@@ -20,32 +24,29 @@ pub(super) struct Retries {
 }
 
 impl Retries {
-    /// Starts the retries, unless they are running, and returns the number of videos. They run in the background,
+    /// Starts the retries, and returns the number of videos. They run in the background,
     /// because the check of one long file can take minutes.
     pub(super) async fn start(&self, app: &App, caller: &Identity) -> Result<u64, ApiError> {
         let failed = app.store.videos_in_state(VideoState::Failed, VIDEOS_MAX).await?;
-        if failed.iter().any(|video| !may(caller, Action::Manage, &video.value)) {
-            return Err(caller.refusal("This needs a token that may also manage videos."));
-        }
-        let ids: Vec<VideoId> = failed.iter().map(|video| video.value.id).collect();
-        let count = ids.len() as u64;
-        if let Ok(running) = Arc::clone(&self.running).try_lock_owned() {
-            let work = retry_each(app.clone(), ids);
-            let locked = async move {
-                let _running = running;
-                work.await;
-            };
-            app.uploads.tasks.spawn(locked.in_current_span());
-        }
+        let permits: Option<Vec<_>> = failed.iter().map(|video| Permit::of_caller(caller, &video.value)).collect();
+        let permits = permits.ok_or_else(|| caller.refusal("This needs a token that may also manage videos."))?;
+        let count = permits.len() as u64;
+        let busy = |_| ApiError::new(ProblemType::Conflict, "The failed videos are already being tried again.");
+        let running = Arc::clone(&self.running).try_lock_owned().map_err(busy)?;
+        let work = retry_each(app.clone(), permits);
+        let locked = async move {
+            let _running = running;
+            work.await;
+        };
+        app.uploads.tasks.spawn(locked.in_current_span());
         Ok(count)
     }
 }
 
-async fn retry_each(app: App, ids: Vec<VideoId>) {
-    for id in ids.into_iter().take_while(|_| !app.shutdown.is_cancelled()) {
-        // `Retries::start` has checked the permission.
-        if let Err(error) = generation::retry(&app, &Permit::of_janitor(id).into_manage()).await {
-            tracing::warn!(video.id = %id, ?error, "a failed video could not be queued again");
+async fn retry_each(app: App, permits: Vec<Permit<Manage>>) {
+    for permit in permits.iter().take_while(|_| !app.shutdown.is_cancelled()) {
+        if let Err(error) = generation::retry(&app, permit).await {
+            tracing::warn!(video.id = %permit.id(), ?error, "a failed video could not be queued again");
         }
     }
 }

@@ -81,11 +81,14 @@ async fn name_machine(
 
 /// Process all failed videos again.
 ///
-/// The service checks and queues the oldest 1,000 of them, one after the other. Until it has finished, another request
-/// starts nothing new.
+/// The service checks and queues the oldest 1,000 of them, one after the other.
 #[utoipa::path(
     post, path = route::RETRY_FAILED, tag = "cluster", operation_id = "retryFailedVideos",
-    responses((status = 202, description = "The retries are running.", body = RetriedVideos))
+    responses(
+        (status = 202, description = "The retries are running.", body = RetriedVideos),
+        (status = 409, description = "The retries of an earlier request are still running.",
+         body = Problem, content_type = "application/problem+json"),
+    )
 )]
 async fn retry_failed(
     State(machines): State<Machines>,

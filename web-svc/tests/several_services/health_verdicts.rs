@@ -35,12 +35,15 @@ async fn every_web_service_knows_the_names_the_history_and_an_outage_of_etcd() {
     assert_eq!([rename(NodeId::generate(), "attic").await, rename(id, " attic ").await], [404, 204]);
     eventually(SETTLE_DEADLINE, || async {
         let health = other.health().await.unwrap();
-        health.machines[0].name == "attic" && health.space.history.len() == 1 && health.summary.code == "one-copy"
+        health.machines[0].switch_off.code == "videos-stop"
+            && health.machines[0].name == "attic"
+            && health.space.history.len() == 1
+            && health.summary.code == "one-copy"
     })
     .await;
     let health = other.health().await.unwrap();
     let [machine] = &health.machines[..] else { panic!("all nodes share one machine: {health:?}") };
-    assert_eq!((machine.nodes.len(), machine.switch_off.code.as_str()), (3, "videos-stop"));
+    assert_eq!(machine.nodes.len(), 3);
     assert!(machine.runs_website && health.space.history[0].used_bytes > 0, "{health:?}");
     let metrics = web.text("/metrics").await;
     assert!(metrics.lines().any(|line| line == "triton_last_backup_timestamp_seconds 0"), "{metrics}");

@@ -84,6 +84,9 @@ pub struct Node {
     /// Free bytes on that file system. Absent while the node does not answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_bytes: Option<u64>,
+    /// The part of the free space that uploads may not use. Absent if the node does not tell it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_bytes: Option<u64>,
     /// Number of blobs on the node. 0 while it does not answer.
     pub blobs: u64,
     /// Number of partitions that the node stores in the committed epoch.

@@ -48,6 +48,9 @@ pub struct Rebalance {
     /// The reason for a rebalance that was started automatically.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// True while it reverts an aborted rebalance.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub aborting: bool,
     /// The last finished rebalance, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<FinishedRebalance>,

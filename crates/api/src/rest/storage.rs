@@ -122,6 +122,9 @@ pub struct NodeInfo {
     pub capacity_bytes: u64,
     /// Free bytes on that file system.
     pub free_bytes: u64,
+    /// The part of the free space that uploads may not use. Absent for versions before 0.2.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_bytes: Option<u64>,
     /// Payload bytes of all blobs on the node.
     pub used_bytes: u64,
     /// Number of blobs on the node.
@@ -308,6 +311,7 @@ mod tests {
             epoch: None,
             capacity_bytes: 1,
             free_bytes: 1,
+            kept_bytes: None,
             used_bytes: 0,
             blobs: 0,
             quarantined: 0,

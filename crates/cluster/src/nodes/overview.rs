@@ -59,6 +59,7 @@ fn rebalance(state: &State) -> Rebalance {
             errors: Vec::new(),
             staged,
             reason: None,
+            aborting: false,
             last: None,
         };
     };
@@ -76,6 +77,7 @@ fn rebalance(state: &State) -> Rebalance {
         errors: migration.errors.clone(),
         staged,
         reason: migration.reason.clone(),
+        aborting: migration.aborting,
         last: None,
     }
 }
@@ -137,6 +139,7 @@ fn node_of(record: &LayoutRecord, node: &LayoutNode, board: &HealthBoard) -> Nod
         used_bytes: info.as_ref().map_or(0, |info| info.used_bytes),
         capacity_bytes: info.as_ref().map_or(0, |info| info.capacity_bytes),
         free_bytes: info.as_ref().map(|info| info.free_bytes),
+        kept_bytes: info.as_ref().and_then(|info| info.kept_bytes),
         blobs: info.as_ref().map_or(0, |info| info.blobs),
         partitions: count(record.current.partitions_of(node.id)),
         staged: false,

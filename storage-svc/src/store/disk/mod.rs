@@ -134,6 +134,11 @@ impl Disk {
         Ok(if full { DiskState::Full } else { DiskState::Ok })
     }
 
+    /// The space that uploads may not use.
+    pub(crate) fn kept_bytes(&self) -> u64 {
+        self.reserve_bytes.saturating_add(self.renditions_bytes)
+    }
+
     /// Returns true if `more_bytes` can be written without using the reserve.
     pub(crate) fn has_space(&self, more_bytes: u64) -> Result<bool, DiskError> {
         Ok(self.space()?.free_bytes >= self.reserve_bytes.saturating_add(more_bytes))

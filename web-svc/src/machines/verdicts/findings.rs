@@ -48,7 +48,7 @@ pub(super) fn all_clear(storage: &Storage<'_>) -> Finding {
     }
     let copies = |partition: &Partition<'_>| storage.machines_with(partition, |id| storage.serves(partition, id));
     let copies = storage.partitions.iter().map(copies).min().unwrap_or(0);
-    if storage.survey.layout.next.is_none() && storage.partitions.iter().any(|part| part.copies.needs_repair) {
+    if storage.survey.layout.next.is_some() || storage.partitions.iter().any(|part| part.copies.needs_repair) {
         return finding(Good, "repairing", "Everything works", "The machines are completing some copies.");
     }
     if copies < 2 {
@@ -132,7 +132,10 @@ fn disk_faults(machine: &NodeGroup<'_>) -> Vec<Finding> {
 
 fn services(facts: &Facts) -> Vec<Finding> {
     let (services, mut findings) = (&facts.services, Vec::new());
-    if let Some(obstacle) = &services.obstacle {
+    if services.obstacle.is_some() && !services.uses_etcd {
+        let advice = "Free some space on the disk with the data directory, for example by emptying the trash.";
+        findings.push(finding(Critical, "catalog-disk-full", "The disk of the server is full", advice));
+    } else if let Some(obstacle) = &services.obstacle {
         let advice = format!("Check etcd. The cause: {}.", obstacle.trim_end_matches('.'));
         findings.push(finding(Critical, "changes-blocked", "Nothing can be uploaded or changed", &advice));
     }

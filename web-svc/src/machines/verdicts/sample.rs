@@ -96,7 +96,8 @@ fn layout(nodes: usize, replicas: usize) -> Layout {
 fn node(layout: &Layout, number: usize) -> Node {
     let node = json!({
         "id": id(number), "url": layout.nodes[number].url, "zone": "z", "weight": 1, "state": "active", "health": "up",
-        "used_bytes": GIB, "capacity_bytes": 1000 * GIB, "free_bytes": KEPT_BYTES + 300 * GIB, "blobs": 1,
+        "used_bytes": GIB, "capacity_bytes": 1000 * GIB, "free_bytes": KEPT_BYTES + 300 * GIB,
+        "kept_bytes": KEPT_BYTES, "blobs": 1,
         "partitions": layout.partitions_of(id(number)), "staged": false, "disk": "ok",
     });
     from_value(node).unwrap()

@@ -10,7 +10,6 @@ use triton_api::rest::{
 
 use super::storage::{NodeGroup, Storage};
 
-const GIB: u64 = 1024 * 1024 * 1024;
 /// Nodes on one disk measure it at slightly different moments.
 const SAME_DISK_TOLERANCE_BYTES: u64 = 64 * 1024 * 1024;
 
@@ -57,12 +56,9 @@ pub(super) fn disks(machine: &NodeGroup<'_>) -> Vec<Disk> {
     disks
 }
 
-/// The free space of a node without its default reserve, and without the part that it keeps for renditions. `None`
-/// while the node is down.
+/// The free space of a node that uploads may use. `None` while the node is down.
 pub(super) fn upload_bytes(node: &Node) -> Option<u64> {
-    let one_percent = node.capacity_bytes / 100;
-    let kept_bytes = one_percent.min(GIB) + (5 * one_percent).min(50 * GIB);
-    let free_bytes = node.free_bytes?.saturating_sub(kept_bytes);
+    let free_bytes = node.free_bytes?.saturating_sub(node.kept_bytes.unwrap_or(0));
     Some(if node.disk == Some(DiskState::Full) { 0 } else { free_bytes })
 }
 

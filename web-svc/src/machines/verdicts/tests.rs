@@ -112,6 +112,8 @@ fn worst_finding_comes_first_and_is_the_summary() {
     kill(&mut facts, 0);
     assert_eq!(judge(&facts).summary.text, "basement does not answer.");
     facts.services.obstacle = Some("etcd has no quorum".to_owned());
+    assert_eq!(codes(&facts)[0], "catalog-disk-full");
+    facts.services.uses_etcd = true;
     assert_eq!(codes(&facts), ["changes-blocked", "machine-away", "lost-originals", "backup-missing", "videos-failed"]);
     kill(&mut facts, 1);
     assert_eq!(judge(&facts).summary.code, "uploads-fail");

@@ -10,10 +10,12 @@
     finding: Finding;
     /** True for a link to the Machines page. */
     linked?: boolean;
+    /** A text of the server, in English. */
+    detail?: string;
     /** Buttons that help. */
     children?: Snippet;
   }
-  const { finding, linked = false, children }: Props = $props();
+  const { finding, linked = false, detail = '', children }: Props = $props();
 
   const texts = $derived(describeFinding(finding));
   const danger = $derived(finding.severity === 'critical');
@@ -25,6 +27,7 @@
   <div>
     <strong>{texts.title}</strong>
     <p>{texts.advice}</p>
+    {#if detail}<p lang="en">{detail}</p>{/if}
   </div>
   {#if linked}<a class="button" href="/machines">{m.machines_open()}</a>{/if}
   {@render children?.()}

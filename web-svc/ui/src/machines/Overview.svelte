@@ -8,7 +8,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import AddMachine from './changes/AddMachine.svelte';
-  import { controlMove } from './changes/machine-changes';
+  import { abort, explainChange } from './changes/machine-changes';
   import Move from './changes/Move.svelte';
   import Figures from './Figures.svelte';
   import FindingNotice from './FindingNotice.svelte';
@@ -63,10 +63,15 @@
     {#if others.length > 0}
       <div class="findings">
         {#each others as finding, i (i)}
-          <FindingNotice {finding}>
+          <FindingNotice {finding} detail={finding.code === 'changes-staged' ? rebalance.staged.join('; ') : ''}>
             <!-- During a move, the same request would undo the move. -->
             {#if finding.code === 'changes-staged' && !isMoving}
-              <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(() => controlMove('abort'))}>
+              <button
+                class="button"
+                type="button"
+                disabled={attempt.busy}
+                onclick={() => void attempt.run(() => abort(rebalance), explainChange)}
+              >
                 {m.machines_discard()}
               </button>
             {/if}

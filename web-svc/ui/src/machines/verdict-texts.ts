@@ -14,6 +14,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   repairing: [m.machines_works, m.machines_repairing_hint],
   'videos-unavailable': [m.machines_unavailable, m.machines_unavailable_hint],
   'uploads-fail': [m.machines_uploads_fail, m.machines_uploads_fail_hint],
+  'catalog-disk-full': [m.machines_catalog_full, m.machines_catalog_full_hint],
   'changes-blocked': [m.machines_blocked, m.machines_blocked_hint],
   'machine-away': [m.machines_away, m.machines_away_hint],
   'machine-unused': [m.machines_away, m.machines_unused_hint],

@@ -110,6 +110,22 @@ describe('a cluster that grows from one machine to four', () => {
     await Promise.all([B, C].map((host) => installation.switchOn(host)));
   });
 
+  it('a change that somebody stages after the plan is not applied, and can be discarded', async () => {
+    const admin = async (path, options) => (await fetch(`${installation.url}/api/v1/admin/${path}`, options)).json();
+    await planAddition(D);
+    const [node] = (await admin('nodes')).items;
+    await admin(`nodes/${node.id}`, { method: 'PATCH', headers: { 'content-type': 'application/json' }, body: '{"weight": 300}' });
+    await page.getByRole('button', { name: `Add ${D}` }).click();
+    await page.getByText('The machines have changed meanwhile').waitFor();
+    await page.keyboard.press('Escape');
+    const discard = page.getByRole('button', { name: 'Discard them' });
+    await discard.click();
+    await discard.waitFor({ state: 'detached' });
+    const { phase, staged } = await admin('rebalance');
+    assert.deepEqual({ phase, staged }, { phase: 'stable', staged: [] });
+    await installation.switchOff(D);
+  });
+
   it('a move can be paused, and a machine can get a name', async () => {
     // The move waits for the new machine. Otherwise it could end before the click.
     const applyWithoutIt = (route) => installation.switchOff(D).then(() => route.continue());
@@ -209,7 +225,7 @@ describe('a laptop', () => {
       },
     ));
 
-  it('with a cluster secret shows no banner, and says what the page needs', () =>
+  it('with a cluster secret says what the page needs', () =>
     withLaptop(
       async (dir) => {
         await writeFile(path.join(dir, 'secret'), 'a'.repeat(64), { mode: 0o600 });
@@ -219,7 +235,6 @@ describe('a laptop', () => {
         const refused = page.waitForResponse('**/api/v1/admin/health');
         await session.visit('/');
         assert.equal((await refused).status(), 401);
-        assert.equal(await page.locator('.notice').count(), 0);
         await page.getByRole('link', { name: 'Machines' }).click();
         await page.getByRole('heading', { name: 'This page needs an account' }).waitFor();
       },

@@ -7,7 +7,7 @@
   import { formatAbout, formatBytes, formatBytesOf, formatList } from '../../lib/format';
   import { m } from '../../paraglide/messages';
   import type { Health, Machine, StorageNode } from '../health.svelte';
-  import { controlMove } from './machine-changes';
+  import { abort, controlMove, explainChange } from './machine-changes';
 
   interface Props {
     rebalance: Health['rebalance'];
@@ -19,6 +19,12 @@
   const isPaused = $derived(rebalance.phase === 'paused');
   /** After the last partition, the server commits the move, and refuses to undo it. */
   const isCopying = $derived(rebalance.partitions_done < rebalance.partitions_total);
+  /** Undoing a repair would bring back a dead machine, and undoing an undo would start the move again. */
+  const canUndo = $derived(
+    !rebalance.aborting &&
+      !rebalance.reason &&
+      !machines.some(({ nodes }) => nodes.some(({ health, state }) => health === 'down' && state !== 'active')),
+  );
 
   const title = $derived.by(() => {
     const names = (matches: (node: StorageNode) => boolean) =>
@@ -36,7 +42,7 @@
     return [formatBytesOf(bytes_done, bytes_total), ...(isPaused ? [m.machines_move_paused()] : [rate, left])].filter(Boolean).join(' · ');
   });
 
-  function control(action: 'pause' | 'resume' | 'abort'): void {
+  function control(action: 'pause' | 'resume'): void {
     void attempt.run(() => controlMove(action));
   }
 </script>
@@ -50,9 +56,16 @@
     <button class="button" type="button" disabled={attempt.busy} onclick={() => control(isPaused ? 'resume' : 'pause')}>
       <Icon icon={isPaused ? Play : Pause} />{isPaused ? m.machines_resume() : m.machines_pause()}
     </button>
-    <button class="button quiet" type="button" disabled={attempt.busy || !isCopying} onclick={() => control('abort')}>
-      {m.shell_undo()}
-    </button>
+    {#if canUndo}
+      <button
+        class="button quiet"
+        type="button"
+        disabled={attempt.busy || !isCopying}
+        onclick={() => void attempt.run(() => abort(rebalance), explainChange)}
+      >
+        {m.shell_undo()}
+      </button>
+    {/if}
   </div>
   <div class="wide">
     <ProgressBar label={title} share={isCopying ? rebalance.partitions_done / rebalance.partitions_total : 1} />
