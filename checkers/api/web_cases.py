@@ -92,7 +92,7 @@ def existing(operation: str) -> dict[str, str]:
         case "showUpload" | "appendUpload" | "deleteUpload" | "describeUpload":
             headers = {**TUS, "Upload-Defer-Length": "1"}
             return {"id": api.send("POST", "/api/v1/uploads", headers=headers).headers["Location"].rsplit("/", 1)[1]}
-        case "changeNode" | "drainNode" | "removeNode":
+        case "changeNode" | "drainNode" | "removeNode" | "nameMachine":
             # Otherwise, the staged changes would add up to an impossible layout.
             api.send("POST", "/api/v1/admin/rebalance/abort")
             return {"node_id": api.get("/api/v1/admin/nodes")["items"][-1]["id"]}
@@ -152,6 +152,8 @@ def complete(operation: str, case, kwargs: dict):
             use_plain_names(case.query)
         case "oembed":
             case.query["url"] = f"{FACTS['web']}/v/{FACTS['video']}"
+        case "backUpBlob":
+            case.query["key"] = f"v/{FACTS['video']}/0/original-000000"
         case "exportMetadata":
             settle()
         case "importMetadata":
