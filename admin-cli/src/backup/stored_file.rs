@@ -1,5 +1,7 @@
 //! Reads a file of a video from the destination. A second file, `NAME.sums`, has the keys and hashes of its blobs.
 
+use std::{fs::File, os::unix::fs::FileExt as _};
+
 use bytes::Bytes;
 use object_store::{ObjectStoreExt as _, path::Path};
 use triton_api::{
@@ -83,12 +85,7 @@ impl<'a> StoredFile<'a> {
             (count, len_bytes) = (count + 1, len_bytes + sum.len_bytes);
         }
         let Some(sums) = rest.get(..count).filter(|_| count > 0) else { return Ok(None) };
-        let content = match self.destination.store.get_range(&self.path, start..start + len_bytes).await {
-            Ok(content) => content,
-            // A bad sector must not keep the other videos from being checked or restored.
-            Err(_) if self.destination.dir.is_some() => return Err(FileError::Fault("cannot be read")),
-            Err(error) => return Err(self.destination.failed("read", &error).into()),
-        };
+        let content = self.read_range(start, len_bytes).await?;
         let mut unchecked = &content[..];
         for sum in sums {
             let blob = usize::try_from(sum.len_bytes).ok().and_then(|len| unchecked.split_off(..len));
@@ -98,6 +95,21 @@ impl<'a> StoredFile<'a> {
         }
         self.read = (first + count, start + len_bytes);
         Ok(Some((sums, content)))
+    }
+
+    async fn read_range(&self, start: u64, len_bytes: u64) -> Result<Bytes, FileError> {
+        let Some(dir) = &self.destination.dir else {
+            let content = self.destination.store.get_range(&self.path, start..start + len_bytes).await;
+            return Ok(content.map_err(|error| self.destination.failed("read", &error))?);
+        };
+        // The library would allocate the buffer in the reading thread, and each such thread would keep its own memory.
+        let (path, mut content) = (dir.join(self.path.as_ref()), vec![0; usize::try_from(len_bytes).unwrap_or(0)]);
+        let read = move || File::open(path)?.read_exact_at(&mut content, start).map(|()| content);
+        match tokio::task::spawn_blocking(read).await {
+            Ok(Ok(content)) => Ok(content.into()),
+            // A bad sector must not keep the other videos from being checked or restored.
+            _ => Err(FileError::Fault("cannot be read")),
+        }
     }
 }
 

@@ -51,7 +51,7 @@ pub(super) fn two_gigabytes(bench: &Bench) -> anyhow::Result<Outcome> {
                 seconds[0] = began.elapsed().as_secs_f64();
                 continue;
             }
-            let (first, peak_mib) = tritonctl(&web, "create", &target)?;
+            let (first, peak_mib) = tritonctl(&web, "create --take-over", &target)?;
             seconds[1] = began.elapsed().as_secs_f64();
             ensure!(first["copied_bytes"].as_u64() > Some(2_000_000_000), "{first}");
             copied_again.extend(tritonctl(&web, "create", &target)?.0["copied_bytes"].as_f64());
@@ -68,7 +68,8 @@ pub(super) fn two_gigabytes(bench: &Bench) -> anyhow::Result<Outcome> {
 /// Runs `tritonctl backup`. Returns its report, and its peak memory in MiB.
 fn tritonctl(web: &WebService, command: &str, destination: &Path) -> anyhow::Result<(Value, f64)> {
     let log = tempfile::NamedTempFile::new()?;
-    let program = Program::ours("tritonctl", log.path()).args(["--json", "--server", &web.origin, "backup", command]);
+    let program = Program::ours("tritonctl", log.path()).args(["--json", "--server", &web.origin, "backup"]);
+    let program = program.args(command.split(' '));
     let (mut process, mut peak_bytes) = (program.arg(destination).start(), 0);
     while !process.has_ended() {
         peak_bytes = peak_resident_bytes(process.pid()).unwrap_or(peak_bytes);
