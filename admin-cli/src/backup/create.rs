@@ -270,10 +270,15 @@ impl<'a> Copier<'a> {
     ) -> Result<Vec<BlobSum>, FileError> {
         let at_once = usize::try_from((PIECE_BYTES / file.blob_bytes_max.max(1)).clamp(1, BLOBS_AT_ONCE)).unwrap_or(1);
         let mut blobs = stream::iter(file.blobs()).map(|key| self.fetch(key)).buffered(at_once);
-        let mut sums = Vec::new();
+        let (mut sums, mut cached_bytes) = (Vec::new(), 0);
         while let Some((sum, pieces)) = blobs.try_next().await? {
             for piece in pieces {
                 writer.put(piece).await.map_err(|error| self.destination.failed("write to", &error))?;
+            }
+            cached_bytes += sum.len_bytes;
+            if cached_bytes >= PIECE_BYTES {
+                self.destination.write_back(&file.path).await;
+                cached_bytes = 0;
             }
             work.advance(sum.len_bytes);
             sums.push(sum);

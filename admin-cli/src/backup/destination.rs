@@ -4,6 +4,7 @@ use std::{fmt, fs, io, path::PathBuf, sync::Arc};
 
 use futures_util::TryStreamExt as _;
 use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, local::LocalFileSystem, path::Path};
+use rustix::fs::{Advice, fadvise};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
 use triton_api::BlobHash;
@@ -110,6 +111,14 @@ impl Destination {
     pub(super) async fn write_json(&self, path: &Path, content: &impl Serialize) -> Result<(), Failure> {
         let bytes = seal(content).map_err(|error| self.failed("write to", &error))?;
         self.store.put(path, bytes.into()).await.map(drop).map_err(|error| self.failed("write to", &error))
+    }
+
+    /// Lets the kernel begin to write an unfinished file, and drop its written pages. Otherwise the disk would wait for
+    /// the end of the file, and the backup would push the videos that people watch out of the page cache.
+    pub(super) async fn write_back(&self, path: &str) {
+        let Some(unfinished) = self.dir.as_ref().map(|dir| dir.join(format!("{path}#1"))) else { return };
+        let advise = move || fadvise(fs::File::open(unfinished).ok()?, 0, None, Advice::DontNeed).ok();
+        tokio::task::spawn_blocking(advise).await.ok();
     }
 
     /// All files in a folder and its subfolders.
