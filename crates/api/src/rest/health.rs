@@ -22,6 +22,8 @@ pub const MACHINE_NAME_CHARS_MAX: usize = 64;
 
 /// The state of an installation, in words for its administrators.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+// The answer of `/healthz` already has the name `Health`.
+#[schema(as = InstallationHealth)]
 pub struct Health {
     /// The worst finding if one needs an administrator. Otherwise it says how safe the videos are.
     pub summary: Finding,

@@ -5,7 +5,7 @@ import { RequestFailed } from '../api/problem';
 import type { components } from '../api/schema';
 import { session } from '../lib/session.svelte';
 
-export type Health = components['schemas']['Health'];
+export type Health = components['schemas']['InstallationHealth'];
 export type Finding = components['schemas']['Finding'];
 export type Machine = components['schemas']['Machine'];
 export type StorageNode = components['schemas']['Node'];
