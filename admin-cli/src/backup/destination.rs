@@ -60,7 +60,7 @@ impl Destination {
         if let Some(place) = name.strip_prefix("s3://") {
             return Ok(Self { store: s3::open(place, instance_credentials)?, dir: None, name: name.to_owned() });
         }
-        if name.is_empty() || name.contains("://") {
+        if name.is_empty() || name.contains("://") || name.starts_with("s3:") {
             return Err(Failure::Usage(format!("`{name}` is neither a directory nor s3://bucket/prefix.")));
         }
         let unusable = |cause: &dyn fmt::Display| Failure::Failed(format!("Cannot use the directory {name}: {cause}."));
@@ -73,7 +73,16 @@ impl Destination {
                 _ => return Err(unusable(&error)),
             }
         }
+        if fs::exists(name).is_ok_and(|exists| !exists) {
+            return Err(Failure::NotFound(format!("The directory {name} does not exist.")));
+        }
         let dir = fs::read_dir(name).and_then(|_| fs::canonicalize(name)).map_err(|error| unusable(&error))?;
+        if let Some(above) =
+            dir.ancestors().find(|above| dir.starts_with(above.join(BACKUPS)) && above.join(OWNER).exists())
+        {
+            let advice = "Name that directory, and after it the number of a backup if you want an older one";
+            return Err(Failure::Usage(format!("{name} is a part of the backups in {}. {advice}.", above.display())));
+        }
         let store = LocalFileSystem::new_with_prefix(&dir).map_err(|error| unusable(&error))?;
         let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
         Ok(Self { store, name: dir.display().to_string(), dir: Some(dir) })
@@ -140,7 +149,8 @@ impl Destination {
         // S3 servers answer with a document, of which one element is meant for people.
         let message = cause.split_once("<Message>").and_then(|(_, rest)| rest.split_once("</Message>"));
         let cause = message.map_or(cause.as_str(), |(message, _)| message).trim_end_matches('.');
-        let advice = if self.dir.is_none() { " Check the bucket and the AWS_* variables." } else { "" };
+        let advice =
+            if self.dir.is_none() { " Check the bucket, AWS_ENDPOINT_URL, AWS_REGION and the keys." } else { "" };
         Failure::Failed(format!("Cannot {verb} {self}: {cause}.{advice}"))
     }
 }

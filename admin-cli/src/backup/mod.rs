@@ -59,7 +59,7 @@ enum BackupCommand {
         #[command(flatten)]
         place: Place,
         /// The number of complete backups that stay
-        #[arg(long, value_name = "N")]
+        #[arg(long, value_name = "N", value_parser = at_least_one)]
         keep: NonZeroUsize,
         /// Also if the newest backup lacks most videos of an older one, or if a backup is damaged
         #[arg(long)]
@@ -92,6 +92,10 @@ pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result
             restore::run(session, &open(&place, false)?, backup, skip_damaged).await
         }
     }
+}
+
+fn at_least_one(text: &str) -> Result<NonZeroUsize, &'static str> {
+    text.parse().map_err(|_| "use a number of at least 1")
 }
 
 /// A number with its noun, such as "1 video" or "2 videos".

@@ -70,10 +70,9 @@ fn refused(error: ClientError) -> Failure {
     if error.problem_type() != Some(ProblemType::Unauthorized) {
         return error.into();
     }
-    Failure::Failed(format!(
-        "A restore needs the cluster secret in TRITON_CLUSTER_SECRET_FILE, or a new installation without accounts on \
-         this machine. The server answered: {error}"
-    ))
+    let advice = "A restore needs a new, empty installation. On a server, it also needs the cluster secret in \
+                  TRITON_CLUSTER_SECRET_FILE. If this installation has your videos and accounts, its restore is finished.";
+    Failure::Failed(advice.to_owned())
 }
 
 async fn send_records(

@@ -24,8 +24,8 @@ pub enum StartError {
     /// A node of the first layout belongs to another installation.
     #[error(
         "the storage node {url} already belongs to a cluster (layout epoch {epoch}), but the metadata here is new: \
-         run `web-svc recover` with the same settings, or restore the metadata. Do not delete the \
-         files of this node, because they contain your videos"
+         if it was lost, run `web-svc recover` with the same data directory and storage, or restore it. Do \
+         not delete the files of this node, because they contain your videos"
     )]
     NodeInUse {
         /// The address of the node.

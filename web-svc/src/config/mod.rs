@@ -205,7 +205,7 @@ pub enum Role {
     /// Transcodes only: leases jobs that other processes queue, on the metadata of --metadata etcd://...
     Worker,
     /// Mends a lost or damaged catalog, and ends: takes its newest good copy, and adds a private video for every
-    /// original that the copy does not know. Stop the service first, and use its settings
+    /// original that the copy does not know. Stop the service first, and use its data directory, storage and secret
     Recover,
 }
 

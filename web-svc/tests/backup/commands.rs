@@ -19,7 +19,7 @@ pub(crate) struct Backups {
     pub(crate) variables: Vec<(&'static str, String)>,
     pub(crate) s3: Option<S3Server>,
     pub(crate) dir: TempDir,
-    commands: AtomicU32,
+    pub(crate) commands: AtomicU32,
 }
 
 impl Backups {

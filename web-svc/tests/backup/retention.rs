@@ -58,4 +58,6 @@ async fn empty_mount_point_gets_no_backup() {
     fs::remove_dir_all(backups.path("")).unwrap();
     backups.fails(&web, "create", "not mounted");
     assert_eq!(backups.json(&web, "create --take-over")["number"], 1);
+    let inside = Backups { destination: format!("{}/backups/000001", backups.destination), ..Backups::in_directory() };
+    assert!(inside.run(&web, "restore", 2).contains("is a part of the backups in"));
 }

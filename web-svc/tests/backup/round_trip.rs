@@ -43,7 +43,7 @@ async fn round_trip(backups: &mut Backups) {
     let again = backups.json(&old, "create");
     assert_eq!((&again["videos"], &again["people"], &again["copied_files"]), (&json!(2), &json!(4), &json!(0)));
     assert!(backups.read(&format!("videos/{}/original.mp4", library.lesson.0)) == fs::read(&library.lesson.1).unwrap());
-    backups.fails(&old, "restore", "needs the cluster secret");
+    backups.fails(&old, "restore", "also needs the cluster secret");
     assert_eq!(backups.json(&old, "verify")["good_files"], 4, "two originals, the captions and the poster");
 
     let etcd = Etcd::start(1).await;

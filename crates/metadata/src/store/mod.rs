@@ -66,8 +66,8 @@ pub enum StoreError {
     NewerVersion,
     /// SQLite finds damage in the catalog.
     #[error(
-        "the catalog is damaged ({0}). Run `web-svc recover` with the same settings: it continues with the newest good \
-         copy, and keeps all videos"
+        "the catalog is damaged ({0}). Run `web-svc recover` with the same data directory: it continues with the \
+         newest good copy, and keeps all videos"
     )]
     Damaged(String),
     /// A copy of the catalog cannot be written or deleted.

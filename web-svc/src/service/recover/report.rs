@@ -50,7 +50,8 @@ impl fmt::Display for Report {
             Origin::Nothing => writeln!(
                 f,
                 "There is no good copy of the catalog. The new one has no accounts, titles or links. If you have a \
-                 backup, `tritonctl backup restore` brings them back in a new installation."
+                 backup, `tritonctl backup restore` brings them back in a new installation. Otherwise create the first \
+                 administrator again; on a laptop, choose \"Protect this site\"."
             )?,
         }
         if let Some(folder) = &self.replaced {

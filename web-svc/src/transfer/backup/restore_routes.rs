@@ -137,7 +137,9 @@ pub(super) async fn records(
 /// administrators with any password.
 async fn find(app: &App, caller: &Identity, backup: BlobHash) -> Result<Option<RestoreRecord>, ApiError> {
     if !matches!(caller, Identity::Operator { .. }) {
-        return Err(caller.refusal("A restore needs the cluster secret, or a new installation without accounts."));
+        return Err(
+            caller.refusal("A restore needs a new, empty installation. On a server, it also needs the cluster secret.")
+        );
     }
     let restore = app.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
     Ok(restore.map(|restore| restore.value).filter(|restore| restore.backup == backup))
@@ -160,7 +162,7 @@ async fn running(
 }
 
 async fn check_empty(app: &App) -> Result<(), ApiError> {
-    for (prefix, things) in [("video/", "videos"), ("user/", "accounts")] {
+    for (prefix, things) in [("video/", "videos, maybe in the trash"), ("user/", "accounts")] {
         if !app.store.list::<IgnoredAny>(prefix, 1).await?.is_empty() {
             let detail = format!(
                 "This installation already has {things}, and a restore needs an empty one. Start web-svc with a new \

@@ -27,6 +27,7 @@
   );
 
   const title = $derived.by(() => {
+    if (rebalance.aborting) return m.machines_move_undoing();
     const names = (matches: (node: StorageNode) => boolean) =>
       formatList(machines.filter(({ nodes }) => nodes.some(matches)).map(({ name }) => name));
     const joining = names((node) => node.state === 'active' && node.partitions === 0);

@@ -31,6 +31,7 @@
   });
   const most = $derived(Math.max(1, ...rows.flatMap(({ before, after }) => [before, after])));
   const crowded = $derived(rows.filter(({ fits }) => !fits).map(({ name }) => name));
+  const same = $derived(current.machines.find(({ nodes }) => nodes.some(({ url }) => new URL(url).hostname === newName)));
   const { replicas_before: before, replicas_after: after } = $derived(plan);
 
   /** Partitions have about the same size. */
@@ -68,6 +69,7 @@
 </div>
 {#if plan.partitions_lost > 0}{@render warning(m.machines_plan_loss(), m.machines_plan_loss_hint())}{/if}
 {#if crowded.length > 0}{@render warning(m.machines_plan_no_room(), m.machines_plan_no_room_hint({ names: formatList(crowded) }))}{/if}
+{#if same}{@render warning(m.machines_plan_same({ name: same.name }), m.machines_plan_same_hint())}{/if}
 {#if plan.changes.length > 1}{@render warning(m.machines_plan_others(), plan.changes.join('; '))}{/if}
 <dl>
   <div>
