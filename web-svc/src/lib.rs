@@ -2,6 +2,7 @@
 
 mod access;
 mod app;
+mod collections;
 pub mod config;
 pub mod http;
 pub mod jobs;

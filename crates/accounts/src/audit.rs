@@ -4,11 +4,15 @@ use std::str::FromStr;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::rest::{
-    activity::{Activity, ActivityKind},
-    site,
+use tracing::field::display;
+use triton_api::{
+    CollectionId, UserId, VideoId,
+    rest::{
+        activity::{Activity, ActivityKind},
+        site,
+    },
 };
-use triton_metadata::journal::{Change, Expect, JournalError, RecordKey};
+use triton_metadata::journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey};
 use uuid::Uuid;
 
 use crate::{Accounts, Identity};
@@ -35,6 +39,44 @@ impl AuditDetail {
     pub fn new(value: &impl Serialize) -> Self {
         let value = serde_json::to_value(value).unwrap_or_default();
         Self(value.as_str().unwrap_or_default().to_owned())
+    }
+}
+
+/// A change that administrators look up, and that the path of its request does not tell.
+#[derive(Debug, Clone)]
+pub struct NotedChange {
+    /// The nearest kind that released clients know.
+    pub kind: ActivityKind,
+    /// The exact name; see [`Activity::event`].
+    pub event: Option<&'static str>,
+    pub video: Option<VideoId>,
+    pub collection: Option<CollectionId>,
+    pub person: Option<UserId>,
+    pub detail: Option<AuditDetail>,
+}
+
+impl NotedChange {
+    /// A change of who can watch or manage something.
+    pub fn of_access(event: &'static str) -> Self {
+        let kind = ActivityKind::AudienceChanged;
+        Self { kind, event: Some(event), video: None, collection: None, person: None, detail: None }
+    }
+
+    fn into_activity(self, who: &Identity) -> Activity {
+        Activity {
+            // Later ids are smaller, so the newest change has the first key.
+            id: format!("{:032x}", !Uuid::now_v7().as_u128()),
+            at: Timestamp::now(),
+            kind: self.kind,
+            event: self.event.map(str::to_owned),
+            who: who.log_name().to_owned(),
+            who_id: who.user_id(),
+            person_id: self.person,
+            video_id: self.video,
+            collection_id: self.collection,
+            subject: None,
+            detail: self.detail.map(|detail| detail.0),
+        }
     }
 }
 
@@ -66,35 +108,44 @@ impl Accounts {
         created: Option<&str>,
         detail: Option<&AuditDetail>,
     ) {
-        let detail = detail.map(|detail| detail.0.as_str());
+        let text = detail.map(|detail| detail.0.as_str());
         // The surrounding span has the request id.
-        tracing::info!(target: "audit", who = who.log_name(), method, path, created, detail, "change");
+        tracing::info!(target: "audit", who = who.log_name(), method, path, created, detail = text, "change");
         // Without a detail, all settings have kept their values.
         let is_of_site = matches!(path, site::route::SITE | site::route::LOGO) && detail.is_some();
         let kind = if is_of_site { Some(ActivityKind::Unknown) } else { kind_of(method, path, detail.is_some()) };
         let Some(kind) = kind else { return };
         let subject = created.unwrap_or(path);
-        let activity = Activity {
-            // Later ids are smaller, so the newest change has the first key.
-            id: format!("{:032x}", !Uuid::now_v7().as_u128()),
-            at: Timestamp::now(),
-            kind,
-            who: who.log_name().to_owned(),
-            who_id: who.user_id(),
-            person_id: id_after("/api/v1/users/", subject),
-            video_id: id_after("/api/v1/videos/", subject),
-            subject: None,
-            detail: detail.map(str::to_owned),
-        };
-        if let Err(error) = self.save(activity, is_of_site).await {
+        let (person, video) = (id_after("/api/v1/users/", subject), id_after("/api/v1/videos/", subject));
+        let change = NotedChange { kind, event: None, video, collection: None, person, detail: detail.cloned() };
+        self.save_or_warn(&[change.into_activity(who)], is_of_site).await;
+    }
+
+    /// Writes changes to the audit log, and saves them for administrators.
+    pub async fn note(&self, who: &Identity, changes: Vec<NotedChange>) {
+        let activities: Vec<Activity> = changes.into_iter().map(|change| change.into_activity(who)).collect();
+        for Activity { who, event, video_id, collection_id, person_id, detail, .. } in &activities {
+            let (video, collection) = (video_id.map(display), collection_id.map(display));
+            tracing::info!(target: "audit", who, event, video, collection, person = person_id.map(display), detail, "change");
+        }
+        for batch in activities.chunks(CHANGE_OPS_MAX - SURPLUS as usize) {
+            self.save_or_warn(batch, false).await;
+        }
+    }
+
+    async fn save_or_warn(&self, activities: &[Activity], is_of_site: bool) {
+        if let Err(error) = self.save(activities, is_of_site).await {
             tracing::warn!(%error, "the list of changes may lack this one, which is in the audit log");
         }
     }
 
-    async fn save(&self, activity: Activity, is_of_site: bool) -> Result<(), JournalError> {
-        let key = RecordKey::activity(&activity.id);
-        let record = ActivityRecord { v: 1, expires_at: activity.at + KEPT_FOR, is_of_site, activity };
-        let change = Change::new().put(key, Expect::Absent, &record)?;
+    async fn save(&self, activities: &[Activity], is_of_site: bool) -> Result<(), JournalError> {
+        let mut change = Change::new();
+        for activity in activities.iter().cloned() {
+            let key = RecordKey::activity(&activity.id);
+            let record = ActivityRecord { v: 1, expires_at: activity.at + KEPT_FOR, is_of_site, activity };
+            change = change.put(key, Expect::Absent, &record)?;
+        }
         let surplus = self.store().surplus_activities(ACTIVITIES_MAX, SURPLUS).await;
         let surplus = surplus.map_err(JournalError::Unavailable)?;
         let delete = |change: Change, key| change.delete(key, Expect::Anything);
@@ -113,8 +164,6 @@ fn kind_of(method: &str, path: &str, has_detail: bool) -> Option<ActivityKind> {
         ("PATCH", ["users", _]) | ("POST", ["users", _, "identity"]) => ActivityKind::PersonChanged,
         ("DELETE", ["users", _]) => ActivityKind::PersonRemoved,
         ("POST", ["tokens"]) => ActivityKind::TokenCreated,
-        // Without a detail, only the title or the description has changed.
-        ("PATCH", ["videos", _]) if has_detail => ActivityKind::AudienceChanged,
         ("DELETE", ["videos", _]) => ActivityKind::VideoDeleted,
         ("POST", ["videos", _, "restore"]) => ActivityKind::VideoRestored,
         ("POST", ["videos", _, "links"] | ["videos", _, "links", _, "restore"]) => ActivityKind::LinkCreated,
@@ -133,7 +182,7 @@ mod tests {
 
     use serde::de::IgnoredAny;
     use serde_json::json;
-    use triton_api::{UserId, rest::cluster::Worker};
+    use triton_api::rest::cluster::Worker;
     use triton_metadata::{
         journal::{Journal as _, SqliteJournal},
         membership::Membership,
@@ -171,10 +220,12 @@ mod tests {
             who_id: Some(ben),
             person_id: None,
             video_id: None,
+            event: None,
+            collection_id: None,
             subject: None,
             detail: None,
         };
-        accounts.save(newest, false).await.unwrap();
+        accounts.save(&[newest], false).await.unwrap();
 
         let oldest_of_ben = keys.len() - 2 - SURPLUS as usize..keys.len() - 2;
         keys.drain(oldest_of_ben);

@@ -21,10 +21,12 @@ const GRANT_BYTES_MAX: usize = 4 + 4 + 16 + MAC_BYTES;
 pub enum Reason {
     /// The person may watch it, as long as the video has this access epoch.
     Epoch(u32),
-    /// The person has a share link, as long as nobody ends it.
+    /// The person may watch its home, as long as the video and its home have these access epochs. Older versions refuse it.
+    Home { epoch: u32, home_epoch: u32 },
+    /// The person has a link of the video or its home, as long as nobody ends it.
     Link(LinkId),
     /// This person may download the original, as long as they still have the right and the video has this access epoch.
-    /// For playback, it counts like `Epoch`.
+    /// For the playback of a video without a home, it counts like `Epoch`.
     Download { person: UserId, epoch: u32 },
 }
 
@@ -45,6 +47,7 @@ impl Grants {
         let ends_at = period_end.min(ends_at.map_or(u32::MAX, seconds)).to_be_bytes();
         let mut grant = match reason {
             Reason::Epoch(epoch) => [&ends_at[..], &epoch.to_be_bytes()].concat(),
+            Reason::Home { epoch, home_epoch } => [ends_at, epoch.to_be_bytes(), home_epoch.to_be_bytes()].concat(),
             Reason::Link(link) => [&ends_at[..], link.as_bytes()].concat(),
             Reason::Download { person, epoch } => [&ends_at[..], &epoch.to_be_bytes(), person.as_bytes()].concat(),
         };
@@ -62,6 +65,13 @@ impl Grants {
         let (ends_at, reason) = content.split_first_chunk::<4>()?;
         let reason = match reason.len() {
             4 => Reason::Epoch(u32::from_be_bytes(reason.try_into().ok()?)),
+            8 => {
+                let (epoch, home_epoch) = reason.split_first_chunk::<4>()?;
+                Reason::Home {
+                    epoch: u32::from_be_bytes(*epoch),
+                    home_epoch: u32::from_be_bytes(home_epoch.try_into().ok()?),
+                }
+            }
             16 => Reason::Link(LinkId::from_bytes(reason.try_into().ok()?)),
             _ => {
                 let (epoch, person) = reason.split_first_chunk::<4>()?;
@@ -97,7 +107,8 @@ fn seconds(time: Timestamp) -> u32 {
 pub fn split(path: &str) -> Option<(&str, &str)> {
     let rest = path.strip_prefix(PREFIX)?;
     let (grant, path) = rest.split_at_checked(rest.find('/')?)?;
-    let is_download = path.starts_with("/api/v1/videos/") && path.ends_with("/download");
+    let is_download = ["/api/v1/videos/", "/api/v1/collections/"].iter().any(|folder| path.starts_with(folder))
+        && path.ends_with("/download");
     (path.starts_with("/media/") || is_download).then_some((grant, path))
 }
 

@@ -1,4 +1,4 @@
-//! Decides what an identity may do with a video. ARCHITECTURE.md lists the places that repeat these rules.
+//! Decides what an identity may do with a video or a collection. ARCHITECTURE.md lists the places that repeat these rules.
 
 #[cfg(test)]
 mod same_rule;
@@ -10,68 +10,130 @@ use triton_api::{
         video::Visibility,
     },
 };
-use triton_metadata::{records::VideoRecord, store::ListViewer};
+use triton_metadata::{
+    records::{CollectionRecord, People, VideoAccess, VideoRecord},
+    store::ListViewer,
+};
 
 use crate::{Identity, Person};
 
-/// An action on a video.
+/// An action on a video or a collection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
-    /// See the video and its details, play it, and download the original.
+    /// See it and its details, play it, and download the original.
     Watch,
-    /// Change, share and delete the video.
+    /// Change and share it. For a video, also delete and restore it.
     Manage,
+    /// Give it to somebody else, and delete it permanently. For a collection, also choose its editors.
+    Own,
 }
 
 /// Returns true if `identity` may see the video, and it is not deleted.
-pub fn is_visible(identity: &Identity, video: &VideoRecord) -> bool {
-    video.deleted_at.is_none() && may(identity, Action::Watch, video)
+pub fn is_visible(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    video.deleted_at.is_none() && may(identity, Action::Watch, video, home)
 }
 
-/// Returns true if `identity` may do this with the video. Ignores `deleted_at`; use [`is_visible`] to hide deleted
-/// videos.
-pub fn may(identity: &Identity, action: Action, video: &VideoRecord) -> bool {
-    let is_open = !video.visibility.is_restricted();
-    let person = match identity {
-        Identity::Operator { .. } => return true,
-        Identity::Anonymous { .. } => return action == Action::Watch && is_open,
-        Identity::Person(person) => person,
-    };
-    let is_admin = person.role == Role::Admin;
-    let is_owner = video.access.owner == Some(person.id);
-    let can_own_videos = person.role != Role::Viewer;
-    let may_manage = person.scopes.contains(&Scope::Manage) && (is_admin || (is_owner && can_own_videos));
-    match action {
-        Action::Watch if is_open || may_manage => true,
-        Action::Watch => {
-            let is_internal = video.visibility == Visibility::Internal;
-            person.scopes.contains(&Scope::Read) && (is_admin || is_owner || is_internal || is_shared(person, video))
-        }
-        Action::Manage => may_manage,
-    }
+/// Returns true if `identity` may do this with the video. Without its `home`, only the video's own audience counts.
+/// Ignores `deleted_at`; use [`is_visible`] to hide deleted videos.
+pub fn may(identity: &Identity, action: Action, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    let home = home.filter(|home| video.collection == Some(home.id));
+    let (is_editor, is_withheld) = (home.is_some_and(|home| edits(identity, home)), video.is_withheld());
+    let watches_home = || home.is_some_and(|home| may_collection(identity, Action::Watch, home));
+    Rule { visibility: video.visibility, access: &video.access, is_editor, is_withheld }.permits(identity, action)
+        || (action == Action::Watch && !is_withheld && watches_home())
+}
+
+/// Returns true if `identity` may do this with the collection itself.
+pub fn may_collection(identity: &Identity, action: Action, collection: &CollectionRecord) -> bool {
+    let CollectionRecord { visibility, access, .. } = collection;
+    let is_editor = edits(identity, collection);
+    Rule { visibility: *visibility, access, is_editor, is_withheld: false }.permits(identity, action)
+}
+
+/// Returns true if `identity` may upload into the collection. An API token needs only the scope `upload` for that.
+pub fn may_upload_into(identity: &Identity, collection: &CollectionRecord) -> bool {
+    let is_admin = !matches!(identity, Identity::Person(person) if person.role != Role::Admin);
+    identity.require_upload().is_ok() && (is_admin || edits(identity, collection))
+}
+
+/// Returns true if `identity` finds the collection in lists, or manages it. Others learn of it only from its address.
+pub fn finds(identity: &Identity, collection: &CollectionRecord) -> bool {
+    let action = if collection.visibility == Visibility::Unlisted { Action::Manage } else { Action::Watch };
+    may_collection(identity, action, collection)
 }
 
 /// The filter for the lists of `identity`. With `all`, they also contain the unlisted and private videos that
-/// `identity` may watch as their owner or as an administrator.
+/// `identity` may watch as their owner, as an editor of their home or as an administrator.
 pub fn list_viewer(identity: &Identity, all: bool) -> ListViewer {
     match identity {
         Identity::Anonymous { .. } => ListViewer::Public,
         Identity::Operator { .. } if all => ListViewer::Administrator,
         Identity::Operator { .. } => {
-            ListViewer::Person { id: UserId::LOCAL, groups: Vec::new(), own: false, is_admin: true }
+            ListViewer::Person { id: UserId::LOCAL, groups: Vec::new(), own: false, is_admin: true, can_edit: true }
         }
         Identity::Person(person) if !person.scopes.contains(&Scope::Read) => ListViewer::Public,
         Identity::Person(person) if all && person.role == Role::Admin => ListViewer::Administrator,
         Identity::Person(person) => {
-            let is_admin = person.role == Role::Admin;
-            ListViewer::Person { id: person.id, groups: person.groups.clone(), own: all, is_admin }
+            let (is_admin, can_edit) = (person.role == Role::Admin, person.role != Role::Viewer);
+            ListViewer::Person { id: person.id, groups: person.groups.clone(), own: all, is_admin, can_edit }
         }
     }
 }
 
-fn is_shared(person: &Person, video: &VideoRecord) -> bool {
-    let access = &video.access;
-    access.users.contains(&person.id) || person.groups.iter().any(|group| access.groups.contains(group))
+/// Returns true if somebody in the first audience is not in the second one, or finds in lists what the second one hides.
+pub fn reaches_further(first: (Visibility, &People), second: (Visibility, &People)) -> bool {
+    match (first.0, second.0) {
+        (_, Visibility::Public)
+        | (Visibility::Unlisted | Visibility::Private, Visibility::Unlisted)
+        | (Visibility::Internal | Visibility::Private, Visibility::Internal) => false,
+        (Visibility::Private, Visibility::Private) => !first.1.are_among(second.1),
+        _ => true,
+    }
+}
+
+/// The facts about a video or a collection that decide who may use it.
+struct Rule<'a> {
+    visibility: Visibility,
+    access: &'a VideoAccess,
+    /// True if the caller edits the collection, or the home of the video.
+    is_editor: bool,
+    is_withheld: bool,
+}
+
+impl Rule<'_> {
+    fn permits(&self, identity: &Identity, action: Action) -> bool {
+        let is_open = !self.visibility.is_restricted() && !self.is_withheld;
+        let person = match identity {
+            Identity::Operator { .. } => return true,
+            Identity::Anonymous { .. } => return action == Action::Watch && is_open,
+            Identity::Person(person) => person,
+        };
+        let (is_admin, is_owner) = (person.role == Role::Admin, self.access.owner == Some(person.id));
+        let can_change = person.scopes.contains(&Scope::Manage) && person.role != Role::Viewer;
+        let is_in_charge = is_admin || is_owner || self.is_editor;
+        match action {
+            Action::Watch if is_open || (can_change && is_in_charge) => true,
+            Action::Watch => {
+                let is_in_audience = self.visibility == Visibility::Internal
+                    || is_among(person, &self.access.users, &self.access.groups);
+                person.scopes.contains(&Scope::Read) && (is_in_charge || (is_in_audience && !self.is_withheld))
+            }
+            Action::Manage => can_change && is_in_charge,
+            Action::Own => can_change && (is_admin || is_owner),
+        }
+    }
+}
+
+/// Returns true if `identity` owns the collection or is one of its editors, and has the role for that.
+fn edits(identity: &Identity, collection: &CollectionRecord) -> bool {
+    let Identity::Person(person) = identity else { return false };
+    let CollectionRecord { access, editors, .. } = collection;
+    person.role != Role::Viewer
+        && (access.owner == Some(person.id) || is_among(person, &editors.users, &editors.groups))
+}
+
+fn is_among(person: &Person, users: &[UserId], groups: &[String]) -> bool {
+    users.contains(&person.id) || person.groups.iter().any(|group| groups.contains(group))
 }
 
 #[cfg(test)]
@@ -132,7 +194,7 @@ mod tests {
                 }))
                 .unwrap();
                 let actions = [(Action::Watch, "w"), (Action::Manage, "m")];
-                let found = actions.into_iter().filter(|(action, _)| may(&caller, *action, &video));
+                let found = actions.into_iter().filter(|(action, _)| may(&caller, *action, &video, None));
                 let found: String = found.map(|(_, letter)| letter).collect();
                 assert_eq!(found, expected.trim_matches('-'), "{caller:?} {visibility:?}");
             }
@@ -148,7 +210,7 @@ mod tests {
         }))
         .unwrap();
         let id = UserId::generate();
-        assert!(!may(&person(Role::Creator, id, &[], &Scope::ALL), Action::Watch, &video));
-        assert!(may(&person(Role::Admin, id, &[], &Scope::ALL), Action::Manage, &video));
+        assert!(!may(&person(Role::Creator, id, &[], &Scope::ALL), Action::Watch, &video, None));
+        assert!(may(&person(Role::Admin, id, &[], &Scope::ALL), Action::Manage, &video, None));
     }
 }

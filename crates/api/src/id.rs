@@ -137,6 +137,25 @@ impl VideoId {
 }
 
 base64_id!(
+    /// The id of a collection.
+    CollectionId,
+    "a collection id",
+    "A collection id: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+impl CollectionId {
+    /// Returns true if the id was created a moment ago. See [`is_new`].
+    pub fn is_new(self) -> bool {
+        is_new(self.0)
+    }
+
+    /// The collection with the saved videos of a person.
+    pub fn saved_by(person: UserId) -> Self {
+        Self(person.0)
+    }
+}
+
+base64_id!(
     /// The id of a person with an account.
     UserId,
     "a user id",

@@ -33,6 +33,11 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
     }
 }
 
+/// For fields, with `#[serde(deserialize_with)]`.
+pub(crate) fn required<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+    JsonObject::deserialize(deserializer).map(|JsonObject(value)| value)
+}
+
 /// For optional fields, with `#[serde(deserialize_with)]`.
 pub(crate) fn optional<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
     Option::<JsonObject<T>>::deserialize(deserializer).map(|object| object.map(|JsonObject(value)| value))

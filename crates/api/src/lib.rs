@@ -20,7 +20,9 @@ pub mod secret;
 pub mod unknown_fields;
 
 pub use blob::{BlobHash, BlobKey};
-pub use id::{Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, TokenId, UserId, VideoId};
+pub use id::{
+    CollectionId, Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, TokenId, UserId, VideoId,
+};
 pub use language::Language;
 pub use record_kind::RecordKind;
 pub use rest::problem::{Problem, ProblemType};

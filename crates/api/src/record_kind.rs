@@ -19,8 +19,14 @@ pub enum RecordKind {
     Upload,
     /// Blobs to delete.
     Trash,
-    /// Finds the video of a share link.
+    /// Finds the video or the collection of a link.
     Link,
+    /// A collection, with its audience and its links.
+    Collection,
+    /// The order and the shortcuts of a collection.
+    Entries,
+    /// The saved videos and the pinned collections of a person.
+    Saved,
     /// A person.
     User,
     /// Reserves a user name.
@@ -101,6 +107,9 @@ impl RecordKind {
         Upload = "upload",
         Trash = "trash",
         Link = "link",
+        Collection = "collection",
+        Entries = "entries",
+        Saved = "saved",
         User = "user",
         UserName = "user-name",
         Identity = "identity",
@@ -122,8 +131,10 @@ impl RecordKind {
     pub fn exported(self) -> Exported {
         use RecordKind::*;
         match self {
-            Video | Plan | Track | Job | Upload | Trash | Link | Site | Unknown => Exported::Always,
-            User | UserName | Identity => Exported::WithPeople,
+            Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Site | Unknown => {
+                Exported::Always
+            }
+            User | UserName | Identity | Saved => Exported::WithPeople,
             Position => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
             | BackupFile => Exported::Never,
@@ -134,8 +145,8 @@ impl RecordKind {
     pub fn is_backed_up(self) -> bool {
         use RecordKind::*;
         match self {
-            Video | Plan | Track | Link | User | UserName | Identity | Position | Invitation | Token | Activity
-            | Site | BackupFile | Unknown => true,
+            Video | Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Position
+            | Invitation | Token | Activity | Site | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
         }
@@ -146,8 +157,8 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             User | UserName | Identity | Invitation | Token | Session => true,
-            Video | Plan | Track | Job | Upload | Trash | Link | Position | Signature | WrongPasswords | Activity
-            | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
+            Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Saved | Position
+            | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -157,8 +168,8 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             Session | Token | Invitation | Signature | WrongPasswords | Activity => true,
-            Video | Plan | Track | Job | Upload | Trash | Link | User | UserName | Identity | Position | Access
-            | Site | Cluster | Worker | BackupFile | Unknown => false,
+            Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Saved | User | UserName
+            | Identity | Position | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -167,8 +178,9 @@ impl RecordKind {
     pub(crate) fn section(self) -> u8 {
         use RecordKind::*;
         match self {
-            Plan | Track | Link | User | UserName | Identity | Position | Invitation | Token | Session | Signature
-            | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => 0,
+            Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Position | Invitation
+            | Token | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker
+            | BackupFile | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

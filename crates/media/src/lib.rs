@@ -49,6 +49,7 @@ pub use plan::grid::{Chunk, Grid};
 pub use plan::ladder::{Rung, ladder};
 pub use plan::rendition_name::{InvalidRenditionName, RenditionName};
 pub use plan::{AudioPlan, Plan};
+pub use probe::recording_time::recording_time_in_name;
 pub use probe::sniff::{Demuxer, SNIFF_BYTES, sniff};
 pub use probe::source_info::{
     AudioTrack, Break, Colour, Gamut, HeldFrame, NotHttp, Source, SourceInfo, TextTrack, Timestamp, VideoStream,

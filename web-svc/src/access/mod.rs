@@ -1,29 +1,34 @@
-//! Permissions for videos. Handlers for one video normally get it, and the proofs that other functions require, from
-//! here.
+//! Permissions for videos and collections. Their handlers normally get them, and the proofs that other functions
+//! require, from here.
 
+mod collection_access;
 mod download;
 mod own_upload;
 mod playable;
 mod video_view;
 
-use std::{marker::PhantomData, time::Duration};
+use std::{marker::PhantomData, str::FromStr, time::Duration};
 
 use axum::extract::{FromRequestParts, RawPathParams};
 use http::request::Parts;
+use serde::de::IgnoredAny;
 use tokio::time::timeout;
 use triton_accounts::{Action, Identity, is_visible, may};
-use triton_api::{ProblemType, UserId, VideoId};
+use triton_api::{ProblemType, UserId, VideoId, id::ParseIdError};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::RecordKey,
-    records::VideoRecord,
+    records::{CollectionRecord, VideoRecord},
     store::{StoreError, Stored, wait_for_change},
 };
 
+use self::playable::GrantInPath;
 pub(crate) use self::{
-    own_upload::OwnUpload,
+    collection_access::{AuthorizedCollection, find_collection, no_collection, require_on_collection},
+    download::{Downloader, collection_address},
+    own_upload::{OwnUpload, hand_in_token},
     playable::{Freshness, Playable, with_grants_in_paths},
-    video_view::{media_prefix, view, view_with_link},
+    video_view::{link_maker, media_prefix, view, view_through, view_with_link},
 };
 use crate::{app::App, videos::not_found};
 
@@ -65,7 +70,15 @@ impl Permission for Manage {
     const ACTION: Action = Action::Manage;
 }
 
-/// Permission to restore a deleted video, or to delete it permanently.
+/// Permission to delete a collection.
+#[derive(Debug)]
+pub(crate) struct Own;
+
+impl Permission for Own {
+    const ACTION: Action = Action::Own;
+}
+
+/// Permission to restore a deleted video.
 #[derive(Debug)]
 pub(crate) struct ManageDeleted;
 
@@ -94,18 +107,29 @@ impl<P> Permit<P> {
 }
 
 impl Permit<Manage> {
-    /// The permission for a video that does not come from the path of a request, if the caller has it.
+    /// The permission for a video that does not come from the path of a request, if the caller has it without
+    /// the help of its home.
     pub(crate) fn of_caller(caller: &Identity, video: &VideoRecord) -> Option<Self> {
-        may(caller, Action::Manage, video).then(|| Self::new(video.id))
+        may(caller, Action::Manage, video, None).then(|| Self::new(video.id))
     }
 }
 
-impl Permit<ManageDeleted> {
+impl Permit<Own> {
     /// The janitor may delete every video whose time is over.
     pub(crate) fn of_janitor(id: VideoId) -> Self {
         Self::new(id)
     }
 
+    /// The permission to delete a video permanently, if the caller has it.
+    pub(crate) fn of_owner(caller: &Identity, video: &VideoRecord) -> Result<Self, ApiError> {
+        if may(caller, Action::Own, video, None) {
+            return Ok(Self::new(video.id));
+        }
+        Err(caller.refusal("Only the owner of a video and administrators may delete it permanently, or give it away."))
+    }
+}
+
+impl Permit<ManageDeleted> {
     /// The permission for the same video as long as it is not deleted.
     pub(crate) fn into_manage(self) -> Permit<Manage> {
         Permit::new(self.id)
@@ -118,6 +142,7 @@ impl Permit<ManageDeleted> {
 pub(crate) struct Authorized<P> {
     pub(crate) permit: Permit<P>,
     pub(crate) video: Stored<VideoRecord>,
+    pub(crate) home: Option<CollectionRecord>,
     pub(crate) caller: Identity,
 }
 
@@ -126,27 +151,56 @@ impl<P: Permission> FromRequestParts<App> for Authorized<P> {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         let caller = Identity::from_request_parts(parts, app).await?;
-        let id = video_id(parts).await?;
+        let id = path_id(parts).await?;
+        let grant = parts.extensions.get::<GrantInPath>().cloned();
+        Self::with_grant(app, caller, id, grant).await
+    }
+}
+
+impl<P: Permission> Authorized<P> {
+    /// A video that a request names elsewhere than in its path.
+    pub(crate) async fn of(app: &App, caller: &Identity, id: VideoId) -> Result<Self, ApiError> {
+        Self::with_grant(app, caller.clone(), id, None).await
+    }
+
+    async fn with_grant(
+        app: &App,
+        caller: Identity,
+        id: VideoId,
+        grant: Option<GrantInPath>,
+    ) -> Result<Self, ApiError> {
         let mut video = app.store.video(id).await?;
         if video.is_none() && id.is_new() && !app.membership.is_alone() {
-            wait_for_record(app, id).await?;
+            wait_for_record(app, RecordKey::video(id)).await?;
             video = app.store.video(id).await?;
         }
         let video = video.filter(|video| P::INCLUDES_DELETED || video.value.deleted_at.is_none());
         let video = video.ok_or_else(|| not_found(id))?;
+        let home = app.store.home_of(&video.value).await?;
         let (is_permitted, refusal) = if P::IS_DOWNLOAD {
-            let is_permitted = download::is_permitted(app, parts, &caller, &video.value).await?;
+            let is_permitted = download::is_permitted(app, grant, &caller, &video.value, home.as_ref()).await?;
             let detail = "The owner has turned off downloads of this video. You can still watch it.";
             (is_permitted, ApiError::new(ProblemType::Forbidden, detail))
         } else {
-            let detail = "Only the owner of the video and administrators may do this.";
-            (may(&caller, P::ACTION, &video.value), caller.refusal(detail))
+            let detail = "Only the owner of the video, the editors of its collection and administrators may do this.";
+            (may(&caller, P::ACTION, &video.value, home.as_ref()), caller.refusal(detail))
         };
         if is_permitted {
-            return Ok(Self { permit: Permit::new(id), video, caller });
+            return Ok(Self { permit: Permit::new(id), video, home, caller });
         }
-        Err(if is_visible(&caller, &video.value) { refusal } else { not_found(id) })
+        Err(if is_visible(&caller, &video.value, home.as_ref()) { refusal } else { not_found(id) })
     }
+}
+
+/// The video, if it exists and the caller may watch it.
+pub(crate) async fn visible_video(
+    app: &App,
+    caller: &Identity,
+    id: VideoId,
+) -> Result<Option<VideoRecord>, StoreError> {
+    let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
+    let home = app.store.home_of(&video).await?;
+    Ok(is_visible(caller, &video, home.as_ref()).then_some(video))
 }
 
 /// The person whose watch positions a request concerns. As an extractor, it refuses everybody else before the body is
@@ -164,19 +218,18 @@ impl<S: Send + Sync> FromRequestParts<S> for Viewer {
     }
 }
 
-/// Waits a moment for the record of a video that another web service may have created.
-async fn wait_for_record(app: &App, id: VideoId) -> Result<(), StoreError> {
+/// Waits a moment for a record that another web service may have created.
+async fn wait_for_record(app: &App, key: RecordKey) -> Result<(), StoreError> {
     let mut changes = app.store.subscribe();
-    let key = RecordKey::video(id);
-    if app.store.video(id).await?.is_none() {
+    if app.store.get::<IgnoredAny>(&key).await?.is_none() {
         timeout(RECORD_WAIT_MAX, wait_for_change(&mut changes, |changed| *changed == key)).await.ok();
     }
     Ok(())
 }
 
-/// The id of the video in the path of a request.
-async fn video_id(parts: &mut Parts) -> Result<VideoId, ApiError> {
+/// The id of the video or the collection in the path of a request.
+async fn path_id<T: FromStr<Err = ParseIdError>>(parts: &mut Parts) -> Result<T, ApiError> {
     let parameters = RawPathParams::from_request_parts(parts, &()).await.map_err(ApiError::internal)?;
     let id = parameters.iter().find(|(name, _)| *name == "id").map(|(_, id)| id).unwrap_or_default();
-    id.parse().map_err(|error: triton_api::id::ParseIdError| ApiError::bad_request(format!("Invalid URL: {error}")))
+    id.parse().map_err(|error| ApiError::bad_request(format!("Invalid URL: {error}")))
 }

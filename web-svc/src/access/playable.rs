@@ -13,11 +13,12 @@ use triton_accounts::grant::{self, Grants, Reason};
 use triton_api::{BlobKey, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
+    journal::RecordKey,
     records::VideoRecord,
     store::{MediaAudience, MediaState, Publication},
 };
 
-use super::{video_id, wait_for_record};
+use super::{path_id, wait_for_record};
 use crate::{app::App, videos::not_found};
 
 /// The grant that the path of a request contained.
@@ -59,7 +60,7 @@ impl Playable {
     /// The value of `Cache-Control`. Only the media of public videos may be stored in shared caches, which forget them
     /// after five minutes, because the video may become private.
     pub(crate) fn cache_control(&self, freshness: Freshness) -> &'static str {
-        match (self.state.audience, freshness) {
+        match (self.state.audience(), freshness) {
             (MediaAudience::Public, Freshness::Immutable) => "public, max-age=31536000, s-maxage=300, immutable",
             (MediaAudience::Public, Freshness::Revalidate) => "public, no-cache",
             (_, Freshness::Immutable) => "private, max-age=31536000, immutable",
@@ -80,7 +81,7 @@ impl Playable {
     /// Decides if a request may play a video. Nothing else creates a `Playable`, so no path to the media can have other
     /// rules.
     fn decide(id: VideoId, state: MediaState, grant: Option<(&str, &Grants)>) -> Option<Self> {
-        let is_open = state.audience != MediaAudience::GrantOnly;
+        let is_open = state.audience() != MediaAudience::GrantOnly;
         let may_play = is_open || grant.is_some_and(|(grant, grants)| is_granted(id, &state, grant, grants));
         may_play.then_some(Self { id, state })
     }
@@ -90,14 +91,14 @@ impl FromRequestParts<Arc<App>> for Playable {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, ApiError> {
-        let id = video_id(parts).await?;
+        let id = path_id(parts).await?;
         let mut state = app.store.media_state(id).await?;
         let grant = match parts.extensions.get() {
             Some(GrantInPath(grant)) => Some((grant.as_str(), app.accounts.grants().await?)),
             None => None,
         };
         if grant.is_none() && state.publication == Publication::Unknown && !app.membership.is_alone() {
-            wait_for_record(app, id).await?;
+            wait_for_record(app, RecordKey::video(id)).await?;
             state = app.store.media_state(id).await?;
         }
         Self::decide(id, state, grant).ok_or_else(|| not_found(id))
@@ -110,8 +111,13 @@ fn is_granted(id: VideoId, state: &MediaState, grant: &str, grants: &Grants) -> 
         (Publication::Deleted, _) => false,
         // Another web service has just issued the grant, and the video's record has not arrived here yet.
         (Publication::Unknown, _) => true,
-        (_, Reason::Epoch(epoch) | Reason::Download { epoch, .. }) => epoch == state.access_epoch,
-        (_, Reason::Link(link)) => state.links.as_ref().is_some_and(|links| links.contains(&link)),
+        (_, Reason::Epoch(epoch)) => epoch == state.access_epoch,
+        (_, Reason::Home { epoch, home_epoch }) => epoch == state.access_epoch && Some(home_epoch) == state.home_epoch,
+        // The right to download may have come from the home, whose epoch this grant does not know.
+        (_, Reason::Download { epoch, .. }) => epoch == state.access_epoch && state.collection.is_none(),
+        (_, Reason::Link(link)) => {
+            !state.is_withheld() && state.links.as_ref().is_some_and(|links| links.contains(&link))
+        }
     }
 }
 

@@ -2,66 +2,101 @@
 
 use jiff::Timestamp;
 use triton_accounts::{
-    Action, Identity,
+    Action, Identity, finds,
     grant::{self, Reason},
-    may,
+    may, may_collection,
 };
-use triton_api::rest::{
-    share::SharedVideo,
-    video::{SharedWith, Video},
+use triton_api::{
+    CollectionId,
+    rest::{collection::VideoHome, hand_in::HandedIn, video::Video},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{LinkRecord, VideoRecord, api_view};
+use triton_metadata::{
+    records::{CollectionRecord, LinkRecord, People, VideoRecord, api_view},
+    store::StoreError,
+};
 
 use super::download;
-use crate::app::App;
+use crate::{app::App, collections::people};
 
 /// Converts a video to its API type for a caller who may watch it.
 pub(crate) async fn view(app: &App, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
-    let prefix = media_prefix(app, record).await?;
+    view_through(app, caller, record, app.store.home_of(record).await?.as_ref(), None).await
+}
+
+/// Like [`view`], for a caller who may have come `through` a collection, and so knows it even if it is unlisted.
+pub(crate) async fn view_through(
+    app: &App,
+    caller: &Identity,
+    record: &VideoRecord,
+    home: Option<&CollectionRecord>,
+    through: Option<CollectionId>,
+) -> Result<Video, ApiError> {
+    let prefix = media_prefix(app, caller, record, home).await?;
     let mut video = api_view::video(record, app.jobs_of(record).await?.progress, &prefix);
-    video.download = video.download.and(download::address(app, caller, record).await?);
-    video.can_manage = may(caller, Action::Manage, record);
-    if !matches!(caller, Identity::Anonymous { .. })
-        && let Some(owner) = record.access.owner
-    {
-        video.owner = app.accounts.user(owner).await?.map(|owner| owner.display_name);
-    }
+    video.download = video.download.and(download::address(app, caller, record, home).await?);
+    video.can_manage = may(caller, Action::Manage, record, home);
+    video.can_own = may(caller, Action::Own, record, home);
+    video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
-        let mut users = Vec::with_capacity(record.access.users.len());
-        for id in &record.access.users {
-            users.extend(app.accounts.user(*id).await?.map(|user| user.name));
-        }
         video.notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
-        video.shared_with = Some(SharedWith { users, groups: record.access.groups.clone() });
+        video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
+        video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
+            from: hand_in.from.clone(),
+            was_signed_in: hand_in.sender.is_some(),
+            released: hand_in.is_released,
+        });
+    }
+    if let Some(home) = home {
+        let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
+        video.collection = is_known.then_some(home.id);
+        if is_known || video.can_manage {
+            let shared_with = if may_collection(caller, Action::Manage, home) {
+                Some(people::names(app, People::of(&home.access)).await?)
+            } else {
+                None
+            };
+            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(Timestamp::now())));
+            let title = is_known.then(|| home.title.clone());
+            video.home = Some(VideoHome { title, visibility: home.visibility, shared_with, has_links });
+        }
     }
     Ok(video)
 }
 
-/// Converts a video to its API type for somebody who has opened a share link.
-pub(crate) async fn view_with_link(
-    app: &App,
-    record: &VideoRecord,
-    link: &LinkRecord,
-) -> Result<SharedVideo, ApiError> {
+/// Converts a video to its API type for somebody who has opened a link of the video or its home.
+pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = Timestamp::now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let progress = app.jobs_of(record).await?.progress;
     let mut video = api_view::video(record, progress, &format!("{}{grant}", grant::PREFIX));
     video.download = video.download.filter(|_| download::link_downloads(link, record));
-    let shared_by = match link.created_by {
-        Some(id) => app.accounts.user(id).await?.map(|user| user.display_name),
-        None => None,
-    };
-    Ok(SharedVideo { video, shared_by, link_expires_at: link.expires_at })
+    Ok(video)
 }
 
-/// The beginning of the addresses of a video's media. Those of a restricted video contain a grant.
-pub(crate) async fn media_prefix(app: &App, record: &VideoRecord) -> Result<String, ApiError> {
-    if !record.visibility.is_restricted() {
-        return Ok(String::new());
-    }
-    let reason = Reason::Epoch(record.access.epoch);
+/// The name of the person who created a link.
+pub(crate) async fn link_maker(app: &App, link: &LinkRecord) -> Result<Option<String>, StoreError> {
+    let Some(id) = link.created_by else { return Ok(None) };
+    Ok(app.accounts.user(id).await?.map(|user| user.display_name))
+}
+
+/// The beginning of the addresses of a video's media. Those of a restricted video contain a grant, which ends with the
+/// caller's reason for watching. An edit can take the right from its own caller, who then gets no grant.
+pub(crate) async fn media_prefix(
+    app: &App,
+    caller: &Identity,
+    record: &VideoRecord,
+    home: Option<&CollectionRecord>,
+) -> Result<String, ApiError> {
+    let epoch = record.access.epoch;
+    let reason = match home {
+        _ if may(&Identity::ANYBODY, Action::Watch, record, home) => return Ok(String::new()),
+        _ if may(caller, Action::Watch, record, None) => Reason::Epoch(epoch),
+        Some(home) if may(caller, Action::Watch, record, Some(home)) => {
+            Reason::Home { epoch, home_epoch: home.access.epoch }
+        }
+        _ => return Ok(String::new()),
+    };
     let grant = app.accounts.grants().await?.issue(record.id, reason, Timestamp::now(), None);
     Ok(format!("{}{grant}", grant::PREFIX))
 }

@@ -1,8 +1,9 @@
 //! `Content-Disposition`: the file name of a download (RFC 6266).
 
+use std::fmt::Display;
+
 use http::HeaderValue;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use triton_api::VideoId;
 use triton_http::ApiError;
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 
@@ -17,7 +18,7 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'
 /// The header that makes clients save a response under the file's own name.
 ///
 /// It contains the name twice, because curl and other simple clients only understand `filename`, which is ASCII.
-pub(super) fn attachment(file_name: &str, id: VideoId) -> Result<HeaderValue, ApiError> {
+pub(super) fn attachment(file_name: &str, id: impl Display + Copy) -> Result<HeaderValue, ApiError> {
     let name = sanitized(file_name);
     let name = if name.is_empty() { id.to_string() } else { name };
     let (plain, encoded) = (ascii(&name, id), utf8_percent_encode(&name, ESCAPED));
@@ -43,7 +44,7 @@ fn sanitized(file_name: &str) -> String {
 
 /// Converts the name to ASCII. Letters lose their accents. Characters without an ASCII equivalent, and those that
 /// clients misread in quotes, become `_`. If nothing readable remains, the video's id replaces the name.
-fn ascii(name: &str, id: VideoId) -> String {
+fn ascii(name: &str, id: impl Display) -> String {
     let (stem, extension) = name.rfind('.').map_or((name, ""), |dot| name.split_at(dot));
     let plain = |text: &str| -> String {
         let letters = text.nfkd().filter(|c| !is_combining_mark(*c));
@@ -71,7 +72,7 @@ mod tests {
     const ID: &str = "AZqxJ2QkcYuS5T3mVb0aXw";
 
     fn header(name: &str) -> String {
-        attachment(name, ID.parse().unwrap()).unwrap().to_str().unwrap().to_owned()
+        attachment(name, ID).unwrap().to_str().unwrap().to_owned()
     }
 
     #[test]

@@ -4,19 +4,53 @@
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_xml::escape::escape;
-use triton_api::rest::{site::Site, video::Visibility};
+use triton_accounts::{Action, Identity, may_collection};
+use triton_api::rest::{collection::route::FEED, site::Site, video::Visibility};
 
 use triton_media::poster_size;
-use triton_metadata::records::VideoRecord;
+use triton_metadata::{
+    records::{CollectionRecord, VideoRecord},
+    store::StoreError,
+};
+
+use crate::{access::visible_video, app::App};
 
 /// The maximum length of a description in a preview, in characters. Chats show two or three lines.
 const DESCRIPTION_CHARS_MAX: usize = 300;
 
-/// Adds the tags of the site to the page, and those of the video unless it is restricted. Returns `None` if the page
-/// has no marks.
-pub(super) fn page_of(page: &str, site: &Site, video: Option<&VideoRecord>, origin: Option<&str>) -> Option<String> {
-    let mut tags = match video.filter(|video| !video.visibility.is_restricted()).zip(origin) {
-        Some((video, origin)) => video_tags(site, video, origin),
+/// The subject of a page, if everybody may watch it.
+#[derive(Debug)]
+pub(super) enum Subject {
+    Video(Box<VideoRecord>, Visibility),
+    Collection(Box<CollectionRecord>),
+}
+
+impl Subject {
+    /// Reads the subject of the page at `path`, which has no leading slash.
+    pub(super) async fn of(app: &App, path: &str) -> Result<Option<Self>, StoreError> {
+        let path = path.trim_end_matches('/');
+        if let Some(id) = path.trim_start_matches("embed/").strip_prefix("c/").and_then(|id| id.parse().ok()) {
+            let collection = app.store.collection(id).await?.map(|collection| Box::new(collection.value));
+            return Ok(collection
+                .filter(|found| may_collection(&Identity::ANYBODY, Action::Watch, found))
+                .map(Self::Collection));
+        }
+        let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
+        let Some(id) = id.and_then(|id| id.parse().ok()) else { return Ok(None) };
+        let Some(video) = visible_video(app, &Identity::ANYBODY, id).await? else { return Ok(None) };
+        let visibility = match (video.visibility, app.store.home_of(&video).await?) {
+            (Visibility::Internal | Visibility::Private, Some(home)) => home.visibility,
+            (own, _) => own,
+        };
+        Ok(Some(Self::Video(Box::new(video), visibility)))
+    }
+}
+
+/// Adds the tags of the site and of the subject to the page. Returns `None` if the page has no marks.
+pub(super) fn page_of(page: &str, site: &Site, subject: Option<&Subject>, origin: Option<&str>) -> Option<String> {
+    let mut tags = match subject.zip(origin) {
+        Some((Subject::Video(video, visibility), origin)) => video_tags(site, video, *visibility, origin),
+        Some((Subject::Collection(collection), origin)) => collection_tags(site, collection, origin),
         None => site_tags(site, origin),
     };
     tags.property("og:site_name", &site.name);
@@ -49,21 +83,27 @@ fn site_tags(site: &Site, origin: Option<&str>) -> Tags {
     tags
 }
 
-fn video_tags(site: &Site, video: &VideoRecord, origin: &str) -> Tags {
-    let (title, description) = (&*video.title, summary(&video.description));
-    let address = format!("{origin}/v/{}", video.id);
+fn collection_tags(site: &Site, collection: &CollectionRecord, origin: &str) -> Tags {
+    let CollectionRecord { id, title, description, visibility, .. } = collection;
+    let mut tags = subject_tags(site, title, description, *visibility, origin, &format!("/c/{id}"));
+    tags.property("og:type", "website");
+    if *visibility == Visibility::Public {
+        tags.alternate("application/rss+xml", &format!("{origin}{}", FEED.replace("{id}", &id.to_string())));
+    }
+    tags.small_card(site, Some(origin));
+    tags
+}
+
+/// The tags that videos and collections share.
+fn subject_tags(site: &Site, title: &str, description: &str, visibility: Visibility, origin: &str, path: &str) -> Tags {
+    let (address, description) = (format!("{origin}{path}"), summary(description));
     let mut tags = Tags(format!("<title>{} – {}</title>", escape(title), escape(&site.name)));
     tags.link("canonical", &address);
-    if video.visibility == Visibility::Unlisted {
+    if visibility == Visibility::Unlisted {
         tags.name("robots", "noindex");
     }
     let query = url_query(&[("url", &address), ("format", "json")]);
-    tags.push(&[
-        "<link rel=\"alternate\" type=\"application/json+oembed\" href=\"",
-        &escape(format!("{origin}/oembed?{query}")),
-        "\" />",
-    ]);
-    tags.property("og:type", "video.other");
+    tags.alternate("application/json+oembed", &format!("{origin}/oembed?{query}"));
     tags.property("og:url", &address);
     tags.property("og:title", title);
     tags.name("twitter:title", title);
@@ -72,6 +112,13 @@ fn video_tags(site: &Site, video: &VideoRecord, origin: &str) -> Tags {
         tags.property("og:description", &description);
         tags.name("twitter:description", &description);
     }
+    tags
+}
+
+fn video_tags(site: &Site, video: &VideoRecord, visibility: Visibility, origin: &str) -> Tags {
+    let title = &video.title;
+    let mut tags = subject_tags(site, title, &video.description, visibility, origin, &format!("/v/{}", video.id));
+    tags.property("og:type", "video.other");
     let Some(published) = &video.published else {
         tags.small_card(site, Some(origin));
         return tags;
@@ -124,6 +171,10 @@ impl Tags {
         self.push(&["<link rel=\"", relation, "\" href=\"", &escape(address), "\" />"]);
     }
 
+    fn alternate(&mut self, media_type: &str, address: &str) {
+        self.push(&["<link rel=\"alternate\" type=\"", media_type, "\" href=\"", &escape(address), "\" />"]);
+    }
+
     fn push(&mut self, pieces: &[&str]) {
         self.0.push_str("\n    ");
         self.0.extend(pieces.iter().copied());
@@ -154,7 +205,7 @@ mod tests {
 
     fn preview(video: &VideoRecord, origin: &str) -> String {
         let site = serde_json::from_value(json!({"name": "TritonTube"})).unwrap();
-        page_of(PAGE, &site, Some(video), Some(origin)).unwrap()
+        page_of(PAGE, &site, Some(&Subject::Video(Box::new(video.clone()), video.visibility)), Some(origin)).unwrap()
     }
 
     fn video(visibility: &str, title: &str) -> VideoRecord {
@@ -190,12 +241,8 @@ mod tests {
     }
 
     #[test]
-    fn titles_are_escaped_and_private_videos_have_no_preview() {
+    fn titles_are_escaped() {
         let page = preview(&video("public", "\"/><script>alert('1')</script>"), "http://a");
         assert!(!page.contains("<script") && !page.contains("\"/>"), "{page}");
-        for visibility in ["private", "internal"] {
-            let page = preview(&video(visibility, "secret"), "http://a");
-            assert!(!page.contains("secret") && !page.contains("AZkA"), "{page}");
-        }
     }
 }

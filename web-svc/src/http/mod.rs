@@ -6,6 +6,7 @@ mod cross_origin;
 mod etag;
 mod immutable_content;
 mod job_list;
+mod library;
 mod link_preview;
 mod media;
 mod oembed;
@@ -99,6 +100,7 @@ fn open_routes() -> OpenApiRouter<App> {
         "http://127.0.0.1:8080",
         &[
             ("videos", "Upload, search, edit and delete videos."),
+            ("collections", "Courses, albums and playlists, with their audience, guest links and hand-in links."),
             ("uploads", "Resumable uploads with the tus protocol, version 1.0.0 (https://tus.io)."),
             ("media", "Manifests, segments, images and captions for players."),
             ("accounts", "People, their sessions and API tokens."),
@@ -133,6 +135,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(site_routes::show, site_routes::edit))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
         .merge(tus::routes())
+        .merge(library::routes())
 }
 
 /// The routes for players, which ignore cookies. Their state is a single pointer, because axum clones it for each of a

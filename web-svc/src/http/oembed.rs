@@ -6,17 +6,16 @@ use axum::{
 };
 use http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use triton_api::{Problem, ProblemType, VideoId};
+use triton_api::{Problem, ProblemType};
 use triton_http::{
     ApiError,
     public_url::page_address,
     request::extract::{Json, Query},
 };
 use triton_media::poster_size;
-use triton_metadata::records::VideoRecord;
 use utoipa::{IntoParams, ToSchema};
 
-use super::cross_origin;
+use super::{cross_origin, link_preview::Subject};
 use crate::{app::App, site};
 
 /// The path of the oEmbed API.
@@ -75,7 +74,7 @@ pub(super) struct Oembed {
 
 /// Get a player for another site.
 ///
-/// This works for public and unlisted videos.
+/// This works for videos and collections that everybody with their address may watch.
 #[utoipa::path(
     get, path = OEMBED, tag = "videos", operation_id = "oembed", params(OembedQuery),
     responses(
@@ -96,23 +95,23 @@ pub(super) async fn oembed(
         return Err(ApiError::new(kind, "Only the format `json` is supported."));
     }
     let absent = || ApiError::not_found("This is not the address of a video that everybody may watch.");
-    let id = video_of(&query.url).ok_or_else(absent)?;
-    let video = app.store.video(id).await?.map(|video| video.value);
-    let is_open = |video: &VideoRecord| video.deleted_at.is_none() && !video.visibility.is_restricted();
-    let video = video.filter(is_open).ok_or_else(absent)?;
+    let subject = Subject::of(&app, page_path(&query.url).ok_or_else(absent)?).await?;
+    let (embed, poster, published, title) = match subject.ok_or_else(absent)? {
+        Subject::Video(video, _) => (format!("/embed/{}", video.id), video.poster_path(), video.published, video.title),
+        Subject::Collection(collection) => (format!("/embed/c/{}", collection.id), None, None, collection.title),
+    };
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);
-    let size = video.published.as_ref().map_or(SIZE_DEFAULT, |published| (published.width, published.height));
+    let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));
     let (width, height) = fitted(size, query.maxwidth, query.maxheight);
     let start = start_of(&query.url).map(|time| format!("?t={time}")).unwrap_or_default();
-    let poster = video.poster_path();
     let thumbnail = poster.as_ref().map(|_| poster_size(size.0, size.1));
     let mut response = Json(Oembed {
         kind: "video",
         version: "1.0",
         provider_name: site::read(&app.store).await?.name,
         provider_url: address("/"),
-        html: player(&address(&format!("/embed/{id}{start}")), &video.title, width, height),
-        title: video.title,
+        html: player(&address(&format!("{embed}{start}")), &title, width, height),
+        title,
         width,
         height,
         thumbnail_url: poster.map(|path| address(&path)),
@@ -124,12 +123,11 @@ pub(super) async fn oembed(
     Ok(response)
 }
 
-/// The video of a page's address, such as `https://videos.example.com/v/AZqxJ2QkcYuS5T3mVb0aXw?t=83`.
-fn video_of(address: &str) -> Option<VideoId> {
+/// The path in a page's address, without its first slash.
+fn page_path(address: &str) -> Option<&str> {
     let (_, rest) = address.split_once("://")?;
     let (_, path) = rest.split_once('/')?;
-    let path = path.split(['?', '#']).next()?;
-    path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"))?.trim_end_matches('/').parse().ok()
+    path.split(['?', '#']).next()
 }
 
 /// The time at which the address starts the video, in any form that the page reads.
@@ -163,14 +161,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn address_of_a_page_has_the_id_of_its_video() {
-        let id = "AZqxJ2QkcYuS5T3mVb0aXw";
-        for address in ["https://a.example/v/", "http://127.0.0.1:8080/v/", "https://a.example/embed/"] {
-            assert_eq!(video_of(&format!("{address}{id}?t=3")).unwrap().to_string(), id, "{address}");
-        }
-        for bad in [id, "https://a.example/", "https://a.example/v/x", "https://a.example/s/abc"] {
-            assert_eq!(video_of(bad), None, "{bad}");
-        }
+    fn path_of_a_page_has_no_query() {
+        assert_eq!(page_path("http://127.0.0.1:8080/v/abc?t=3"), Some("v/abc"));
+        assert_eq!(page_path("https://a.example/embed/abc#t=3"), Some("embed/abc"));
+        assert_eq!(page_path("v/abc"), None);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use percent_encoding::percent_decode_str;
 use rust_embed::{EmbeddedFile, RustEmbed};
-use triton_api::VideoId;
+use triton_api::{CollectionId, VideoId};
 use triton_http::public_url::own_origin;
 use triton_metadata::store::StoreError;
 
@@ -69,7 +69,8 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
 
 /// Removes punctuation after an id or a token. Mail programs and chats take it from the sentence around a link.
 fn without_punctuation(path: &str) -> Option<&str> {
-    let folder = ["/v/", "/s/", "/invite/"].into_iter().find(|folder| path.starts_with(folder))?;
+    let folder =
+        ["/v/", "/c/", "/s/", "/cs/", "/hand-in/", "/invite/"].into_iter().find(|folder| path.starts_with(folder))?;
     let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
     let name_bytes = path.get(folder.len()..)?.find(|letter| !is_of_name(letter)).filter(|bytes| *bytes > 0)?;
     let (clean, rest) = path.split_at_checked(folder.len() + name_bytes)?;
@@ -88,23 +89,19 @@ fn compressed(path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
 async fn with_tags(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
     let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings or the link preview to a page");
     let site = site::read(&app.store).await.inspect_err(warn).ok()?;
-    let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
-    let video = match id.and_then(|id| id.trim_end_matches('/').parse().ok()) {
-        Some(id) => app.store.video(id).await.inspect_err(warn).ok().flatten(),
-        None => None,
-    };
-    let video = video.map(|video| video.value).filter(|video| video.deleted_at.is_none());
+    let subject = link_preview::Subject::of(app, path).await.inspect_err(warn).ok().flatten();
     let origin = own_origin(app.public_url.as_deref(), request);
-    link_preview::page_of(std::str::from_utf8(index).ok()?, &site, video.as_ref(), origin.as_deref())
+    link_preview::page_of(std::str::from_utf8(index).ok()?, &site, subject.as_ref(), origin.as_deref())
 }
 
 /// Returns true if the page shows nothing but a player at this path. At every other one, it may show its menu, and
 /// another site could trick people into using that.
 fn is_embed(path: &str) -> bool {
     let Some(name) = path.strip_prefix("/embed/") else { return false };
-    match name.strip_prefix("s/") {
-        Some(token) => token.len() == 32 && token.bytes().all(|byte| byte.is_ascii_hexdigit()),
-        None => name.parse::<VideoId>().is_ok(),
+    match name.split_once('/') {
+        Some(("s" | "cs", token)) => token.len() == 32 && token.bytes().all(|byte| byte.is_ascii_hexdigit()),
+        Some(("c", id)) => id.parse::<CollectionId>().is_ok(),
+        _ => name.parse::<VideoId>().is_ok(),
     }
 }
 

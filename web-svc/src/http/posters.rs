@@ -52,7 +52,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
 )]
 pub(super) async fn put(
     State(app): State<App>,
-    Authorized { permit, caller, video }: Authorized<Manage>,
+    Authorized { permit, caller, video, .. }: Authorized<Manage>,
     request: Request,
 ) -> Result<Tagged, ApiError> {
     if let Err(refusal) = posters::check_playable(&video.value) {

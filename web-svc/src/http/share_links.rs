@@ -16,21 +16,22 @@ use triton_http::{
 use triton_metadata::records::LinkRecord;
 
 use crate::{
-    access::{Authorized, Manage, view_with_link},
+    access::{Authorized, Manage, link_maker, view_with_link},
     app::App,
     videos::{backlog, share_links},
 };
 
 #[derive(Debug, Deserialize)]
 pub(super) struct LinkPath {
-    link_id: LinkId,
+    pub(super) link_id: LinkId,
 }
 
-fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> ShareLink {
+/// Converts a link to its API type. Its page is in `folder`.
+pub(super) fn view(app: &App, headers: &HeaderMap, folder: &str, link: &LinkRecord) -> ShareLink {
     ShareLink {
         id: link.id,
         name: link.name.clone(),
-        url: page_address(app.public_url.as_deref(), headers, &format!("/s/{}", link.token)),
+        url: page_address(app.public_url.as_deref(), headers, &format!("/{folder}/{}", link.token)),
         has_password: link.password_hash.is_some(),
         download: link.download,
         expires_at: link.expires_at,
@@ -55,7 +56,7 @@ pub(super) async fn list(
 ) -> Json<Page<ShareLink>> {
     let now = jiff::Timestamp::now();
     let live = video.value.links.iter().filter(|link| link.is_live(now));
-    Json(Page { items: live.map(|link| view(&app, &headers, link)).collect(), next_cursor: None })
+    Json(Page { items: live.map(|link| view(&app, &headers, "s", link)).collect(), next_cursor: None })
 }
 
 /// Create a share link.
@@ -81,7 +82,7 @@ pub(super) async fn create(
 ) -> Result<impl IntoResponse, ApiError> {
     let link = share_links::create(&app, &permit, &caller, new).await?;
     let location = route::LINK.replace("{id}", &permit.id().to_string()).replace("{link_id}", &link.id.to_string());
-    Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, &link))))
+    Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, "s", &link))))
 }
 
 /// End a share link.
@@ -100,10 +101,10 @@ pub(super) async fn create(
 )]
 pub(super) async fn delete(
     State(app): State<App>,
-    Authorized { permit, .. }: Authorized<Manage>,
+    Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
-    share_links::set_ended(&app, &permit, link_id, true).await?;
+    share_links::set_ended(&app, &permit, &caller, link_id, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -123,12 +124,12 @@ pub(super) async fn delete(
 )]
 pub(super) async fn restore(
     State(app): State<App>,
-    Authorized { permit, .. }: Authorized<Manage>,
+    Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
 ) -> Result<Json<ShareLink>, ApiError> {
-    let link = share_links::set_ended(&app, &permit, link_id, false).await?;
-    Ok(Json(view(&app, &headers, &link)))
+    let link = share_links::set_ended(&app, &permit, &caller, link_id, false).await?;
+    Ok(Json(view(&app, &headers, "s", &link)))
 }
 
 /// Open a share link.
@@ -155,5 +156,6 @@ pub(super) async fn open(
     let password = body.and_then(|Json(body)| body.password);
     let (video, link) = share_links::open(&app, client, &token, password.as_deref()).await?;
     backlog::hurry(&app, &video);
-    Ok((Extension(Unaudited), Json(view_with_link(&app, &video, &link).await?)))
+    let (video, shared_by) = (view_with_link(&app, &video, &link).await?, link_maker(&app, &link).await?);
+    Ok((Extension(Unaudited), Json(SharedVideo { video, shared_by, link_expires_at: link.expires_at })))
 }

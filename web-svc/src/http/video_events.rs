@@ -11,7 +11,7 @@ use axum::{
 };
 use futures_util::stream;
 use tokio::sync::broadcast::Receiver;
-use triton_accounts::{Identity, is_visible};
+use triton_accounts::Identity;
 use triton_api::{
     RecordKind, VideoId,
     rest::video::{VideoEvent, route},
@@ -23,7 +23,7 @@ use triton_metadata::{
 };
 
 use crate::{
-    access::{Authorized, Watch, view},
+    access::{Authorized, Watch, view, visible_video},
     app::App,
 };
 
@@ -118,22 +118,20 @@ impl Follower {
     async fn current(&mut self) -> Result<Current, ApiError> {
         // The caller may have signed out or lost access since the last event.
         let Some(caller) = self.app.accounts.current(&self.caller).await? else { return Ok(Current::SignedOut) };
-        let Some(video) = self.app.store.video(self.id).await? else { return Ok(Current::Deleted) };
-        let video = video.value;
-        if !is_visible(&caller, &video) {
-            return Ok(Current::Deleted);
-        }
+        let Some(video) = visible_video(&self.app, &caller, self.id).await? else { return Ok(Current::Deleted) };
         let jobs = self.app.jobs_of(&video).await?;
         self.pause = jobs.age_max.max(EVENT_INTERVAL_MIN);
         let video = view(&self.app, &caller, &video).await?;
         Ok(Current::Video(Box::new(VideoEvent { video, waiting_for: jobs.waiting_for })))
     }
 
-    /// Waits for a change of this video, its jobs or the caller's permissions, but not forever. Returns `None` when the
+    /// Waits for a change of this video, its jobs, a collection or the caller's permissions, but not forever. Returns `None` when the
     /// service stops.
     async fn changed(&mut self) -> Option<()> {
         let own = self.id.to_string();
-        let is_relevant = |key: &RecordKey| concerns(key, &own) || self.caller.depends_on(key);
+        let is_relevant = |key: &RecordKey| {
+            concerns(key, &own) || key.kind() == RecordKind::Collection || self.caller.depends_on(key)
+        };
         // All are cancel safe: a token, a timer and a broadcast receiver.
         tokio::select! {
             () = self.app.shutdown.cancelled() => return None,

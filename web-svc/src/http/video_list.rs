@@ -24,8 +24,9 @@ const LIMIT_MAX: u32 = 100;
 /// List or search videos.
 ///
 /// The list contains public videos, and for people who are signed in also internal ones and those that are shared with
-/// them. With `all=true`, it also contains your own unlisted and private videos, or everybody's if you are an
-/// administrator. Uploads in progress and videos that failed are listed only for their owner and for administrators.
+/// them. The same applies to the videos of such collections, unless they are unlisted. With `all=true`, it also contains the
+/// unlisted and private videos that you own or edit, or everybody's if you are an administrator. Uploads in progress, and
+/// videos that have failed or are withheld, are listed only for the people who manage them.
 ///
 /// `sort=title` compares numbers by their value, and letters by the alphabet of the first language in `Accept-Language`.
 #[utoipa::path(
@@ -58,10 +59,22 @@ pub(super) async fn list(
     let limit = page_limit(query.limit)?;
     let sort = query.sort.unwrap_or_default();
     let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
-    let (search, language, before) = (query.q, language(&headers), query.before);
+    let VideoQuery { q: search, before, deleted, tag, state, visibility, .. } = query;
+    let language = language(&headers);
     // Ask for one more entry than needed, to find out if there is a next page.
-    let listing =
-        VideoListing { search, sort, language, before, after, limit: limit + 1, viewer, deleted: query.deleted };
+    let listing = VideoListing {
+        search,
+        sort,
+        language,
+        before,
+        after,
+        limit: limit + 1,
+        viewer,
+        deleted,
+        tag,
+        state,
+        visibility,
+    };
     let mut videos = app.store.videos(&listing).await?;
     let more = videos.len() > usize::try_from(limit).unwrap_or(usize::MAX);
     videos.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
@@ -83,16 +96,16 @@ pub(super) fn page_limit(requested: Option<u32>) -> Result<u32, ApiError> {
 }
 
 /// The language that the client names first.
-fn language(headers: &HeaderMap) -> Option<Language> {
+pub(super) fn language(headers: &HeaderMap) -> Option<Language> {
     let languages = headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?;
     languages.split([',', ';']).next()?.trim().parse().ok()
 }
 
-fn cursor(position: &VideoPosition, sort: VideoSort) -> String {
+pub(super) fn cursor(position: &VideoPosition, sort: VideoSort) -> String {
     URL_SAFE_NO_PAD.encode(format!("{sort:?}\n{}\n{}", position.id, position.key))
 }
 
-fn position(cursor: &str, sort: VideoSort) -> Result<VideoPosition, ApiError> {
+pub(super) fn position(cursor: &str, sort: VideoSort) -> Result<VideoPosition, ApiError> {
     let text = URL_SAFE_NO_PAD.decode(cursor).ok().and_then(|bytes| String::from_utf8(bytes).ok());
     let mut parts = text.as_deref().unwrap_or_default().splitn(3, '\n');
     match (parts.next(), parts.next(), parts.next()) {

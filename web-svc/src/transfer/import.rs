@@ -102,6 +102,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
+    if video.withheld_until().is_some() {
+        return Some(Feature::WithheldVideos);
+    }
     if video.downloads_off {
         return Some(Feature::DownloadSwitch);
     }

@@ -3,12 +3,20 @@
 
 use serde::de::DeserializeOwned;
 use triton_accounts::records::UserRecord;
-use triton_api::{Generation, RecordKind, VideoId, rest::upload::CONCAT_UPLOADS_MAX};
+use triton_api::{
+    Generation, RecordKind, VideoId,
+    rest::{
+        collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
+        hand_in::HAND_IN_LINKS_MAX,
+        share::LINKS_MAX,
+        upload::CONCAT_UPLOADS_MAX,
+    },
+};
 
 use triton_media::Plan;
 use triton_metadata::{
     journal::RecordKey,
-    records::{JobRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord},
+    records::{CollectionRecord, EntriesRecord, JobRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord},
     store::{Store, StoreError},
 };
 
@@ -29,6 +37,15 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
     use RecordKind as Kind;
     match key.kind() {
         Kind::Video => read(json, |video: VideoRecord| check_video(key, &video)),
+        Kind::Collection => read(json, |collection: CollectionRecord| {
+            check_key(key, &RecordKey::collection(collection.id))?;
+            at_most(collection.links.len(), LINKS_MAX)?;
+            at_most(collection.hand_in_links.len(), HAND_IN_LINKS_MAX)
+        }),
+        Kind::Entries | Kind::Saved => read(json, |entries: EntriesRecord| {
+            at_most(entries.order.len().max(entries.shortcuts.len()), 2 * COLLECTION_VIDEOS_MAX)?;
+            at_most(entries.pinned.len(), PINS_MAX)
+        }),
         Kind::User => read(json, |user: UserRecord| check_key(key, &RecordKey::user(user.id))),
         Kind::Job => read(json, |job: JobRecord| {
             let JobRecord { video_id, generation, kind, .. } = job;

@@ -3,71 +3,21 @@
 use jiff::Timestamp;
 use tokio::sync::SemaphorePermit;
 use tokio_util::sync::CancellationToken;
-use triton_api::{
-    Generation, VideoId,
-    rest::{
-        feature::Feature,
-        video::{VideoState, Visibility},
-    },
-};
+use triton_api::{Generation, VideoId, rest::video::VideoState};
+use triton_media::recording_time_in_name;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{Title, TitleError, TrashRecord, VideoRecord},
+    records::{TrashRecord, VideoRecord},
 };
 
-use super::UploadError;
+use super::{UploadError, details::Details};
 use crate::{
     app::App,
-    site,
     videos::generation::{self, delete_jobs},
 };
 
 /// The number of attempts to remove a failed upload. After that, `UploadCleaner` removes it.
 const DISCARD_TRIES: u32 = 3;
-
-/// The title, description and visibility that the sender provided.
-#[derive(Debug, Default)]
-pub(super) struct Details {
-    pub(super) title: Option<Title>,
-    pub(super) description: Option<String>,
-    pub(super) visibility: Option<Visibility>,
-}
-
-impl Details {
-    /// Refuses a restricted visibility while an older service would ignore it.
-    pub(super) fn check_visibility(&self, app: &App) -> Result<(), UploadError> {
-        if self.visibility.is_some_and(Visibility::is_restricted) {
-            app.membership.require(Feature::Accounts)?;
-        }
-        Ok(())
-    }
-
-    /// Uses the site's audience of new uploads if the sender named none.
-    pub(super) async fn complete_visibility(&mut self, app: &App) -> Result<(), UploadError> {
-        if self.visibility.is_none() {
-            self.visibility = Some(site::default_visibility(&app.store).await?);
-        }
-        self.check_visibility(app)
-    }
-
-    /// Copies the details into the video's record.
-    pub(super) fn apply(&self, record: &mut VideoRecord) {
-        if let Some(title) = self.title.clone() {
-            record.title = title.into_string();
-        }
-        record.description = self.description.clone().unwrap_or_default();
-        record.visibility = self.visibility.unwrap_or_default();
-    }
-}
-
-/// Parses the title of a new video. Forms also send a title that nobody has filled in. The video is then named after its
-/// file.
-pub(super) fn optional_title(text: &str) -> Result<Option<Title>, TitleError> {
-    match Title::parse(text) {
-        Err(TitleError::Empty) => Ok(None),
-        parsed => parsed.map(Some),
-    }
-}
 
 /// Probes a received original and queues its transcode. A form applies its details only now, because they may follow
 /// the file.
@@ -82,6 +32,7 @@ pub(super) async fn queue(
     let _cancel_on_drop = cancel.clone().drop_guard();
     // Boxed because these futures are large and would be part of every request that may end an upload.
     let info = Box::pin(app.pipeline.probe(source.source(), &cancel)).await?;
+    let recorded_at = info.recorded_at.or_else(|| recording_time_in_name(&video.original.file_name));
     let plan = Box::pin(app.pipeline.plan(info, source.source(), &cancel)).await?;
     let _reserved = reserve_space(app, video, len_bytes).await?;
     let complete = |record: &mut VideoRecord| {
@@ -89,6 +40,7 @@ pub(super) async fn queue(
         if let Some(details) = details {
             details.apply(record);
         }
+        record.recorded_at = record.recorded_at.or(recorded_at);
     };
     Box::pin(generation::create(app, video, complete, &plan)).await.map_err(UploadError::Journal)
 }

@@ -2,6 +2,7 @@
 //! jobs of its first generation.
 
 mod begin;
+mod details;
 pub(crate) mod fair_permits;
 mod finish;
 mod interrupted;
@@ -31,7 +32,11 @@ pub use upload_form::upload_form;
 pub use uploader::{Uploader, check_queue};
 
 use triton_media::PipelineError;
-use triton_metadata::{journal::JournalError, records::TitleError, store::StoreError};
+use triton_metadata::{
+    journal::JournalError,
+    records::{TagError, TitleError},
+    store::StoreError,
+};
 use triton_ring::RingError;
 
 /// Resumable uploads that may be created at the same time.
@@ -79,6 +84,12 @@ pub enum UploadError {
     /// The title or description is invalid.
     #[error(transparent)]
     Title(#[from] TitleError),
+    /// The tags are invalid.
+    #[error(transparent)]
+    Tags(#[from] TagError),
+    /// Another detail is not allowed, such as the collection.
+    #[error("{1}")]
+    Refused(ProblemType, String),
     /// The probe refused the file or failed.
     #[error(transparent)]
     Probe(#[from] PipelineError),
@@ -112,7 +123,8 @@ impl From<UploadError> for ApiError {
             UploadError::TooLarge { .. } => Self::new(ProblemType::TooLarge, detail),
             UploadError::OverQuota { .. } => Self::new(ProblemType::InsufficientStorage, detail),
             UploadError::OlderService(cause) => cause.into(),
-            UploadError::Title(_) => Self::new(ProblemType::Unprocessable, detail),
+            UploadError::Title(_) | UploadError::Tags(_) => Self::new(ProblemType::Unprocessable, detail),
+            UploadError::Refused(kind, _) => Self::new(kind, detail),
             UploadError::Probe(PipelineError::Source(_)) => Self::new(ProblemType::NotAVideo, detail),
             UploadError::Probe(cause) => {
                 let detail = "The file could not be checked right now. Upload it again in a while.";
@@ -154,6 +166,8 @@ pub struct Uploads {
     part_memory: part_memory::PartMemory,
     /// The permits to create a resumable upload.
     creations: Arc<Semaphore>,
+    /// The permit to create an upload of a hand-in link. A whole class would otherwise collide at the link's record.
+    hand_ins: Arc<Semaphore>,
     /// Prevents concurrent checks of the same file.
     check_locks: Arc<Mutex<CheckLocks>>,
     /// The permit to check a complete file against its owner's quota.
@@ -171,6 +185,7 @@ impl Uploads {
             expiry: SignedDuration::from_hours(i64::from(expiry_hours)),
             part_memory: part_memory::PartMemory::for_process(process_memory::limit_bytes()),
             creations: Arc::new(Semaphore::new(CREATIONS_MAX)),
+            hand_ins: Arc::new(Semaphore::new(1)),
             check_locks: Arc::default(),
             quota_checks: Arc::new(Semaphore::new(1)),
             tasks: TaskTracker::new(),

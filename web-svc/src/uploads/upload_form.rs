@@ -1,18 +1,19 @@
 //! The multipart form that uploads a new video.
 
 use tracing::Instrument as _;
+use triton_accounts::Identity;
 use triton_api::{
     VideoId,
-    rest::video::{DESCRIPTION_CHARS_MAX, Visibility},
+    rest::video::{DESCRIPTION_CHARS_MAX, UploadQuery},
 };
-use triton_metadata::records::{Title, VideoRecord};
+use triton_metadata::records::VideoRecord;
 
 use super::{
     ActiveUpload, UploadError, Uploader,
     begin::begin,
-    finish::{Details, discard, optional_title, queue},
+    details::{self, Details},
+    finish::{discard, queue},
     multipart::{Form, FormField},
-    part_memory::PartMemory,
     receive_body::Receiver,
 };
 use crate::app::App;
@@ -21,7 +22,7 @@ use crate::app::App;
 const TEXT_BYTES_MAX: usize = 4 * DESCRIPTION_CHARS_MAX;
 
 /// The maximum number of fields in a form.
-const FIELDS_MAX: u32 = 8;
+const FIELDS_MAX: u32 = 64;
 
 /// The completely received original of a form.
 struct Received {
@@ -29,20 +30,21 @@ struct Received {
     len_bytes: u64,
 }
 
-/// Reads the whole form and queues its video. If anything fails, everything received so far is removed. `visibility`
-/// applies unless the form names one. Without either, the settings of the site decide.
+/// Reads the whole form and queues its video. If anything fails, everything received so far is removed. The details in
+/// `query` apply unless the form names them.
 pub async fn upload_form(
     app: &App,
+    caller: &Identity,
     uploader: &Uploader,
-    visibility: Option<Visibility>,
+    query: &UploadQuery,
     form: &mut Form,
 ) -> Result<VideoRecord, UploadError> {
-    let details = Details { visibility, ..Details::default() };
-    details.check_visibility(app)?;
+    let mut details = Details::default();
+    details.add_query(query);
+    details.check(app, caller).await?;
     let active = app.uploads.begin(VideoId::generate(), uploader.owner);
     let mut parts = 0;
-    let memory = app.uploads.part_memory.for_client(uploader.client);
-    let received = read_form(app, &active, uploader, memory, details, form, &mut parts).await;
+    let received = read_form(app, caller, &active, uploader, details, form, &mut parts).await;
     // The check can take longer than the client or a proxy waits, so it continues without them.
     let work = Box::pin(finish_form(app.clone(), active, received, parts));
     app.uploads.tasks.spawn(work.in_current_span()).await.map_err(UploadError::Panicked)?
@@ -73,9 +75,9 @@ async fn finish_form(
 
 async fn read_form(
     app: &App,
+    caller: &Identity,
     active: &ActiveUpload,
     uploader: &Uploader,
-    memory: PartMemory,
     mut details: Details,
     form: &mut Form,
     parts: &mut u64,
@@ -86,32 +88,27 @@ async fn read_form(
         if fields > FIELDS_MAX {
             return Err(UploadError::Form(format!("The form has more than {FIELDS_MAX} fields.")));
         }
-        match field.name() {
-            "title" => details.title = optional_title(&field.text(TEXT_BYTES_MAX).await?)?,
-            "description" => {
-                let description = field.text(TEXT_BYTES_MAX).await?;
-                Title::check_description(&description)?;
-                details.description = Some(description);
-            }
-            "visibility" => {
-                details.visibility = Some(visibility(&field.text(TEXT_BYTES_MAX).await?)?);
-                details.check_visibility(app)?;
+        match field.name().to_owned().as_str() {
+            name if details::NAMES.contains(&name) => {
+                details.set(name, &field.text(TEXT_BYTES_MAX).await?)?;
+                details.check(app, caller).await?;
             }
             "file" if received.is_some() => {
                 return Err(UploadError::Form("The form has two fields `file`. Send one video per request.".into()));
             }
-            "file" => received = Some(receive_file(app, active, uploader, memory.clone(), field, parts).await?),
+            "file" => received = Some(receive_file(app, active, uploader, field, parts).await?),
             other => {
                 let other: String = other.chars().take(40).collect();
                 return Err(UploadError::Form(format!(
-                    "The form has an unknown field `{other}`. The fields are title, description, visibility and file."
+                    "The form has an unknown field `{other}`. The fields are {} and file.",
+                    details::NAMES.join(", ")
                 )));
             }
         }
     }
     let missing = || UploadError::Form("The form has no field `file`. With curl: -F file=@clip.mp4".into());
     let received = received.ok_or_else(missing)?;
-    details.complete_visibility(app).await?;
+    details.complete(app, caller).await?;
     Ok((received, details))
 }
 
@@ -119,13 +116,13 @@ async fn receive_file(
     app: &App,
     active: &ActiveUpload,
     uploader: &Uploader,
-    memory: PartMemory,
     mut field: FormField<'_>,
     parts: &mut u64,
 ) -> Result<Received, UploadError> {
     let file_name = field.file_name();
     let (id, owner, mut size_limit) = (active.id, uploader.owner, uploader.size_limit);
     let record = begin(app, id, owner, &file_name).await?;
+    let memory = app.uploads.part_memory.for_client(uploader.client);
     let mut receiver = Receiver::new(app.ring.clone(), memory, id);
     while let Some(chunk) = field.chunk().await? {
         let received_bytes = receiver.received_bytes() + chunk.len() as u64;
@@ -143,10 +140,4 @@ async fn receive_file(
     *parts = receiver.parts() + 1;
     let len_bytes = receiver.finish().await?;
     Ok(Received { record, len_bytes })
-}
-
-/// Parses a visibility.
-pub(super) fn visibility(text: &str) -> Result<Visibility, UploadError> {
-    serde_json::from_value(text.trim().into())
-        .map_err(|_| UploadError::Form("The visibility must be public, unlisted, internal or private.".into()))
 }

@@ -30,6 +30,11 @@ impl Uploader {
         let owner = caller.user_id();
         Ok(Self { client, owner, size_limit: SizeLimit::of(app, owner, None).await? })
     }
+
+    /// Somebody with a hand-in link, whose file will belong to `owner`.
+    pub(crate) async fn handing_in(app: &App, owner: Option<UserId>, client: ClientAddress) -> Result<Self, ApiError> {
+        Ok(Self { client, owner, size_limit: SizeLimit::of(app, owner, None).await? })
+    }
 }
 
 /// The maximum size of an upload. It changes while other uploads of the same person arrive or end.

@@ -12,7 +12,7 @@ use triton_metadata::{
 
 use super::{check_received, edit, find, generation::delete_jobs, share_links::link_key};
 use crate::{
-    access::{Manage, ManageDeleted, Permit},
+    access::{Manage, ManageDeleted, Own, Permit},
     app::App,
 };
 
@@ -60,7 +60,7 @@ pub(crate) async fn restore(app: &App, permit: &Permit<ManageDeleted>) -> Result
 /// the video, call `delete_cancelled_form` afterwards, because the record does not tell the number of parts yet.
 pub(crate) async fn delete_permanently(
     app: &App,
-    permit: &Permit<ManageDeleted>,
+    permit: &Permit<Own>,
     check: impl Fn(&Stored<VideoRecord>) -> Result<(), ApiError>,
 ) -> Result<(), ApiError> {
     let id = permit.id();

@@ -4,6 +4,8 @@ pub mod backlog;
 pub(crate) mod caption_indexer;
 pub(crate) mod captions;
 pub(crate) mod deletion;
+pub(crate) mod duplicates;
+pub(crate) mod editing;
 pub(crate) mod generation;
 pub mod janitor;
 pub mod job_summary;

@@ -4,7 +4,7 @@
 //! video of a link's token.
 
 use jiff::Timestamp;
-use triton_accounts::Identity;
+use triton_accounts::{Action, Identity, may};
 use triton_api::{
     LinkId, ProblemType,
     rest::{
@@ -38,38 +38,15 @@ pub(crate) async fn create(
     caller: &Identity,
     new: NewShareLink,
 ) -> Result<LinkRecord, ApiError> {
-    let unprocessable = |detail: String| ApiError::new(ProblemType::Unprocessable, detail);
-    let name = new.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
-    if name.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
-        return Err(unprocessable(format!("The name of a link has at most {NAME_CHARS_MAX} characters.")));
-    }
-    let now = Timestamp::now();
-    if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
-        return Err(unprocessable("`expires_at` is in the past.".to_owned()));
-    }
     let id = permit.id();
     // Hashing the password takes long, so first check that there is room for the link.
-    make_room(&mut find_changeable(app, id).await?.value, now)?;
-    let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
-        Some(password) => Some(app.accounts.hash_link_password(password).await?),
-        None => None,
-    };
-    let link = LinkRecord {
-        id: LinkId::generate(),
-        token: Uuid::new_v4().simple().to_string(),
-        name: name.map(str::to_owned),
-        password_hash,
-        download: new.download,
-        expires_at: new.expires_at,
-        created_at: now,
-        created_by: caller.user_id(),
-        ended_at: None,
-    };
+    make_room(&mut find_changeable(app, id).await?.value.links, LINKS_MAX)?;
+    let link = new_link(app, caller, new).await?;
     let target = LinkTarget { v: 1, video_id: id };
     decide(&*app.journal, || async {
         let Stored { value: mut video, revision } = find_changeable(app, id).await?;
         let mut change = Change::new();
-        if let Some(ended) = make_room(&mut video, now)? {
+        if let Some(ended) = make_room(&mut video.links, LINKS_MAX)? {
             change = change.delete(link_key(&ended.token), Expect::Anything);
         }
         video.links.push(link.clone());
@@ -84,34 +61,73 @@ pub(crate) async fn create(
     Ok(link)
 }
 
-/// If the video has the maximum number of links, removes one that has ended.
-fn make_room(video: &mut VideoRecord, now: Timestamp) -> Result<Option<LinkRecord>, ApiError> {
-    if video.links.len() < LINKS_MAX {
+/// Checks the details of a link for a video or a collection, and gives it a token.
+pub(crate) async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
+    let unprocessable = |detail: String| ApiError::new(ProblemType::Unprocessable, detail);
+    let name = new.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
+    if name.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
+        return Err(unprocessable(format!("The name of a link has at most {NAME_CHARS_MAX} characters.")));
+    }
+    let now = Timestamp::now();
+    if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
+        return Err(unprocessable("`expires_at` is in the past.".to_owned()));
+    }
+    let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
+        Some(password) => Some(app.accounts.hash_link_password(password).await?),
+        None => None,
+    };
+    Ok(LinkRecord {
+        id: LinkId::generate(),
+        token: Uuid::new_v4().simple().to_string(),
+        name: name.map(str::to_owned),
+        password_hash,
+        download: new.download,
+        expires_at: new.expires_at,
+        created_at: now,
+        created_by: caller.user_id(),
+        ended_at: None,
+        quota_bytes: None,
+    })
+}
+
+/// If there are `max` links, removes one that has ended.
+pub(crate) fn make_room(links: &mut Vec<LinkRecord>, max: usize) -> Result<Option<LinkRecord>, ApiError> {
+    if links.len() < max {
         return Ok(None);
     }
     // Ended links are only kept so that people can undo that.
-    let Some(ended) = video.links.iter().position(|link| !link.is_live(now)) else {
-        let detail = format!("The video has {LINKS_MAX} links, which is the maximum. End one first.");
+    let Some(ended) = links.iter().position(|link| !link.is_live(Timestamp::now())) else {
+        let detail = format!("There are {max} links, which is the maximum. End one first.");
         return Err(ApiError::new(ProblemType::Conflict, detail));
     };
-    Ok(Some(video.links.remove(ended)))
+    Ok(Some(links.remove(ended)))
 }
 
 /// Ends a link, or makes it work again. Both take effect at once.
 pub(crate) async fn set_ended(
     app: &App,
     permit: &Permit<Manage>,
+    caller: &Identity,
     link: LinkId,
     ended: bool,
 ) -> Result<LinkRecord, ApiError> {
-    let absent = || ApiError::not_found("The video has no such link.");
-    let video = super::change(app, permit, |video, _| {
-        let link = video.links.iter_mut().find(|other| other.id == link).ok_or_else(absent)?;
-        link.ended_at = ended.then(Timestamp::now);
-        Ok(())
-    })
-    .await?;
-    video.value.links.into_iter().find(|other| other.id == link).ok_or_else(absent)
+    let mut video = super::change(app, permit, |video, _| mark_ended(&mut video.links, caller, link, ended)).await?;
+    find_link(&mut video.value.links, link).cloned()
+}
+
+/// Ends one of the links, or makes it work again. It then rests on the caller's right, because its maker may have lost
+/// theirs.
+pub(crate) fn mark_ended(links: &mut [LinkRecord], caller: &Identity, id: LinkId, ended: bool) -> Result<(), ApiError> {
+    let link = find_link(links, id)?;
+    if link.ended_at.is_some() && !ended {
+        link.created_by = caller.user_id();
+    }
+    link.ended_at = ended.then(Timestamp::now);
+    Ok(())
+}
+
+pub(crate) fn find_link(links: &mut [LinkRecord], id: LinkId) -> Result<&mut LinkRecord, ApiError> {
+    links.iter_mut().find(|link| link.id == id).ok_or_else(|| ApiError::not_found("There is no such link."))
 }
 
 /// Finds the video of a link that works, and checks the password.
@@ -121,18 +137,36 @@ pub(crate) async fn open(
     token: &str,
     password: Option<&str>,
 ) -> Result<(VideoRecord, LinkRecord), ApiError> {
-    let absent =
-        || ApiError::not_found("This link does not exist, or it has ended. Ask the person who sent it for a new one.");
-    let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(absent)?;
-    let video = app.store.video(target.value.video_id).await?.ok_or_else(absent)?.value;
+    let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
+    let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
     let link = video.links.iter().find(|link| link.token == token && link.is_live(Timestamp::now())).cloned();
-    let link = link.filter(|_| video.deleted_at.is_none()).ok_or_else(absent)?;
-    if let Some(hash) = &link.password_hash {
-        let unauthorized = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
-        let password = password.ok_or_else(|| unauthorized("This link needs a password."))?;
-        if !app.accounts.check_link_password(link.id, client, password, hash).await? {
-            return Err(unauthorized("The password is wrong."));
+    let link = link.filter(|_| video.deleted_at.is_none() && !video.is_withheld()).ok_or_else(no_link)?;
+    // The links of a former editor end in a later commit than their right, and a crash can come in between.
+    if video.collection.is_some() {
+        let home = app.store.home_of(&video).await?;
+        if app.accounts.is_unentitled(&link, |maker| may(maker, Action::Manage, &video, home.as_ref())).await? {
+            return Err(no_link());
         }
     }
+    check_password(app, client, &link, password).await?;
     Ok((video, link))
+}
+
+/// The error for a link that does not work.
+pub(crate) fn no_link() -> ApiError {
+    ApiError::not_found("This link does not exist, or it has ended. Ask the person who sent it for a new one.")
+}
+
+/// Checks the password, if the link needs one.
+pub(crate) async fn check_password(
+    app: &App,
+    client: ClientAddress,
+    link: &LinkRecord,
+    password: Option<&str>,
+) -> Result<(), ApiError> {
+    let Some(hash) = &link.password_hash else { return Ok(()) };
+    let unauthorized = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
+    let password = password.ok_or_else(|| unauthorized("This link needs a password."))?;
+    let is_right = app.accounts.check_link_password(link.id, client, password, hash).await?;
+    if is_right { Ok(()) } else { Err(unauthorized("The password is wrong.")) }
 }

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, time::Duration};
 
 use jiff::Timestamp;
-use triton_accounts::{Identity, is_visible};
+use triton_accounts::Identity;
 use triton_api::{ProblemType, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
@@ -12,7 +12,7 @@ use triton_metadata::{
     store::{Store, StoreError},
 };
 
-use crate::app::App;
+use crate::{access::visible_video, app::App};
 
 /// The number of positions that are kept for each person.
 const POSITIONS_MAX: usize = 500;
@@ -123,20 +123,20 @@ pub(crate) async fn watched(
         if after.is_some_and(|after| place(&position, id) <= after) {
             continue;
         }
-        let video = match app.store.video(id).await {
-            Ok(Some(video)) => video.value,
-            // Deleted permanently, or written by a newer version.
+        let video = match visible_video(app, caller, id).await {
+            Ok(Some(video)) => video,
+            // Hidden, deleted, or written by a newer version.
             Ok(None) | Err(StoreError::Decode { .. }) => continue,
             Err(error) => return Err(error),
         };
         let watched = Some(Watched { video, position });
-        found.extend(watched.filter(|watched| is_visible(caller, &watched.video) && filter(watched)));
+        found.extend(watched.filter(filter));
     }
     Ok(found)
 }
 
 /// The positions of a person, last watched first.
-async fn positions(store: &Store, person: UserId) -> Result<Vec<(VideoId, PositionRecord)>, StoreError> {
+pub(crate) async fn positions(store: &Store, person: UserId) -> Result<Vec<(VideoId, PositionRecord)>, StoreError> {
     let prefix = RecordKey::positions_prefix(person);
     let records = store.list::<PositionRecord>(&prefix, POSITIONS_READ_MAX).await?;
     let position =

@@ -63,6 +63,9 @@ impl Person {
 }
 
 impl Identity {
+    /// Any visitor who is not signed in.
+    pub const ANYBODY: Self = Self::Anonymous { needs_setup: false };
+
     /// The id of the person, if there is one.
     pub fn user_id(&self) -> Option<UserId> {
         match self {

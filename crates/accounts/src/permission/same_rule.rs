@@ -1,11 +1,11 @@
-//! Compares [`may`] with the two types that repeat its rules, for random videos and callers.
+//! Compares [`may`] with the two types that repeat its rules, for random videos, collections and callers.
 
 use std::{collections::HashSet, sync::Arc};
 
 use jiff::Timestamp;
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use triton_api::{
-    UserId, VideoId,
+    CollectionId, LinkId, UserId, VideoId,
     rest::{
         account::{Role, Scope},
         video::{VideoState, Visibility},
@@ -13,11 +13,11 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::VideoRecord,
-    store::{Durability, ListViewer, MediaAudience, Store, VideoListing},
+    records::{CollectionRecord, EntriesRecord, HandIn, People, VideoRecord},
+    store::{CollectionListing, Durability, EntryListing, ListViewer, MediaAudience, Store, VideoListing},
 };
 
-use super::{Action, is_visible, list_viewer, may};
+use super::{Action, is_visible, list_viewer, may, may_collection};
 use crate::{Identity, Person};
 
 const SEED: u64 = 1;
@@ -29,46 +29,80 @@ const ANONYMOUS: Identity = Identity::Anonymous { needs_setup: false };
 
 #[tokio::test]
 async fn lists_and_media_follow_the_rules_of_may() {
-    let mut random = Random { rng: StdRng::seed_from_u64(SEED), ids: [(); 4].map(|()| UserId::generate()) };
+    let mut random = Random {
+        rng: StdRng::seed_from_u64(SEED),
+        ids: [(); 4].map(|()| UserId::generate()),
+        collections: [(); 9].map(|()| CollectionId::generate()),
+    };
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
     let journal = SqliteJournal::new(store.clone());
+    let collections = random.collections.map(|id| random.collection(id));
+    // The last one stands for a deleted collection.
+    let collections = &collections[..collections.len() - 1];
+    for collection in collections {
+        let change = Change::new().put(RecordKey::collection(collection.id), Expect::Anything, collection);
+        journal.commit(change.unwrap()).await.unwrap();
+    }
+    let home = |video: &VideoRecord| collections.iter().find(|home| Some(home.id) == video.collection);
     let videos: Vec<_> = (0..VIDEOS).map(|_| random.video()).collect();
     for video in &videos {
         journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, video).unwrap()).await.unwrap();
-        let is_open = store.media_state(video.id).await.unwrap().audience != MediaAudience::GrantOnly;
-        assert_eq!(is_open, is_visible(&ANONYMOUS, video), "media without a grant: {video:?}");
+        let is_open = store.media_state(video.id).await.unwrap().audience() != MediaAudience::GrantOnly;
+        assert_eq!(is_open, is_visible(&ANONYMOUS, video, home(video)), "media without a grant: {video:?}");
     }
 
+    let entries = EntriesRecord { shortcuts: videos.iter().map(|video| video.id).collect(), ..Default::default() };
     let operators = [true, false].map(|is_signed| Identity::Operator { is_signed });
     for caller in (0..PEOPLE).map(|_| random.person()).chain(operators).chain([ANONYMOUS]) {
+        let is_listed =
+            |all, video| is_visible(&caller, video, home(video)) && is_offered(&caller, all, video, home(video));
         for all in [false, true] {
             let listed = list(&store, list_viewer(&caller, all)).await;
             for video in &videos {
-                let expected = is_visible(&caller, video) && is_offered(&caller, all, video);
-                assert_eq!(listed.contains(&video.id), expected, "all={all} {caller:?} {video:?}");
+                assert_eq!(listed.contains(&video.id), is_listed(all, video), "all={all} {caller:?} {video:?}");
+            }
+        }
+        let viewer = list_viewer(&caller, true);
+        let listing = CollectionListing { viewer: viewer.clone(), limit: usize::MAX, ..Default::default() };
+        let found = store.collections(&listing).await.unwrap();
+        for collection in collections {
+            let may_watch = may_collection(&caller, Action::Watch, collection);
+            assert!(
+                may_watch || found.iter().all(|found| found.id != collection.id.to_string()),
+                "{caller:?} {collection:?}"
+            );
+            if !may_watch {
+                continue;
+            }
+            let listing = EntryListing { viewer: viewer.clone(), ..Default::default() };
+            let inside = store.collection_videos(collection, &entries, &listing).await.unwrap();
+            let inside: HashSet<VideoId> = inside.iter().map(|video| video.id).collect();
+            for video in &videos {
+                let is_at_home = video.collection == Some(collection.id) && video.deleted_at.is_none();
+                let expected = (is_at_home && is_presentable(video)) || is_listed(true, video);
+                assert_eq!(inside.contains(&video.id), expected, "inside: {caller:?} {collection:?} {video:?}");
+                assert!(!expected || is_visible(&caller, video, home(video)), "{caller:?} {collection:?} {video:?}");
             }
         }
         let Some(id) = caller.viewer_id() else { continue };
         let listed = list(&store, ListViewer::Owner(id)).await;
         for video in &videos {
-            let expected = is_visible(&caller, video) && video.access.owner == Some(id);
+            let expected = is_visible(&caller, video, home(video)) && video.access.owner == Some(id);
             assert_eq!(listed.contains(&video.id), expected, "own videos: {caller:?} {video:?}");
         }
     }
 }
 
 /// Returns true if a list should have this video, provided that the caller may watch it.
-fn is_offered(caller: &Identity, all: bool, video: &VideoRecord) -> bool {
+fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
     // A token with the scope `manage` may watch some restricted videos, but only `read` lists them.
     if matches!(caller, Identity::Person(person) if !person.scopes.contains(&Scope::Read)) {
-        return is_offered(&ANONYMOUS, all, video);
+        return is_offered(&ANONYMOUS, all, video, home);
     }
-    // Only the owner and the administrators may watch this video.
-    let mut unshared = VideoRecord { visibility: Visibility::Private, ..video.clone() };
-    unshared.access.users.clear();
-    unshared.access.groups.clear();
-    let is_in_charge = may(caller, Action::Watch, &unshared);
+    // Only the owner, the editors and the administrators may watch a withheld video.
+    let withheld = VideoRecord { available_from: Some(Timestamp::MAX), ..video.clone() };
+    let is_in_charge = may(caller, Action::Watch, &withheld, home);
     if all && is_in_charge {
         return true;
     }
@@ -77,10 +111,18 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord) -> bool {
         Identity::Operator { .. } => person(UserId::LOCAL, Role::Viewer, Vec::new(), Scope::ALL.to_vec()),
         Identity::Person(known) => person(known.id, Role::Viewer, known.groups.clone(), known.scopes.clone()),
     };
-    let mut without_owner = video.clone();
-    without_owner.access.owner = None;
-    let is_in_audience = video.visibility != Visibility::Unlisted && may(&as_viewer, Action::Watch, &without_owner);
-    is_in_audience && (is_in_charge || !matches!(video.state, VideoState::Uploading | VideoState::Failed))
+    let mut plain = VideoRecord { available_from: None, hand_in: None, ..video.clone() };
+    let mut listed_home = home.filter(|home| home.visibility != Visibility::Unlisted).cloned();
+    plain.access.owner = None;
+    if let Some(home) = &mut listed_home {
+        home.access.owner = None;
+    }
+    let is_in_audience = may(&as_viewer, Action::Watch, &plain, listed_home.as_ref());
+    video.visibility != Visibility::Unlisted && is_in_audience && (is_in_charge || is_presentable(video))
+}
+
+fn is_presentable(video: &VideoRecord) -> bool {
+    !video.is_withheld() && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
 }
 
 async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
@@ -97,6 +139,7 @@ struct Random {
     rng: StdRng,
     /// The ids of all people. They are few, so that callers often are owners.
     ids: [UserId; 4],
+    collections: [CollectionId; 9],
 }
 
 impl Random {
@@ -110,7 +153,24 @@ impl Random {
         video.access.users = self.some_of(&ids, 0.2);
         video.access.groups = self.groups();
         video.deleted_at = self.rng.random_bool(0.1).then(Timestamp::now);
+        let collections = self.collections;
+        video.collection = self.rng.random_bool(0.7).then(|| self.one_of(&collections));
+        video.available_from = self.one_of(&[None, None, None, Some(Timestamp::UNIX_EPOCH), Some(Timestamp::MAX)]);
+        let is_released = self.rng.random_bool(0.5);
+        let hand_in = HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender: None, is_released };
+        video.hand_in = self.rng.random_bool(0.2).then_some(hand_in);
         video
+    }
+
+    fn collection(&mut self, id: CollectionId) -> CollectionRecord {
+        use Visibility::*;
+        let (ids, number) = (self.ids, self.collections.iter().position(|other| *other == id).unwrap());
+        let mut collection = CollectionRecord::new(id, self.rng.random_bool(0.8).then(|| self.one_of(&ids)));
+        collection.visibility = [Private, Unlisted, Private, Public, Internal][number % 5];
+        collection.access.users = self.some_of(&ids, 0.2);
+        collection.access.groups = self.groups();
+        collection.editors = People { users: self.some_of(&ids, 0.2), groups: self.groups() };
+        collection
     }
 
     fn person(&mut self) -> Identity {

@@ -23,8 +23,9 @@ const PAGE: u32 = 100;
 
 /// List who changed what.
 ///
-/// The list shows who changed people and the audience of videos, who created invitations, API tokens and share links, who
-/// deleted or restored videos, and who changed the settings of the site. It has the changes of the last 90 days, at most 10,000.
+/// The list shows who changed people, the audience and the owners of videos and collections, who created invitations, API
+/// tokens and links, who deleted or restored videos, and who changed the settings of the site.
+/// It has the changes of the last 90 days, at most 10,000.
 #[utoipa::path(
     get, path = route::ACTIVITY, tag = "accounts", operation_id = "listActivity", params(ActivityQuery),
     responses(
@@ -87,7 +88,11 @@ async fn add_names(accounts: &Accounts, activity: &mut Activity) -> Result<(), S
     {
         activity.who = who.value.display_name;
     }
-    let subject = activity.video_id.map(RecordKey::video).or(activity.person_id.map(RecordKey::user));
+    let subject = activity
+        .video_id
+        .map(RecordKey::video)
+        .or(activity.collection_id.map(RecordKey::collection))
+        .or(activity.person_id.map(RecordKey::user));
     if let Some(key) = subject {
         activity.subject = accounts.store().get::<Named>(&key).await?.map(|named| named.value.display_name);
     }

@@ -1,46 +1,14 @@
-//! Ends the share links and sessions of a person.
+//! Ends the sessions of a person, and deletes other records that belong to them.
 
-use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_api::UserId;
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::VideoRecord,
-    store::Stored,
-};
+use triton_metadata::journal::{Change, Expect, RecordKey};
 
 use crate::Accounts;
 
 /// The number of records that one change deletes.
 const RECORDS_PER_CHANGE: u32 = 100;
-
-/// Ends the share links that a person has created for these videos.
-pub(super) async fn end_links(
-    accounts: &Accounts,
-    id: UserId,
-    is_affected: impl Fn(&VideoRecord) -> bool,
-) -> Result<(), ApiError> {
-    for video in accounts.store().videos_with_links_of(id).await? {
-        decide(accounts.journal(), || async {
-            let Some(Stored { value: mut video, revision }) = accounts.store().video(video).await? else {
-                return Ok(((), None));
-            };
-            let now = Timestamp::now();
-            let has_live = video.links.iter().any(|link| link.created_by == Some(id) && link.is_live(now));
-            if !has_live || !is_affected(&video) {
-                return Ok(((), None));
-            }
-            for link in video.links.iter_mut().filter(|link| link.created_by == Some(id) && link.is_live(now)) {
-                link.ended_at = Some(now);
-            }
-            let change = Change::new().put(RecordKey::video(video.id), Expect::At(revision), &video)?;
-            Ok::<_, ApiError>(((), Some(change)))
-        })
-        .await?;
-    }
-    Ok(())
-}
 
 /// Adds the end of a person's sessions to a change, so that they cannot outlive it. If it has no room for all of them,
 /// the others end first.

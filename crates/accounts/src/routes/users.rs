@@ -1,12 +1,10 @@
 //! Finds, creates, changes and deletes people.
 
-use std::sync::Arc;
-
 use jiff::Timestamp;
 use triton_api::{
     ProblemType, UnknownFields, UserId,
     rest::{
-        account::{NewUser, Role, Scope, UserPatch},
+        account::{NewUser, Role, UserPatch},
         feature::Feature,
     },
 };
@@ -18,11 +16,11 @@ use triton_metadata::{
 };
 
 use super::{
-    end_access::{delete_all, end_links, end_sessions, with_end_of_sessions},
+    end_access::{delete_all, end_sessions, with_end_of_sessions},
     names::{checked_groups, checked_visible_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
-    Accounts, Action, Identity, Person, may, passwords,
+    Accounts, passwords,
     records::{NameRecord, ProtectedRecord, UserRecord},
 };
 
@@ -211,11 +209,8 @@ pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         // Another web service may have started a session at the same moment.
         end_sessions(accounts, id).await?;
     }
-    if user.disabled {
-        end_links(accounts, id, |_| true).await?;
-    } else if patch.role.is_some() {
-        let person = Identity::Person(Arc::new(Person::new(user.clone(), Scope::ALL.to_vec(), RecordKey::user(id))));
-        end_links(accounts, id, |video| !may(&person, Action::Manage, video)).await?;
+    if user.disabled || patch.role.is_some() || patch.groups.is_some() {
+        accounts.end_unentitled_links_of(id).await?;
     }
     Ok(user)
 }
@@ -229,11 +224,12 @@ pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
     }
     // End the links and delete the history before the person, so that a failed request can be repeated. The second
     // calls concern links and positions that were created meanwhile.
-    end_links(accounts, id, |_| true).await?;
+    accounts.end_links_of(id).await?;
     delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
     decide(accounts.journal(), || async {
         let Stored { value: user, revision } = find(accounts, id).await?.ok_or_else(|| not_found(id))?;
         let mut change = Change::new().delete(RecordKey::user(id), Expect::At(revision));
+        change = change.delete(RecordKey::saved(id), Expect::Anything);
         // So the person can get a new account with the same name and identity.
         for prefix in ["user-name/", "identity/"] {
             let reserved = accounts.store().list::<NameRecord>(prefix, USERS_MAX).await?;
@@ -247,7 +243,7 @@ pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
         Ok::<_, ApiError>(((), Some(change)))
     })
     .await?;
-    end_links(accounts, id, |_| true).await?;
+    accounts.end_links_of(id).await?;
     // Without the person, sessions and tokens are already invalid.
     end_sessions(accounts, id).await?;
     delete_all(accounts, &RecordKey::positions_prefix(id)).await?;

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::{UserId, VideoId};
+use crate::{CollectionId, UserId, VideoId};
 
 /// Paths of the list of changes.
 pub mod route {
@@ -68,6 +68,11 @@ pub struct Activity {
     /// The kind.
     #[serde(deserialize_with = "super::open_enum::one")]
     pub kind: ActivityKind,
+    /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
+    /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
+    /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. Later releases may add names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub event: Option<String>,
     /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.
     #[schema(example = "Anna Berg")]
     pub who: String,
@@ -80,7 +85,10 @@ pub struct Activity {
     /// The video that was changed, if there is one.
     #[schema(required)]
     pub video_id: Option<VideoId>,
-    /// The current name of this person, or the current title of this video. Null if it no longer exists.
+    /// The collection that was changed, or that the video entered or left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub collection_id: Option<CollectionId>,
+    /// The current title of this video, or else of this collection, or else the name of this person. Null if it no longer exists.
     #[schema(required)]
     pub subject: Option<String>,
     /// More about some kinds of changes: the new role or visibility, the user name of a deleted person, or the user name of the

@@ -9,11 +9,13 @@ pub enum Feature {
     DownloadSwitch,
     /// An audience other than everybody for uploads that name none.
     DefaultAudience,
+    /// Videos that wait for their time, or for their release after a hand-in.
+    WithheldVideos,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 3] = [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience];
+    pub const ALL: [Self; 4] = [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience, Self::WithheldVideos];
 
     /// The name with which processes announce the feature. It never changes.
     pub fn name(self) -> &'static str {
@@ -21,6 +23,7 @@ impl Feature {
             Self::Accounts => "accounts",
             Self::DownloadSwitch => "download-switch",
             Self::DefaultAudience => "default-audience",
+            Self::WithheldVideos => "withheld-videos",
         }
     }
 
@@ -30,6 +33,7 @@ impl Feature {
             Self::Accounts => "show private videos to everybody",
             Self::DownloadSwitch => "let viewers download a video whose downloads are off",
             Self::DefaultAudience => "publish uploads that name no audience",
+            Self::WithheldVideos => "show videos before their time",
         }
     }
 
@@ -39,6 +43,7 @@ impl Feature {
             Self::Accounts => "Creating accounts and restricting videos",
             Self::DownloadSwitch => "Turning downloads off",
             Self::DefaultAudience => "Limiting who can watch new uploads",
+            Self::WithheldVideos => "Scheduling videos and creating hand-in links",
         }
     }
 }

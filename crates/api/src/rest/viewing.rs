@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::{Language, VideoId, rest::video::Video};
+use crate::{CollectionId, Language, VideoId, rest::video::Video};
 
 /// Paths of search, watch positions and history.
 pub mod route {
@@ -37,6 +37,9 @@ pub struct SearchQuery {
     /// Search only the captions of this video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub video: Option<VideoId>,
+    /// Search only the videos of this collection.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub collection: Option<CollectionId>,
     /// Sentences per video, 0 to 100. The default is 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 0, maximum = 100)]

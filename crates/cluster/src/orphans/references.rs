@@ -111,6 +111,9 @@ impl References {
             | Kind::Site
             | Kind::Cluster
             | Kind::Worker
+            | Kind::Collection
+            | Kind::Entries
+            | Kind::Saved
             | Kind::BackupFile => {}
         }
     }

@@ -2,8 +2,18 @@
 
 use std::borrow::Cow;
 
-/// The part of a path before a secret: playback grants, share links and invitations.
-const BEFORE_SECRETS: [&str; 5] = ["/g/", "/s/", "/invite/", "/api/v1/links/", "/api/v1/invitations/"];
+/// The part of a path before a secret: playback grants, links and invitations.
+const BEFORE_SECRETS: &[&str] = &[
+    "/g/",
+    "/s/",
+    "/cs/",
+    "/hand-in/",
+    "/invite/",
+    "/api/v1/links/",
+    "/api/v1/collection-links/",
+    "/api/v1/hand-in-links/",
+    "/api/v1/invitations/",
+];
 /// The number of characters of a secret that logs contain, so that requests can be told apart.
 const SHOWN_CHARS: usize = 6;
 

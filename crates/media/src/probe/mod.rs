@@ -7,6 +7,7 @@ pub(crate) mod ffprobe;
 pub(crate) mod ffprobe_output;
 pub(crate) mod first_frame;
 pub(crate) mod packet_times;
+pub(crate) mod recording_time;
 pub mod sniff;
 pub(crate) mod source_info;
 pub(crate) mod streams;
@@ -276,6 +277,7 @@ fn source_info(
         video,
         begins_late: !probe.search_options.is_empty(),
         discontinuities,
+        recorded_at: recording_time::of_tags(&report.format.tags),
     };
     SourceInfo { chapters: report.chapters(info.video.start, info.duration_ms()), ..info }
 }

@@ -132,6 +132,9 @@ pub struct SourceInfo {
     /// The places where further recordings begin, if the source consists of several ones.
     #[serde(default, rename = "joins", skip_serializing_if = "Vec::is_empty")]
     pub discontinuities: Vec<Discontinuity>,
+    /// The time of the recording. The record of the video stores it.
+    #[serde(skip)]
+    pub recorded_at: Option<jiff::Timestamp>,
 }
 
 impl SourceInfo {

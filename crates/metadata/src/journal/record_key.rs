@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use triton_api::{Generation, InvitationId, RecordKind, TokenId, UserId, VideoId};
+use triton_api::{CollectionId, Generation, InvitationId, RecordKind, TokenId, UserId, VideoId};
 
 /// The name of a record: its kind, a slash, and its identifier within that kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -139,6 +139,26 @@ impl RecordKey {
         Self(format!("link/{hash}"))
     }
 
+    /// Finds the collection of a guest link or a hand-in link. `hash` is the hash of the link's token.
+    pub fn collection_link(hash: &str) -> Self {
+        Self(format!("link/collection/{hash}"))
+    }
+
+    /// A collection.
+    pub fn collection(id: CollectionId) -> Self {
+        Self(format!("collection/{id}"))
+    }
+
+    /// The order and the shortcuts of a collection.
+    pub fn entries(id: CollectionId) -> Self {
+        Self(format!("entries/{id}"))
+    }
+
+    /// The saved videos and the pinned collections of a person.
+    pub fn saved(user: UserId) -> Self {
+        Self(format!("saved/{user}"))
+    }
+
     /// An invitation.
     pub fn invitation(id: InvitationId) -> Self {
         Self(format!("invitation/{id}"))
@@ -228,6 +248,11 @@ impl RecordKey {
     pub(crate) fn affects_playback_of(&self) -> Option<VideoId> {
         let is_relevant = matches!(self.kind(), RecordKind::Video | RecordKind::Trash);
         self.video_id().filter(|_| is_relevant)
+    }
+
+    /// The id of the collection, if this is the record of one.
+    pub fn collection_id(&self) -> Option<CollectionId> {
+        self.0.strip_prefix("collection/")?.parse().ok()
     }
 
     /// The id after the kind. For the kinds that belong to a video, it is the id of this video.

@@ -49,6 +49,15 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         deleted_at: record.deleted_at,
         original_bytes: record.original.len_bytes,
         position_ms: None,
+        collection: None,
+        home: None,
+        tags: record.tags.clone(),
+        recorded_at: record.recorded_at,
+        available_from: record.available_from,
+        hand_in: None,
+        can_own: false,
+        saved: None,
+        duplicate_of: None,
     }
 }
 

@@ -1,4 +1,4 @@
-//! The records of videos, their uploads and jobs, and of blobs to delete.
+//! The records of videos and collections, of uploads and jobs, and of blobs to delete.
 //!
 //! Records are JSON with a version. Fields that this version does not know are kept in `rest` at any depth, so an older
 //! process can run beside a newer one (see [`triton_api::unknown_fields`]). A part of a record that is replaced as a
@@ -7,11 +7,13 @@
 pub mod api_view;
 mod caption_record;
 mod chapters;
+mod collection_record;
 mod job_record;
 mod job_result;
 mod position_record;
 mod poster;
 mod restore_record;
+mod tags;
 mod title;
 mod track_record;
 mod trash_record;
@@ -19,12 +21,14 @@ mod upload_record;
 mod video_record;
 
 pub use caption_record::{AvailableCaption, CaptionRecord};
+pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People};
 pub use job_record::{JobKind, JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};
 pub use position_record::PositionRecord;
 pub use restore_record::RestoreRecord;
+pub use tags::{TagError, checked_tags, folded_tag};
 pub use title::{Title, TitleError, title_of_file};
 pub use track_record::{RENDITIONS_MAX, StoredRendition, TrackKind, TrackRecord};
 pub use trash_record::TrashRecord;
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
-pub use video_record::{LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};
+pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};

@@ -76,7 +76,7 @@ pub fn title_of_file(file_name: &str) -> Title {
     Title(if clean.is_empty() { UNTITLED.to_owned() } else { clean.to_owned() })
 }
 
-fn one_line(text: &str) -> String {
+pub(super) fn one_line(text: &str) -> String {
     text.split(char::is_whitespace)
         .map(|word| word.chars().filter(|c| !c.is_control()).collect::<String>())
         .filter(|word| !word.is_empty())

@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{ProblemType, UnknownFields, UserId, VideoId};
+use triton_api::{LinkId, ProblemType, UnknownFields, UserId, VideoId};
 
 use super::PART_BYTES;
 
@@ -76,6 +76,9 @@ pub struct UploadRecord {
     /// The person who created it. Without an owner, only administrators may continue it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<UserId>,
+    /// The hand-in link with which people may continue it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hand_in_link: Option<LinkId>,
     /// The part of `Upload-Metadata` that is returned to clients.
     #[serde(default)]
     pub metadata: String,

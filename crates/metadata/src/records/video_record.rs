@@ -3,9 +3,10 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobKey, Generation, LinkId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
+    BlobKey, CollectionId, Generation, LinkId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
     rest::{
         file_notice::FileNotice,
+        library::HASHED_PART_BYTES,
         video::{Chapter, FailureCause, Rendition, VideoState, Visibility},
     },
 };
@@ -13,7 +14,7 @@ use triton_api::{
 use super::{CaptionRecord, title_of_file};
 
 /// The length in bytes of each part of an original except the last one.
-pub const PART_BYTES: u64 = 8 * 1024 * 1024;
+pub const PART_BYTES: u64 = HASHED_PART_BYTES;
 
 /// The record of a video.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -59,6 +60,20 @@ pub struct VideoRecord {
     /// The links with which people without an account can watch it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<LinkRecord>,
+    /// Its home. The collection may have been deleted, and then grants nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub collection: Option<CollectionId>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tags: Vec<String>,
+    /// The time of the recording.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_at: Option<Timestamp>,
+    /// The time until which it is withheld.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available_from: Option<Timestamp>,
+    /// Its origin, if it arrived through a hand-in link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hand_in: Option<HandIn>,
     /// The time at which it was deleted. It can be restored until the janitor removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deleted_at: Option<Timestamp>,
@@ -72,7 +87,7 @@ pub struct VideoRecord {
 
 keeps_unknown_fields!(VideoRecord, Published);
 
-/// The people who may watch and manage a video, in addition to those that its visibility admits.
+/// The people who may watch and manage a video or a collection, in addition to those that its visibility admits.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VideoAccess {
     /// The person who uploaded it. Without an owner, it belongs to the administrators.
@@ -96,7 +111,20 @@ impl VideoAccess {
     }
 }
 
-/// A link with which people without an account can watch a video.
+/// The origin of a video that arrived through a hand-in link.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HandIn {
+    pub link: LinkId,
+    /// The announced size of the file. It counts against the link's quota from the first byte.
+    pub len_bytes: u64,
+    /// The name of the sender.
+    pub from: Option<String>,
+    /// The sender, if they were signed in.
+    pub sender: Option<UserId>,
+    pub is_released: bool,
+}
+
+/// A link with which people without an account can watch a video or a collection, or hand in videos.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkRecord {
     pub id: LinkId,
@@ -122,6 +150,9 @@ pub struct LinkRecord {
     /// The time at which somebody ended it.
     #[serde(default)]
     pub ended_at: Option<Timestamp>,
+    /// For a hand-in link, the maximum size of all its files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quota_bytes: Option<u64>,
 }
 
 impl LinkRecord {
@@ -208,10 +239,30 @@ impl VideoRecord {
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
             links: Vec::new(),
+            collection: None,
+            tags: Vec::new(),
+            recorded_at: None,
+            available_from: None,
+            hand_in: None,
             deleted_at: None,
             receiving_process: None,
             rest: UnknownFields::new(),
         }
+    }
+
+    /// The time until which only the people in charge of it may watch it, whatever its audience and its links are.
+    pub fn withheld_until(&self) -> Option<Timestamp> {
+        if self.is_unreleased() { Some(Timestamp::MAX) } else { self.available_from }
+    }
+
+    /// Returns true if only the people in charge of it may watch it now.
+    pub fn is_withheld(&self) -> bool {
+        self.withheld_until().is_some_and(|until| until > Timestamp::now())
+    }
+
+    /// Returns true if it was handed in, and waits for its release.
+    pub fn is_unreleased(&self) -> bool {
+        self.hand_in.as_ref().is_some_and(|hand_in| !hand_in.is_released)
     }
 
     /// The published generation if it differs from this one. It is replaced when this one is complete, and stays if

@@ -4,6 +4,7 @@ pub mod caption_index;
 pub mod catalog_copies;
 mod disk_fault;
 mod job_queries;
+mod library;
 mod projection;
 mod publications;
 mod reload;
@@ -30,13 +31,17 @@ use tokio::sync::{broadcast, watch};
 
 pub(crate) use disk_fault::DISK_FULL;
 pub use job_queries::JobRow;
+pub use library::{
+    collection_queries::{CollectionListing, EntryListing, ListedVideo},
+    list_viewer::ListViewer,
+};
 pub use projection::check as check_record;
 pub use publications::{MediaAudience, MediaState, Publication};
 pub use reload::IncomingRecord;
 pub(crate) use reload::PROGRESS_INTERVAL;
 pub use snapshot::Snapshot;
 pub use upload_queries::UnfinishedUploads;
-pub use video_queries::{ListViewer, VideoListing, VideoPosition};
+pub use video_queries::{VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
 use crate::journal::{RecordKey, Revision};
@@ -192,6 +197,7 @@ fn migrator() -> Migrator {
         migration(6, "captions", include_str!("../../../../migrations/0006_captions.sql")),
         migration(7, "typed letters", include_str!("../../../../migrations/0007_typed_letters.sql")),
         migration(8, "joined words", include_str!("../../../../migrations/0008_joined_words.sql")),
+        migration(9, "collections", include_str!("../../../../migrations/0009_collections.sql")),
     ])
 }
 

@@ -1,12 +1,15 @@
 //! Derives the tables for listing and searching from the records.
 
 use sqlx::{Row, Sqlite, Transaction};
-use triton_api::{RecordKind, rest::job::JobState};
+use triton_api::{
+    RecordKind,
+    rest::{job::JobState, video::VideoState},
+};
 
-use super::{During, StoreError, search_words};
+use super::{During, StoreError, library::audience_rows, search_words};
 use crate::{
     journal::RecordKey,
-    records::{AvailableCaption, JobRecord, VideoRecord},
+    records::{AvailableCaption, CollectionRecord, JobRecord, VideoRecord},
 };
 
 type WriteTx = Transaction<'static, Sqlite>;
@@ -24,6 +27,7 @@ const BATCH: i64 = 500;
 /// The kinds of records that have derived rows.
 enum Listed {
     Video,
+    Collection,
     Job,
 }
 
@@ -33,10 +37,11 @@ impl Listed {
         use RecordKind::*;
         match key.kind() {
             Video => Some(Self::Video),
+            Collection => Some(Self::Collection),
             Job => Some(Self::Job),
-            Plan | Track | Upload | Trash | Link | User | UserName | Identity | Position | Invitation | Token
-            | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile
-            | Unknown => None,
+            Plan | Track | Upload | Trash | Link | Entries | Saved | User | UserName | Identity | Position
+            | Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster
+            | Worker | BackupFile | Unknown => None,
         }
     }
 }
@@ -52,6 +57,13 @@ pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) 
             Err(error) => {
                 tracing::warn!(%key, %error, "this version cannot read the record of a video: it is not listed here");
                 delete_video(transaction, key).await
+            }
+        },
+        Some(Listed::Collection) => match serde_json::from_str(json) {
+            Ok(collection) => audience_rows::put_collection(transaction, key, &collection).await,
+            Err(error) => {
+                tracing::warn!(%key, %error, "this version cannot read the record of a collection: it grants nothing here");
+                audience_rows::delete_collection(transaction, key).await
             }
         },
         Some(Listed::Job) => match serde_json::from_str(json) {
@@ -77,6 +89,9 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
             "SELECT key, value FROM records r WHERE key >= 'video/' AND key < 'video0' AND key > ?1
                AND NOT EXISTS (SELECT 1 FROM videos v WHERE v.id = substr(r.key, 7))
              UNION ALL
+             SELECT key, value FROM records r WHERE key >= 'collection/' AND key < 'collection0' AND key > ?1
+               AND NOT EXISTS (SELECT 1 FROM collections c WHERE c.id = substr(r.key, 12))
+             UNION ALL
              SELECT r.key, r.value FROM jobs j JOIN records r ON r.key = j.record_key WHERE j.state = ?2 AND r.key > ?1
              ORDER BY 1 LIMIT ?3",
         )
@@ -98,6 +113,7 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
 pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
     let decoded = match Listed::of(key) {
         Some(Listed::Video) => serde_json::from_str::<VideoRecord>(json).map(drop),
+        Some(Listed::Collection) => serde_json::from_str::<CollectionRecord>(json).map(drop),
         Some(Listed::Job) => serde_json::from_str::<JobRecord>(json).map(drop),
         None => Ok(()),
     };
@@ -108,6 +124,7 @@ pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
 pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result<(), StoreError> {
     match Listed::of(key) {
         Some(Listed::Video) => delete_video(transaction, key).await,
+        Some(Listed::Collection) => audience_rows::delete_collection(transaction, key).await,
         Some(Listed::Job) => {
             let query = sqlx::query("DELETE FROM jobs WHERE record_key = ?").bind(key.as_str());
             query.execute(&mut **transaction).await.during("unlisting a job").map(drop)
@@ -118,10 +135,12 @@ pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result
 
 async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoRecord) -> Result<(), StoreError> {
     let row = sqlx::query(
-        "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)
+        "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes,
+             collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17)
          ON CONFLICT (id) DO UPDATE SET state = ?3, visibility = ?4, title_key = ?5, generation = ?7, owner = ?8,
-             original_bytes = ?9
+             original_bytes = ?9, collection = ?10, recorded_ms = ?11, duration_ms = ?12, listed_from_ms = ?13,
+             has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17
          RETURNING row_id",
     )
     .bind(video.id.to_string())
@@ -133,6 +152,14 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     .bind(i64::from(video.generation.get()))
     .bind(video.access.owner.map(|owner| owner.to_string()))
     .bind(i64::try_from(video.original.len_bytes).unwrap_or(i64::MAX))
+    .bind(video.collection.map(|id| id.to_string()))
+    .bind(video.recorded_at.unwrap_or(video.created_at).as_millisecond())
+    .bind(video.published.as_ref().map(|published| i64::from(u32::try_from(published.duration_ms).unwrap_or(u32::MAX))))
+    .bind(listed_from_ms(video))
+    .bind(video.links.iter().any(|link| link.ended_at.is_none()))
+    .bind(video.downloads_off)
+    .bind(video.is_unreleased())
+    .bind(video.hand_in.as_ref().map(|hand_in| hand_in.link.to_string()))
     .fetch_one(&mut **transaction)
     .await
     .during("listing a video")?;
@@ -141,11 +168,20 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     sqlx::query("INSERT INTO video_search (rowid, title, description) VALUES (?, ?, ?)")
         .bind(row_id)
         .bind(search_words::indexed(&video.title))
-        .bind(search_words::indexed(&video.description))
+        .bind(search_words::indexed(&format!("{}\n{}", video.description, video.tags.join("\n"))))
         .execute(&mut **transaction)
         .await
         .during("indexing a video's text")?;
+    audience_rows::put_video(transaction, row_id, video).await?;
     put_captions(transaction, row_id, video).await
+}
+
+/// The time from which the audience finds the video in lists. A failed video may still play in an earlier generation.
+fn listed_from_ms(video: &VideoRecord) -> i64 {
+    if matches!(video.state, VideoState::Uploading | VideoState::Failed) && video.published.is_none() {
+        return i64::MAX;
+    }
+    video.withheld_until().map_or(0, jiff::Timestamp::as_millisecond)
 }
 
 /// Lists the captions that viewers can select. Those that stay keep their rows, because new rows are indexed first.

@@ -1,15 +1,19 @@
 //! Caches what plays of each video and who may play it, because every request for a segment needs both.
 
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
+use jiff::Timestamp;
 use sqlx::Row;
-use triton_api::{Generation, LinkId, VideoId, rest::video::Visibility};
+use triton_api::{CollectionId, Generation, LinkId, VideoId, rest::video::Visibility};
 
 use super::{During, Store, StoreError};
-use crate::{journal::RecordKey, records::VideoRecord};
+use crate::{
+    journal::RecordKey,
+    records::{CollectionRecord, VideoRecord},
+};
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
 const CACHED_VIDEOS_MAX: usize = 16 * 1024;
@@ -44,37 +48,64 @@ pub enum MediaAudience {
 pub struct MediaState {
     /// The generation that plays, or the reason why none does.
     pub publication: Publication,
-    /// The people who may play it without a grant.
-    pub audience: MediaAudience,
+    /// The people who may play it without a grant, unless it is withheld.
+    audience: MediaAudience,
+    withheld_until: Option<Timestamp>,
+    /// The home that the video names, even if it was deleted.
+    pub collection: Option<CollectionId>,
+    /// The access epoch of its home, if it has one.
+    pub home_epoch: Option<u32>,
     /// Grants for other access epochs have ended.
     pub access_epoch: u32,
-    /// The share links that nobody has ended; `None` for the usual case without links. Grants end together with the
-    /// expiry of their link, so that need not be checked here.
+    /// The links of the video and its home that nobody has ended; `None` for the usual case without links. Grants end
+    /// together with the expiry of their link, so that need not be checked here.
     pub links: Option<Arc<[LinkId]>>,
     /// The name of the poster that somebody chose.
     pub chosen_poster: Option<Arc<str>>,
 }
 
 impl MediaState {
-    /// The state of a video without a record here.
-    fn without_record(publication: Publication) -> Self {
-        Self { publication, audience: MediaAudience::GrantOnly, access_epoch: 0, links: None, chosen_poster: None }
+    /// The people who may play it without a grant now.
+    pub fn audience(&self) -> MediaAudience {
+        if self.is_withheld() { MediaAudience::GrantOnly } else { self.audience }
     }
 
-    fn of(video: &VideoRecord) -> Self {
+    /// Returns true if only the people in charge of the video may play it now.
+    pub fn is_withheld(&self) -> bool {
+        self.withheld_until.is_some_and(|until| until > Timestamp::now())
+    }
+
+    /// The state of a video without a record here.
+    fn without_record(publication: Publication) -> Self {
+        Self {
+            publication,
+            audience: MediaAudience::GrantOnly,
+            withheld_until: None,
+            collection: None,
+            home_epoch: None,
+            access_epoch: 0,
+            links: None,
+            chosen_poster: None,
+        }
+    }
+
+    fn of(video: &VideoRecord, home: Option<&CollectionRecord>) -> Self {
         if video.deleted_at.is_some() {
             return Self::without_record(Publication::Deleted);
         }
         let playing = video.published.as_ref().map(|published| Publication::Playing(published.generation));
-        let links: Arc<[LinkId]> =
-            video.links.iter().filter(|link| link.ended_at.is_none()).map(|link| link.id).collect();
+        let links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
+        let links: Arc<[LinkId]> = links.filter(|link| link.ended_at.is_none()).map(|link| link.id).collect();
         Self {
             publication: playing.unwrap_or(Publication::Unpublished),
-            audience: match video.visibility {
-                Visibility::Public => MediaAudience::Public,
-                Visibility::Unlisted => MediaAudience::Unlisted,
-                Visibility::Internal | Visibility::Private | Visibility::Unknown => MediaAudience::GrantOnly,
+            audience: match (video.visibility, home.map(|home| home.visibility)) {
+                (Visibility::Public, _) | (_, Some(Visibility::Public)) => MediaAudience::Public,
+                (Visibility::Unlisted, _) | (_, Some(Visibility::Unlisted)) => MediaAudience::Unlisted,
+                _ => MediaAudience::GrantOnly,
             },
+            withheld_until: video.withheld_until(),
+            collection: video.collection,
+            home_epoch: home.map(|home| home.access.epoch),
             access_epoch: video.access.epoch,
             links: (!links.is_empty()).then_some(links),
             chosen_poster: video.chosen_poster.as_deref().map(Arc::from),
@@ -82,7 +113,7 @@ impl MediaState {
     }
 }
 
-/// The cache. It shows a change of a video's records before the writer gets its answer.
+/// The cache. It shows a change of a video's records, or of its home, before the writer gets its answer.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PublicationCache {
     state: Arc<Mutex<CacheState>>,
@@ -96,6 +127,8 @@ struct CacheState {
     /// The videos that the current commit changes. Their values are not cached during the commit. If the commit was
     /// dropped halfway, this lasts until the next transaction begins.
     committing: Vec<VideoId>,
+    /// The same for collections.
+    committing_homes: HashSet<CollectionId>,
 }
 
 impl PublicationCache {
@@ -107,7 +140,8 @@ impl PublicationCache {
 
     fn insert(&self, id: VideoId, video: MediaState, changes_before: u64) {
         let mut state = self.lock();
-        if state.changes != changes_before || state.committing.contains(&id) {
+        let has_changing_home = video.collection.is_some_and(|home| state.committing_homes.contains(&home));
+        if state.changes != changes_before || state.committing.contains(&id) || has_changing_home {
             return;
         }
         if state.videos.len() >= CACHED_VIDEOS_MAX {
@@ -118,20 +152,28 @@ impl PublicationCache {
 
     /// Called before a transaction that changes these records is committed.
     pub(super) fn begin_commit<'a>(&self, keys: impl Iterator<Item = &'a RecordKey>) {
-        let mut state = self.lock();
-        for id in keys.filter_map(RecordKey::affects_playback_of) {
-            state.changes += 1;
-            state.videos.remove(&id);
-            state.committing.push(id);
+        let CacheState { changes, videos, committing, committing_homes } = &mut *self.lock();
+        for key in keys {
+            committing_homes.extend(key.collection_id());
+            if let Some(id) = key.affects_playback_of() {
+                *changes += 1;
+                videos.remove(&id);
+                committing.push(id);
+            }
+        }
+        if !committing_homes.is_empty() {
+            *changes += 1;
+            videos.retain(|_, video| video.collection.is_none_or(|home| !committing_homes.contains(&home)));
         }
     }
 
     /// Called when no commit is in progress: after a successful one, and at the start of the next transaction.
     pub(super) fn finish_commit(&self) {
         let mut state = self.lock();
-        if !state.committing.is_empty() {
+        if !state.committing.is_empty() || !state.committing_homes.is_empty() {
             state.changes += 1;
             state.committing.clear();
+            state.committing_homes.clear();
         }
     }
 
@@ -163,7 +205,7 @@ impl Store {
 
     async fn read_media_state(&self, id: VideoId) -> Result<MediaState, StoreError> {
         if let Some(video) = self.get::<VideoRecord>(&RecordKey::video(id)).await? {
-            return Ok(MediaState::of(&video.value));
+            return Ok(MediaState::of(&video.value, self.home_of(&video.value).await?.as_ref()));
         }
         let prefix = RecordKey::trash_prefix(id);
         let row = sqlx::query("SELECT EXISTS (SELECT 1 FROM records WHERE key >= ? AND key < ?)")

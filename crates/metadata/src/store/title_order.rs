@@ -35,7 +35,7 @@ pub(super) fn page(
 }
 
 /// Without a known language, the order is the one that English, German, French and many others share.
-fn collator(language: Option<&Language>) -> CollatorBorrowed<'static> {
+pub(super) fn collator(language: Option<&Language>) -> CollatorBorrowed<'static> {
     let language = language.and_then(|language| LanguageIdentifier::try_from_str(language.as_str()).ok());
     let mut preferences = language.map(CollatorPreferences::from).unwrap_or_default();
     preferences.numeric_ordering = Some(CollationNumericOrdering::True);

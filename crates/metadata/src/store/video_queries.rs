@@ -6,25 +6,30 @@ use std::{
 };
 
 use jiff::Timestamp;
+use serde::de::DeserializeOwned;
 use sqlx::{QueryBuilder, Row, Sqlite, sqlite::SqliteRow};
 use triton_api::{
     Language, UserId, VideoId,
-    rest::video::{VideoSort, VideoState},
+    rest::video::{VideoSort, VideoState, Visibility},
 };
 use triton_media::SourceInfo;
 
 use super::{
-    During, Store, StoreError, Stored, decode_row,
+    During, ListViewer, Store, StoreError, Stored, decode_row,
+    library::list_viewer::Candidates,
     projection::{DELETED, enum_name},
     search_words::match_expression,
     title_order,
 };
-use crate::{journal::RecordKey, records::VideoRecord};
+use crate::{
+    journal::RecordKey,
+    records::{VideoRecord, folded_tag},
+};
 
 /// A position in a list: the last entry of the previous page.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VideoPosition {
-    /// The sort key: creation in milliseconds, or the title.
+    /// The sort key: a time in milliseconds, a size, or the title.
     pub key: String,
     /// The id of the video, which decides between equal keys.
     pub id: String,
@@ -49,90 +54,54 @@ pub struct VideoListing {
     pub viewer: ListViewer,
     /// List deleted videos instead of the others.
     pub deleted: bool,
+    /// Only videos with this tag.
+    pub tag: Option<String>,
+    /// Only videos in this state. `Processing` includes `Queued`.
+    pub state: Option<VideoState>,
+    /// Only videos with this visibility.
+    pub visibility: Option<Visibility>,
 }
 
 impl VideoListing {
-    /// A query for these columns of all listed videos. `None` if no video can match.
-    fn select(&self, columns: &str) -> Option<QueryBuilder<Sqlite>> {
-        let mut query = QueryBuilder::new(format!("SELECT {columns} FROM videos v"));
-        query.push(" JOIN records r ON r.key = v.record_key");
+    /// A query for all listed videos. `source` names the columns and the tables. `None` if no video can match.
+    fn select(&self, source: &str) -> Option<QueryBuilder<Sqlite>> {
+        let mut query = QueryBuilder::new(format!("SELECT {source}"));
         query.push(if self.deleted { " WHERE v.state = " } else { " WHERE v.state <> " }).push_bind(DELETED);
-        self.viewer.restrict(&mut query);
+        self.viewer.restrict(&mut query, Candidates::Many);
         if let Some(time) = self.before {
             query.push(" AND v.created_ms < ").push_bind(time.as_millisecond());
         }
-        if let Some(text) = self.search.as_deref().map(str::trim).filter(|text| !text.is_empty()) {
-            // No title matches a text without any word.
-            let words = match_expression(text)?;
-            query.push(" AND v.row_id IN (SELECT rowid FROM video_search WHERE video_search MATCH ").push_bind(words);
-            query.push(")");
+        if let Some(state) = self.state {
+            let also = if state == VideoState::Processing { VideoState::Queued } else { state };
+            query
+                .push(" AND v.state IN (")
+                .push_bind(enum_name(&state))
+                .push(", ")
+                .push_bind(enum_name(&also))
+                .push(")");
         }
-        Some(query)
+        if let Some(visibility) = self.visibility {
+            query.push(" AND +v.visibility = ").push_bind(enum_name(&visibility));
+        }
+        match_text(&mut query, self.search.as_deref(), self.tag.as_deref()).then_some(query)
     }
 }
 
-/// The person who asks for a list of videos.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub enum ListViewer {
-    /// Everybody: public videos.
-    #[default]
-    Public,
-    /// A person who is signed in: also internal videos, and private ones that are shared with the person.
-    Person {
-        /// The person.
-        id: UserId,
-        /// The groups of the person.
-        groups: Vec<String>,
-        /// Also list the person's own unlisted and private videos.
-        own: bool,
-        /// Also list other people's videos that are being uploaded or have failed.
-        is_admin: bool,
-    },
-    /// A person who asks only for their own videos.
-    Owner(UserId),
-    /// An administrator who asks for all videos.
-    Administrator,
-}
-
-/// True for videos that others can watch now or soon. A failed video may still play in an earlier generation.
-const WATCHABLE: &str = "(+v.state NOT IN ('uploading', 'failed') OR r.value ->> '$.published' IS NOT NULL)";
-
-impl ListViewer {
-    /// Adds the condition to a query over `videos v` and `records r`, so that SQLite applies it before it counts and
-    /// sorts. It lists only what `may` in `crates/accounts/src/permission.rs` permits, and less: unlisted videos appear
-    /// only for their owner and for `Administrator`.
-    pub(super) fn restrict(&self, query: &mut QueryBuilder<Sqlite>) {
-        match self {
-            Self::Public => {
-                query.push(" AND v.visibility = 'public' AND ").push(WATCHABLE);
-            }
-            Self::Person { id, groups, own, is_admin } => {
-                // The plus signs keep SQLite from collecting and sorting the videos of each visibility. It is faster to
-                // read them in the order of the list.
-                query.push(
-                    " AND (+v.visibility IN ('public', 'internal') OR (+v.visibility = 'private' AND (
-                       EXISTS (SELECT 1 FROM json_each(r.value, '$.access.users') WHERE value = ",
-                );
-                query.push_bind(id.to_string()).push(")");
-                for group in groups {
-                    query.push(" OR EXISTS (SELECT 1 FROM json_each(r.value, '$.access.groups') WHERE value = ");
-                    query.push_bind(group.clone()).push(")");
-                }
-                query.push("))");
-                if *own {
-                    query.push(" OR +v.owner = ").push_bind(id.to_string());
-                }
-                query.push(")");
-                if !is_admin {
-                    query.push(" AND (").push(WATCHABLE).push(" OR +v.owner = ").push_bind(id.to_string()).push(")");
-                }
-            }
-            Self::Owner(id) => {
-                query.push(" AND v.owner = ").push_bind(id.to_string());
-            }
-            Self::Administrator => {}
-        }
+/// Adds the conditions for search words and a tag to a query over `videos v`. Returns false if no video can match.
+pub(super) fn match_text(query: &mut QueryBuilder<Sqlite>, search: Option<&str>, tag: Option<&str>) -> bool {
+    if let Some(tag) = tag {
+        query
+            .push(" AND v.row_id IN (SELECT video FROM video_tags WHERE folded = ")
+            .push_bind(folded_tag(tag))
+            .push(")");
     }
+    if let Some(text) = search.map(str::trim).filter(|text| !text.is_empty()) {
+        // No title matches a text without any word.
+        let Some(words) = match_expression(text) else { return false };
+        query.push(" AND v.row_id IN (SELECT rowid FROM video_search WHERE video_search MATCH ").push_bind(words);
+        query.push(")");
+    }
+    true
 }
 
 impl Store {
@@ -149,20 +118,6 @@ impl Store {
         .fetch_all(&self.readers)
         .await
         .during("looking for videos to remove")?;
-        Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
-    }
-
-    /// The videos with share links that a person has created and nobody has ended.
-    pub async fn videos_with_links_of(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
-        let rows = sqlx::query(
-            "SELECT v.id FROM videos v JOIN records r ON r.key = v.record_key
-             WHERE EXISTS (SELECT 1 FROM json_each(r.value, '$.links') link
-                           WHERE link.value ->> 'created_by' = ? AND link.value ->> 'ended_at' IS NULL)",
-        )
-        .bind(user.to_string())
-        .fetch_all(&self.readers)
-        .await
-        .during("looking for share links")?;
         Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
     }
 
@@ -204,21 +159,26 @@ impl Store {
 
     /// A page of videos, each with its position.
     pub async fn videos(&self, listing: &VideoListing) -> Result<Vec<(VideoRecord, VideoPosition)>, StoreError> {
-        let (direction, comparison) = match listing.sort {
-            VideoSort::Newest => ("DESC", "<"),
-            VideoSort::Oldest => ("ASC", ">"),
+        let (column, direction, comparison) = match listing.sort {
+            VideoSort::Newest => ("v.created_ms", "DESC", "<"),
+            VideoSort::Oldest => ("v.created_ms", "ASC", ">"),
+            VideoSort::Recorded => ("v.recorded_ms", "DESC", "<"),
+            VideoSort::RecordedOldest => ("v.recorded_ms", "ASC", ">"),
+            VideoSort::Largest => ("v.original_bytes", "DESC", "<"),
             VideoSort::Title => return self.videos_by_title(listing).await,
         };
-        let Some(mut query) = listing.select("r.key, r.revision, r.value, v.created_ms, v.id") else {
-            return Ok(Vec::new());
-        };
+        // The inner query finds the page, so that only its records are read.
+        let source =
+            format!("r.key, r.revision, r.value, place, id FROM (SELECT {column} AS place, v.id FROM videos v");
+        let Some(mut query) = listing.select(&source) else { return Ok(Vec::new()) };
         if let Some(after) = &listing.after {
-            query.push(format_args!(" AND (v.created_ms, v.id) {comparison} ("));
+            query.push(format_args!(" AND ({column}, v.id) {comparison} ("));
             query.push_bind(after.key.parse::<i64>().unwrap_or_default());
             query.push(", ").push_bind(after.id.clone()).push(")");
         }
-        query.push(format_args!(" ORDER BY v.created_ms {direction}, v.id {direction} LIMIT "));
-        query.push_bind(listing.limit);
+        query.push(format_args!(" ORDER BY {column} {direction}, v.id {direction} LIMIT "));
+        query.push_bind(listing.limit).push(") CROSS JOIN records r ON r.key = 'video/' || id");
+        query.push(format_args!(" ORDER BY place {direction}, id {direction}"));
         let rows = query.build().fetch_all(&self.readers).await.during("listing videos")?;
         let entry = |row: &SqliteRow| {
             let (_, video) = decode_row::<VideoRecord>(row)?;
@@ -231,7 +191,7 @@ impl Store {
     async fn videos_by_title(&self, listing: &VideoListing) -> Result<Vec<(VideoRecord, VideoPosition)>, StoreError> {
         const OPERATION: &str = "listing videos by title";
         // One row with all titles is much faster than a row for each.
-        let Some(mut query) = listing.select("json_group_array(json_array(v.title_key, v.id))") else {
+        let Some(mut query) = listing.select("json_group_array(json_array(v.title_key, v.id)) FROM videos v") else {
             return Ok(Vec::new());
         };
         let mut transaction = self.readers.begin().await.during(OPERATION)?;
@@ -252,6 +212,16 @@ impl Store {
         transaction.commit().await.during(OPERATION)?;
         let entry = |(row, position)| Some((decode_row::<VideoRecord>(row)?.1.value, position));
         Ok(rows.iter().zip(page).filter_map(entry).collect())
+    }
+
+    /// Runs a query whose only value is a JSON array. That is much faster than many rows.
+    pub(super) async fn json_rows<T: DeserializeOwned>(
+        &self,
+        mut query: QueryBuilder<Sqlite>,
+        operation: &'static str,
+    ) -> Result<Vec<T>, StoreError> {
+        let row = query.build().fetch_one(&self.readers).await.during(operation)?;
+        serde_json::from_str(row.get(0)).map_err(|error| sqlx::Error::Decode(error.into())).during(operation)
     }
 
     /// One video.

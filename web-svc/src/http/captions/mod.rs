@@ -48,10 +48,10 @@ pub(super) struct CaptionPath {
 )]
 pub(super) async fn list(
     State(app): State<App>,
-    Authorized { video, .. }: Authorized<Watch>,
+    Authorized { video, home, caller, .. }: Authorized<Watch>,
 ) -> Result<Json<Page<Caption>>, ApiError> {
     let video = video.value;
-    let prefix = media_prefix(&app, &video).await?;
+    let prefix = media_prefix(&app, &caller, &video, home.as_ref()).await?;
     let items = AvailableCaption::of(&video).iter().map(|caption| caption.view(video.id, &prefix)).collect();
     Ok(Json(Page { items, next_cursor: None }))
 }
@@ -88,7 +88,7 @@ pub(super) async fn list(
 )]
 pub(super) async fn put(
     State(app): State<App>,
-    Authorized { permit, video, .. }: Authorized<Manage>,
+    Authorized { permit, video, home, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     Query(query): Query<CaptionQuery>,
     request: Request,
@@ -109,7 +109,7 @@ pub(super) async fn put(
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
     let caption = AvailableCaption::of(&record).into_iter().find(|available| available.record.language == new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
-    let prefix = media_prefix(&app, &record).await?;
+    let prefix = media_prefix(&app, &caller, &record, home.as_ref()).await?;
     Ok((status, Json(Caption { warnings, warning_details, ..caption.view(record.id, &prefix) })))
 }
 

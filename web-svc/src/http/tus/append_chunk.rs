@@ -74,7 +74,7 @@ pub(super) async fn append_upload(
     let headers = request.headers().clone();
     let (_, rest) = shared_body::share(request);
     let parsed = match parse_chunk(&id, &headers, rest.clone()) {
-        Ok((id, chunk)) => OwnUpload::check(&app, &caller, id).await.map(|own| (own.id(), chunk)),
+        Ok((id, chunk)) => OwnUpload::check(&app, &caller, &headers, id).await.map(|own| (own.id(), chunk)),
         Err(error) => Err(error),
     };
     if parsed.is_err() {

@@ -12,6 +12,7 @@ use triton_accounts::Identity;
 use triton_api::{
     VideoId,
     rest::{
+        feature::Feature,
         schema::Binary,
         upload::{header, route},
         video::UploadQuery,
@@ -28,7 +29,9 @@ use super::{
     tus_headers::{bytes, concat, is_chunk, location, progress, text, wrong_content_type},
 };
 use crate::{
+    access::hand_in_token,
     app::App,
+    collections::{entries, hand_ins},
     uploads::{
         Uploader, shared_body,
         tus::{self, Chunk, NewUpload, TusError},
@@ -57,7 +60,8 @@ const WORK_WAIT_MAX: Duration = Duration::from_secs(20);
         ("Upload-Length" = Option<u64>, Header, description = "The length of the whole file in bytes. Omit it if the upload joins partial uploads."),
         ("Upload-Defer-Length" = Option<u32>, Header, minimum = 1, maximum = 1, description = "Send `1` instead of `Upload-Length` if you do not know the length yet."),
         ("Upload-Metadata" = Option<String>, Header,
-         description = "Pairs of a name and a base64 value, separated by commas. The names are `filename`, `title`, `description` and `visibility`."),
+         description = "Pairs of a name and a base64 value, separated by commas. The names are `filename`, `title`, `description`, `visibility`, `collection`, `tags`, `recorded_at` and `available_from`. With a hand-in link, only the first three count, and `from` names the sender."),
+        ("Hand-In-Token" = Option<String>, Header, description = "The last part of the address of a hand-in link. Send it with every request of the upload."),
         ("Upload-Concat" = Option<String>, Header,
          pattern = "^(partial|final;( ?[^ ]*/api/v1/uploads/[A-Za-z0-9_-]{21}[AQgw])+)$", description = "`partial`, or `final;` followed by the URLs of partial uploads, separated by spaces."),
         ("Upload-Checksum" = Option<String>, Header,
@@ -72,6 +76,7 @@ const WORK_WAIT_MAX: Duration = Duration::from_secs(20);
                  ("upload-expires" = String, description = "The time at which the upload is deleted if no more bytes arrive."))),
         (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 403, description = "The person may not upload videos.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the hand-in link does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 409, description = "One of the partial uploads to join is incomplete.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 422, description = "The file cannot be used as a video.", body = triton_api::Problem, content_type = "application/problem+json"),
@@ -88,8 +93,7 @@ pub(super) async fn create_upload(
 ) -> Result<Response, ApiError> {
     let headers = request.headers().clone();
     let (_, rest) = shared_body::share(request);
-    let uploader = Uploader::of(&app, &caller, rest.client()).await;
-    let new = uploader.and_then(|uploader| new_upload(&headers, &query?.0, uploader, &rest));
+    let new = new_upload(&app, caller, &headers, query, &rest).await;
     let created = match new {
         Ok((new, chunk)) => tus::create(&app, new).await.map(|record| (record, chunk)).map_err(ApiError::from),
         Err(error) => Err(error),
@@ -117,12 +121,23 @@ pub(super) async fn create_upload(
 }
 
 /// Reads the new upload from the request, with its first bytes if there are any.
-fn new_upload(
+async fn new_upload(
+    app: &App,
+    caller: Identity,
     headers: &HeaderMap,
-    query: &UploadQuery,
-    uploader: Uploader,
+    query: Result<Query<UploadQuery>, ApiError>,
     rest: &shared_body::SharedBody,
 ) -> Result<(NewUpload, Option<Chunk>), ApiError> {
+    let (uploader, hand_in) = match hand_in_token(headers) {
+        Some(token) => {
+            let link = hand_ins::open(app, token).await?;
+            app.membership.require(Feature::WithheldVideos)?;
+            entries::check_room(app, &link.collection, 1).await?;
+            (Uploader::handing_in(app, link.collection.access.owner, rest.client()).await?, Some(link))
+        }
+        None => (Uploader::of(app, &caller, rest.client()).await?, None),
+    };
+    let Query(query) = query?;
     let (kind, pieces) = concat(headers)?;
     let len_bytes = length(headers, kind)?;
     let has_body = bytes(headers, standard::CONTENT_LENGTH.as_str())?.is_some_and(|len_bytes| len_bytes > 0);
@@ -131,7 +146,7 @@ fn new_upload(
     }
     let chunk = Chunk { check_wait_max: WORK_WAIT_MAX, ..chunk(headers, 0, rest.clone())? };
     let metadata = text(headers, header::UPLOAD_METADATA)?.unwrap_or_default().to_owned();
-    let new = NewUpload { uploader, kind, len_bytes, metadata, visibility: query.visibility, pieces };
+    let new = NewUpload { uploader, caller, hand_in, kind, len_bytes, metadata, query, pieces };
     Ok((new, is_chunk(headers).then_some(chunk)))
 }
 

@@ -6,7 +6,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Response},
 };
-use http::StatusCode;
+use http::{HeaderMap, StatusCode};
 use tokio::time::timeout;
 use triton_accounts::Identity;
 use triton_api::{
@@ -18,7 +18,7 @@ use triton_metadata::records::{UploadKind, UploadState};
 
 use super::tus_headers::{description, upload_id};
 use crate::{
-    access::OwnUpload,
+    access::{OwnUpload, Permit},
     app::App,
     uploads::{
         delete_cancelled_form,
@@ -54,10 +54,11 @@ const CHECK_WAIT_MAX: Duration = Duration::from_secs(3);
 pub(super) async fn show_upload(
     State(app): State<App>,
     caller: Identity,
+    headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Response, ApiError> {
     let id = upload_id(&id)?;
-    OwnUpload::check(&app, &caller, id).await?;
+    OwnUpload::check(&app, &caller, &headers, id).await?;
     let gone = |error| if matches!(error, TusError::Refused(_)) { TusError::Gone } else { error };
     let mut record = tus::find(&app, id).await.map_err(gone)?.value;
     if record.state == UploadState::Open && record.is_complete() {
@@ -96,6 +97,7 @@ pub(super) async fn show_upload(
 pub(super) async fn delete_upload(
     State(app): State<App>,
     caller: Identity,
+    headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<StatusCode, ApiError> {
     let id = upload_id(&id)?;
@@ -104,12 +106,12 @@ pub(super) async fn delete_upload(
         delete_cancelled_form(&app, id);
         return Ok(StatusCode::NO_CONTENT);
     }
-    let upload = OwnUpload::check(&app, &caller, id).await?;
+    OwnUpload::check(&app, &caller, &headers, id).await?;
     let record = tus::find(&app, id).await?.value;
     let ended = tus::end(&app, id, None).await;
     if matches!(ended, Err(TusError::Finished)) && record.kind != UploadKind::Partial {
         if let Some(video) = app.store.video(id).await? {
-            deletion::delete_permanently(&app, &upload.permit(&caller, &video.value)?, |_| Ok(())).await?;
+            deletion::delete_permanently(&app, &Permit::of_owner(&caller, &video.value)?, |_| Ok(())).await?;
             // Log this as a deleted video: administrators look those up, but not cancelled uploads.
             app.accounts.audit(&caller, "DELETE", &VIDEO.replace("{id}", &id.to_string()), None, None).await;
         }

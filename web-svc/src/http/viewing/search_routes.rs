@@ -1,9 +1,9 @@
 //! Searches in titles, descriptions and in what was said.
 
 use axum::extract::State;
-use triton_accounts::{Identity, is_visible, list_viewer};
+use triton_accounts::{Identity, list_viewer};
 use triton_api::{
-    Page, VideoId,
+    CollectionId, Page, VideoId,
     rest::viewing::{FoundVideo, SENTENCES_MAX, SearchQuery, Sentence, route},
 };
 use triton_http::{
@@ -12,19 +12,29 @@ use triton_http::{
 };
 use triton_metadata::{
     records::VideoRecord,
-    store::caption_index::{FoundPlace, SearchRequest},
+    store::{
+        EntryListing, ListViewer,
+        caption_index::{FoundPlace, SearchRequest},
+    },
 };
 
 use super::{super::video_list::page_limit, cursor, fields, invalid_cursor};
-use crate::{access::view, app::App};
+use crate::{
+    access::{AuthorizedCollection, Watch, view_through, visible_video},
+    app::App,
+    collections::entries,
+};
 
 /// Sentences per video if the request sets no number.
 const SENTENCES_DEFAULT: u32 = 3;
 
-/// Search in titles, descriptions and in what was said.
+/// Search in titles, descriptions, tags and in what was said.
 #[utoipa::path(
     get, path = route::SEARCH, tag = "videos", operation_id = "search", params(SearchQuery),
-    responses((status = 200, description = "A page of videos.", body = Page<FoundVideo>))
+    responses(
+        (status = 200, description = "A page of videos.", body = Page<FoundVideo>),
+        (status = 404, description = "The collection does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+    )
 )]
 pub(in crate::http) async fn search(
     State(app): State<App>,
@@ -40,12 +50,13 @@ pub(in crate::http) async fn search(
     let after = query.cursor.as_deref().map(|cursor| place(cursor).ok_or_else(invalid_cursor)).transpose()?;
     let (found, next_cursor) = match query.video {
         Some(id) => (in_video(&app, &caller, &query.q, id).await?.into_iter().collect(), None),
-        None => page(&app, &caller, &query.q, after, limit).await?,
+        None => page(&app, viewer(&app, &caller, query.collection).await?, &query.q, after, limit).await?,
     };
     let mut items = Vec::with_capacity(found.len());
     for (video, matching) in found {
         items.push(FoundVideo {
-            video: view(&app, &caller, &video).await?,
+            video: view_through(&app, &caller, &video, app.store.home_of(&video).await?.as_ref(), query.collection)
+                .await?,
             matches: u32::try_from(matching.len()).unwrap_or(SENTENCES_MAX),
             match_times_ms: matching.iter().map(|sentence| sentence.start_ms).collect(),
             sentences: best(matching, &query.q, sentences as usize),
@@ -54,15 +65,22 @@ pub(in crate::http) async fn search(
     Ok(Json(Page { items, next_cursor }))
 }
 
+/// The videos to search: those that the caller finds in a collection, or else everywhere.
+async fn viewer(app: &App, caller: &Identity, collection: Option<CollectionId>) -> Result<ListViewer, ApiError> {
+    let Some(id) = collection else { return Ok(list_viewer(caller, true)) };
+    let collection = AuthorizedCollection::<Watch>::of(app, caller.clone(), id).await?.collection;
+    let videos = entries::listed(app, caller, &collection, EntryListing::default()).await?;
+    Ok(ListViewer::Chosen(videos.iter().map(|video| video.id).collect()))
+}
+
 /// The videos that match with their matching sentences, and the cursor of the next page.
 async fn page(
     app: &App,
-    caller: &Identity,
+    viewer: ListViewer,
     words: &str,
     after: Option<FoundPlace>,
     limit: u32,
 ) -> Result<(Vec<(VideoRecord, Vec<Sentence>)>, Option<String>), ApiError> {
-    let viewer = list_viewer(caller, true);
     // Ask for one more entry than needed, to find out if there is a next page.
     let request = SearchRequest { words: words.to_owned(), viewer, after, limit: limit + 1 };
     let mut found = app.captions.search(&request).await?;
@@ -83,8 +101,7 @@ async fn in_video(
     words: &str,
     id: VideoId,
 ) -> Result<Option<(VideoRecord, Vec<Sentence>)>, ApiError> {
-    let video = app.store.video(id).await?.map(|video| video.value);
-    let Some(video) = video.filter(|video| is_visible(caller, video)) else { return Ok(None) };
+    let Some(video) = visible_video(app, caller, id).await? else { return Ok(None) };
     let sentences = app.captions.sentences(words, &[id]).await?.remove(&id);
     Ok(sentences.map(|sentences| (video, sentences)))
 }

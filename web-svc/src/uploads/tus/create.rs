@@ -3,14 +3,15 @@
 use std::collections::HashSet;
 
 use jiff::Timestamp;
+use triton_accounts::Identity;
 use triton_api::{
-    UnknownFields, UserId, VideoId,
-    rest::{upload::CONCAT_UPLOADS_MAX, video::Visibility},
+    ProblemType, UnknownFields, UserId, VideoId,
+    rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
 use triton_http::ClientAddress;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{UploadKind, UploadRecord, UploadState, VideoRecord},
+    journal::{Change, Expect, RecordKey, decide},
+    records::{HandIn, Title, UploadKind, UploadRecord, UploadState, VideoRecord},
 };
 
 use super::{
@@ -20,6 +21,7 @@ use super::{
 };
 use crate::{
     app::App,
+    collections::hand_ins::OpenLink,
     uploads::{UploadError, Uploader},
 };
 
@@ -33,6 +35,9 @@ const UNFINISHED_MAX: u64 = 10_000;
 #[derive(Debug, Clone)]
 pub struct NewUpload {
     pub uploader: Uploader,
+    pub caller: Identity,
+    /// The hand-in link with which the caller uploads.
+    pub(crate) hand_in: Option<OpenLink>,
     /// The kind of upload.
     pub kind: UploadKind,
     /// The length of the whole upload. `None` if the client declares it later, and for a final upload, whose
@@ -40,8 +45,8 @@ pub struct NewUpload {
     pub len_bytes: Option<u64>,
     /// The value of `Upload-Metadata`.
     pub metadata: String,
-    /// The audience of the video, unless the metadata names one.
-    pub visibility: Option<Visibility>,
+    /// The details of the video, unless the metadata names them.
+    pub query: UploadQuery,
     /// The partial uploads that a final upload joins.
     pub pieces: Vec<VideoId>,
 }
@@ -50,16 +55,23 @@ pub struct NewUpload {
 pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError> {
     let owner = new.uploader.owner;
     let mut metadata = tus_metadata::parse(&new.metadata)?;
-    metadata.details.visibility = metadata.details.visibility.or(new.visibility);
-    metadata.details.complete_visibility(app).await?;
+    if let Some(link) = &new.hand_in {
+        if new.kind != UploadKind::Single || new.len_bytes.is_none() {
+            return Err(TusError::Header("A hand-in link takes whole files of a known Upload-Length.".to_owned()));
+        }
+        metadata.details = metadata.details.handed_in(link.collection.id);
+    } else {
+        metadata.details.add_query(&new.query);
+        metadata.details.complete(app, &new.caller).await?;
+    }
     let known_bytes =
         if new.kind == UploadKind::Final { Some(total(app, owner, &new.pieces).await?) } else { new.len_bytes };
     let (len_bytes, bytes_max) = (known_bytes.unwrap_or(app.upload_bytes_max), app.upload_bytes_max);
     if len_bytes > bytes_max {
         return Err(UploadError::TooLarge { bytes_max }.into());
     }
-    // The parts of a final upload already count towards the person's quota.
-    if new.kind != UploadKind::Final {
+    // The parts of a final upload already count towards the person's quota. A hand-in link has its own check.
+    if new.kind != UploadKind::Final && new.hand_in.is_none() {
         new.uploader.size_limit.check(known_bytes.unwrap_or_default())?;
     }
     // Held until the commit. So the limits can be exceeded only by uploads that are created at the same time.
@@ -82,6 +94,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
         tails: Vec::new(),
         client: Some(client),
         owner,
+        hand_in_link: new.hand_in.as_ref().map(|open| open.link.id),
         metadata: metadata.returned_pairs,
         pieces: new.pieces,
         touched_at: now,
@@ -92,10 +105,42 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     if record.kind != UploadKind::Partial {
         let mut video = VideoRecord::uploading(id, owner, &metadata.file_name);
         metadata.details.apply(&mut video);
+        video.hand_in = record.hand_in_link.map(|link| {
+            let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));
+            HandIn { link, len_bytes, from, sender, is_released: false }
+        });
         change = change.put(RecordKey::video(id), Expect::Absent, &video)?;
     }
-    app.journal.commit(change).await?;
+    match &new.hand_in {
+        Some(link) => commit_hand_in(app, link, len_bytes, change).await?,
+        None => drop(app.journal.commit(change).await?),
+    }
     Ok(record)
+}
+
+/// The name of the account, or else the name that the sender has typed.
+fn sender_name(caller: &Identity, typed: &str) -> Option<String> {
+    match caller {
+        Identity::Person(person) => Some(person.display_name.clone()),
+        _ => Title::parse(&typed.chars().take(NAME_CHARS_MAX).collect::<String>()).ok().map(Title::into_string),
+    }
+}
+
+/// Commits the upload if it fits into the quota of the link, and into that of the collection's owner.
+async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Change) -> Result<(), UploadError> {
+    let _permit = app.uploads.hand_ins.acquire().await;
+    decide(&*app.journal, || async {
+        let change = link.with_reservation(app, change.clone()).await?;
+        let bytes_left = link.bytes_left(app).await?;
+        if len_bytes > bytes_left {
+            let detail = format!(
+                "The file does not fit: this link has room for {bytes_left} more bytes. Ask the person who sent it."
+            );
+            return Err(UploadError::Refused(ProblemType::InsufficientStorage, detail));
+        }
+        Ok(((), Some(change)))
+    })
+    .await
 }
 
 async fn check_unfinished_limits(app: &App, client: &str, owner: Option<UserId>) -> Result<(), TusError> {

@@ -181,7 +181,9 @@ impl TusError {
                 | UploadError::SenderIdle { .. }
                 | UploadError::TooLarge { .. }
                 | UploadError::OverQuota { .. }
-                | UploadError::Title(_) => true,
+                | UploadError::Title(_)
+                | UploadError::Tags(_)
+                | UploadError::Refused(..) => true,
                 UploadError::Ring(_)
                 | UploadError::TooManyUploads
                 | UploadError::MemoryReclaimed

@@ -195,6 +195,7 @@ mod tests {
             state,
             reason: None,
             refusal: None,
+            hand_in_link: None,
             len_bytes: 10,
             is_length_deferred: false,
             offset_bytes,

@@ -2,13 +2,9 @@
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use triton_api::rest::upload::METADATA_BYTES_MAX;
-use triton_metadata::records::Title;
 
 use super::TusError;
-use crate::uploads::{
-    finish::{Details, optional_title},
-    upload_form::visibility,
-};
+use crate::uploads::details::{self, Details};
 
 /// The maximum number of bytes of the header that are returned to clients. They are written again with each part, so
 /// they must be short. A longer description is kept in the video's record.
@@ -19,6 +15,8 @@ const RETURNED_BYTES_MAX: usize = 4 * 1024;
 pub(super) struct Metadata {
     pub(super) file_name: String,
     pub(super) details: Details,
+    /// The name of the person who hands the video in.
+    pub(super) sender: String,
     /// The pairs that are returned to clients, as they were sent.
     pub(super) returned_pairs: String,
 }
@@ -62,13 +60,8 @@ impl Metadata {
             "filename" => self.file_name = value()?,
             // Some clients send `name` instead of `filename`. If both are present, `filename` wins.
             "name" if self.file_name.is_empty() => self.file_name = value()?,
-            "title" => self.details.title = optional_title(&value()?)?,
-            "description" => {
-                let description = value()?;
-                Title::check_description(&description)?;
-                self.details.description = Some(description);
-            }
-            "visibility" => self.details.visibility = Some(visibility(&value()?)?),
+            "from" => self.sender = value().unwrap_or_default(),
+            name if details::NAMES.contains(&name) => self.details.set(name, &value()?)?,
             _ => {}
         }
         Ok(())
@@ -82,6 +75,7 @@ fn short(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use triton_api::rest::video::Visibility;
+    use triton_metadata::records::Title;
 
     use super::*;
 

@@ -15,6 +15,7 @@ use triton_api::{
 use super::{
     super::{
         During, ListViewer, StoreError, decode_row,
+        library::list_viewer::Candidates,
         projection::DELETED,
         search_words::{exact_expression, match_expression, searched_sequence},
     },
@@ -224,11 +225,11 @@ fn search(request: &SearchRequest, words: &str, typed: &str) -> QueryBuilder<Sql
     );
     query.push_bind(SENTENCES_MAX).push(
         ") AS matches, v.created_ms, v.id, v.row_id, v.record_key
-              FROM found f CROSS JOIN videos v ON v.row_id = f.video CROSS JOIN records r ON r.key = v.record_key
+              FROM found f CROSS JOIN videos v ON v.row_id = f.video
               WHERE v.state <> ",
     );
     query.push_bind(DELETED);
-    request.viewer.restrict(&mut query);
+    request.viewer.restrict(&mut query, Candidates::Many);
     query.push(" GROUP BY v.row_id), page AS (SELECT * FROM ranked");
     if let Some(FoundPlace { rank, matches, created_ms, id }) = &request.after {
         query.push(" WHERE (rank, matches, created_ms, id) < (").push_bind(*rank).push(", ").push_bind(*matches);

@@ -1,15 +1,19 @@
 //! The REST types of videos.
 
+mod requests;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use utoipa::ToSchema;
 
-use super::account::GroupName;
-use super::schema::{Binary, Name};
-use crate::{
-    VideoId, json_object,
-    rest::{caption::Caption, file_notice::FileNotice},
+pub use self::requests::{
+    DeleteQuery, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery, VideoSort,
 };
+use super::{
+    account::GroupName, caption::Caption, collection::VideoHome, file_notice::FileNotice, hand_in::HandedIn,
+    schema::Name,
+};
+use crate::{CollectionId, VideoId};
 
 /// Paths of the video API and of the media.
 pub mod route {
@@ -145,6 +149,7 @@ pub struct Playback {
 
 /// A video.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent fields of the API")]
 pub struct Video {
     /// The video's id.
     pub id: VideoId,
@@ -217,10 +222,46 @@ pub struct Video {
     pub deleted_at: Option<Timestamp>,
     /// Size of the original file in bytes.
     pub original_bytes: u64,
-    /// The position at which the caller stopped watching. Only `GET /api/v1/videos/{id}` returns it; otherwise null.
+    /// The position at which the caller stopped watching. Only `GET /api/v1/videos/{id}` and the list of a collection's
+    /// videos return it; otherwise null.
     #[serde(default)]
     #[schema(required)]
     pub position_ms: Option<u64>,
+    /// The home of the video. Everybody who may watch that collection may watch the video. Null if there is none, and unless
+    /// the caller manages the collection, finds it in lists, or came through it.
+    #[serde(default)]
+    #[schema(required)]
+    pub collection: Option<CollectionId>,
+    /// The title and the audience of the home. Null if `collection` is, unless the caller manages the video.
+    #[serde(default)]
+    #[schema(required)]
+    pub home: Option<VideoHome>,
+    /// The tags.
+    #[serde(default)]
+    #[schema(required)]
+    pub tags: Vec<String>,
+    /// The time of the recording, from the file, its name or an edit. Null if it is unknown.
+    #[serde(default)]
+    #[schema(required)]
+    pub recorded_at: Option<Timestamp>,
+    /// Until this time, only the owner, the editors of its home and administrators can watch the video.
+    #[serde(default)]
+    #[schema(required)]
+    pub available_from: Option<Timestamp>,
+    /// Null unless the video arrived through a hand-in link and the caller manages it.
+    #[serde(default)]
+    #[schema(required)]
+    pub hand_in: Option<HandedIn>,
+    /// True if the caller may give the video to somebody else, and delete it permanently.
+    #[serde(default)]
+    #[schema(required)]
+    pub can_own: bool,
+    /// True if the video is among the caller's saved ones. Only `GET /api/v1/videos/{id}` returns it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub saved: Option<bool>,
+    /// A video that has the same file, and that the caller finds in lists. Only `POST /api/v1/videos` returns it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duplicate_of: Option<VideoId>,
 }
 
 /// Servers without the field always allow downloads.
@@ -251,111 +292,6 @@ pub struct SharedWith {
     pub groups: Vec<String>,
 }
 
-/// Changes to a video. Absent fields stay unchanged.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct VideoPatch {
-    /// The title, at most 300 characters and not empty.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(min_length = 1, max_length = 300, pattern = r"[^\s\x00-\x1f\x7f-\x9f]")]
-    pub title: Option<String>,
-    /// The description, at most 10,000 characters.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(max_length = 10_000)]
-    pub description: Option<String>,
-    /// The audience that can find the video.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub visibility: Option<Visibility>,
-    /// The people and groups with whom the video is shared while it is private.
-    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "json_object::optional")]
-    pub shared_with: Option<SharedWith>,
-    /// Set this to false so that only the people who manage the video can download it. It also applies to share links.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub allow_download: Option<bool>,
-}
-
-/// Parameters of an upload.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct UploadQuery {
-    /// The audience that can find the video, unless the form or the metadata names one.
-    #[serde(default, alias = "Visibility", skip_serializing_if = "Option::is_none")]
-    #[param(inline)]
-    pub visibility: Option<Visibility>,
-}
-
-/// The order of a video list.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum VideoSort {
-    /// Newest first.
-    #[default]
-    Newest,
-    /// Oldest first.
-    Oldest,
-    /// By title, from A to Z.
-    Title,
-}
-
-/// Parameters of the list of videos.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct VideoQuery {
-    /// Words to search for in titles and descriptions. The last word may be incomplete.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub q: Option<String>,
-    /// The `next_cursor` of the previous page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-    /// List only videos whose upload began before this time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub before: Option<Timestamp>,
-    /// Entries per page, 1 to 100. The default is 24.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[param(minimum = 1, maximum = 100)]
-    pub limit: Option<u32>,
-    /// The sort order.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[param(inline)]
-    pub sort: Option<VideoSort>,
-    /// Also list unlisted and private videos: your own, or everybody's if you are an administrator.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub all: bool,
-    /// List only your own videos.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub mine: bool,
-    /// Instead, list the deleted videos that you can restore.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub deleted: bool,
-}
-
-/// The frame of a video that becomes its preview image.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct PosterTime {
-    /// The time of the frame, in milliseconds from the start of the video.
-    pub time_ms: u64,
-}
-
-/// Parameters of a preview image.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct PosterQuery {
-    /// Get a small image for lists, of at most 480 by 480 pixels. The large one is returned if there is no small one, or if
-    /// the cache is off or full.
-    #[serde(default)]
-    pub small: bool,
-}
-
-/// Parameters of the deletion of a video.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct DeleteQuery {
-    /// Delete the video permanently and free its space now, instead of after 30 days.
-    #[serde(default)]
-    pub now: bool,
-}
-
 /// The data of a `video` event.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct VideoEvent {
@@ -364,22 +300,4 @@ pub struct VideoEvent {
     /// The reason why processing waits, in words.
     #[schema(required)]
     pub waiting_for: Option<String>,
-}
-
-/// The multipart form for a new video.
-#[derive(Debug, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct VideoForm {
-    /// The title, at most 300 characters. Without one, the video is named after its file.
-    #[schema(value_type = String, required = false, max_length = 300)]
-    pub title: Option<String>,
-    /// The description, at most 10,000 characters.
-    #[schema(value_type = String, required = false, max_length = 10_000)]
-    pub description: Option<String>,
-    /// The audience that can find the video. The default is `public`, unless the settings of the site name another one.
-    #[schema(value_type = Visibility, required = false)]
-    pub visibility: Option<Visibility>,
-    /// The video file.
-    #[schema(value_type = Binary)]
-    pub file: Vec<u8>,
 }

@@ -1,0 +1,285 @@
+//! The REST types of collections: courses, albums, channels and playlists.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::{
+    schema::Name,
+    video::{SharedWith, Video, Visibility},
+};
+use crate::{CollectionId, VideoId, json_object};
+
+/// Paths of the API for collections.
+pub mod route {
+    /// List or create collections.
+    pub const COLLECTIONS: &str = "/api/v1/collections";
+    /// One collection.
+    pub const COLLECTION: &str = "/api/v1/collections/{id}";
+    /// The collection with the caller's saved videos.
+    pub const SAVED: &str = "/api/v1/saved";
+    /// List the videos, add shortcuts, or change the order.
+    pub const VIDEOS: &str = "/api/v1/collections/{id}/videos";
+    /// Remove a shortcut.
+    pub const SHORTCUT: &str = "/api/v1/collections/{id}/videos/{video_id}";
+    /// Pin or unpin a collection.
+    pub const PIN: &str = "/api/v1/collections/{id}/pin";
+    /// The originals as a ZIP file.
+    pub const DOWNLOAD: &str = "/api/v1/collections/{id}/download";
+    /// The RSS feed.
+    pub const FEED: &str = "/api/v1/collections/{id}/feed.xml";
+    /// List or create guest links.
+    pub const LINKS: &str = "/api/v1/collections/{id}/links";
+    /// One guest link.
+    pub const LINK: &str = "/api/v1/collections/{id}/links/{link_id}";
+    /// Make an ended guest link work again.
+    pub const RESTORE_LINK: &str = "/api/v1/collections/{id}/links/{link_id}/restore";
+    /// Open a guest link.
+    pub const OPEN_LINK: &str = "/api/v1/collection-links/{token}";
+}
+
+/// Maximum number of videos and shortcuts in a collection, including deleted videos that can be restored.
+pub const COLLECTION_VIDEOS_MAX: usize = 10_000;
+/// Maximum number of collections that a person can pin.
+pub const PINS_MAX: usize = 50;
+
+/// The order of the videos in a collection.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum CollectionOrder {
+    /// As the editors have arranged them. New videos come last.
+    #[default]
+    Manual,
+    /// By title. Numbers are compared by their value.
+    Title,
+    /// By the time of the recording, or else of the upload. The earliest comes first.
+    Date,
+}
+
+/// A collection. Its figures count only the videos that the caller finds in it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent fields of the API")]
+pub struct Collection {
+    /// The id.
+    pub id: CollectionId,
+    /// The title.
+    pub title: String,
+    /// The description.
+    pub description: String,
+    /// The order of the videos.
+    pub order: CollectionOrder,
+    /// The audience that can watch the collection, and the videos whose home it is.
+    pub visibility: Visibility,
+    /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
+    #[schema(required)]
+    pub owner: Option<String>,
+    /// The people and groups who can watch a private collection. Null if the caller may not manage it.
+    #[schema(required)]
+    pub shared_with: Option<SharedWith>,
+    /// The people and groups who may manage the collection and its videos. Null if the caller may not.
+    #[schema(required)]
+    pub editors: Option<SharedWith>,
+    /// True if the caller may change and share the collection, and manage the videos whose home it is.
+    pub can_manage: bool,
+    /// True if the caller may change the editors and the owner, and delete the collection.
+    pub can_own: bool,
+    /// True if the caller has pinned it.
+    pub pinned: bool,
+    /// True for the caller's saved videos. This collection has only shortcuts, and cannot be changed or shared.
+    pub is_saved: bool,
+    /// The number of videos, including shortcuts.
+    pub video_count: usize,
+    /// The length of all videos, in milliseconds.
+    pub duration_ms: u64,
+    /// The number of handed-in videos that wait for their release.
+    pub unreleased_count: usize,
+    /// The preview image of the first video that plays.
+    #[schema(required)]
+    pub poster: Option<String>,
+    /// The video that the caller has watched last. Lists of collections leave it null.
+    #[schema(required)]
+    pub last_watched: Option<VideoId>,
+    /// The path of a ZIP file with the originals. Null if the caller may download none, and in lists of collections.
+    #[schema(required)]
+    pub download: Option<String>,
+    /// The path of the RSS feed. Null unless the collection is public.
+    #[schema(required)]
+    pub feed: Option<String>,
+    /// The time at which the collection was created.
+    pub created_at: Timestamp,
+}
+
+/// The home of a video. It explains who else can watch the video.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct VideoHome {
+    /// The title of the collection. Null if the video's `collection` is.
+    #[schema(required)]
+    pub title: Option<String>,
+    /// The visibility of the collection.
+    pub visibility: Visibility,
+    /// The people and groups who can watch a private collection. Null if the caller may not manage it.
+    #[schema(required)]
+    pub shared_with: Option<SharedWith>,
+    /// True if the collection has a guest link that works. Null if the caller may not manage the video.
+    #[schema(required)]
+    pub has_links: Option<bool>,
+}
+
+/// A new collection.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewCollection {
+    /// The title, at most 300 characters and not empty.
+    #[schema(min_length = 1, max_length = 300, pattern = r"[^\s\x00-\x1f\x7f-\x9f]")]
+    pub title: String,
+    /// The description, at most 10,000 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 10_000)]
+    pub description: Option<String>,
+    /// The audience. The default is `private`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub visibility: Option<Visibility>,
+    /// The people and groups who can watch it while it is private.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "json_object::optional")]
+    pub shared_with: Option<SharedWith>,
+    /// The people and groups who may manage it. They need the role `creator`.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "json_object::optional")]
+    pub editors: Option<SharedWith>,
+    /// The order of the videos. The default is `manual`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<CollectionOrder>,
+}
+
+/// Changes to a collection. Absent fields stay unchanged.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CollectionPatch {
+    /// The title, at most 300 characters and not empty.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(min_length = 1, max_length = 300, pattern = r"[^\s\x00-\x1f\x7f-\x9f]")]
+    pub title: Option<String>,
+    /// The description, at most 10,000 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 10_000)]
+    pub description: Option<String>,
+    /// The audience.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub visibility: Option<Visibility>,
+    /// The people and groups who can watch it while it is private.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "json_object::optional")]
+    pub shared_with: Option<SharedWith>,
+    /// The people and groups who may manage it. Only the owner and administrators may change them.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "json_object::optional")]
+    pub editors: Option<SharedWith>,
+    /// The order of the videos.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<CollectionOrder>,
+    /// The user name of the new owner. Only for the owner and administrators. The videos keep their owners.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Name>)]
+    pub owner: Option<String>,
+}
+
+impl From<NewCollection> for CollectionPatch {
+    fn from(new: NewCollection) -> Self {
+        let NewCollection { title, description, visibility, shared_with, editors, order } = new;
+        Self { title: Some(title), description, visibility, shared_with, editors, order, owner: None }
+    }
+}
+
+/// Parameters of the list of collections.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct CollectionQuery {
+    /// List only collections whose title contains all these words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub q: Option<String>,
+    /// The `next_cursor` of the previous page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+    /// Entries per page, 1 to 100. The default is 24.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(minimum = 1, maximum = 100)]
+    pub limit: Option<u32>,
+    /// For administrators: also list the unlisted and private collections of others.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all: bool,
+    /// List only collections that you own or edit.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mine: bool,
+    /// Instead, list all collections that you have pinned, on one page.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub pinned: bool,
+}
+
+/// Parameters of the list of a collection's videos.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct EntryQuery {
+    /// Words to search for in titles, descriptions and tags.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub q: Option<String>,
+    /// List only videos with this tag.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tag: Option<String>,
+    /// Begin after this video. The list is empty if the video is not in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<VideoId>,
+    /// The `next_cursor` of the previous page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+    /// Entries per page, 1 to 100. The default is 100.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(minimum = 1, maximum = 100)]
+    pub limit: Option<u32>,
+}
+
+/// Videos that get a place in a collection.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewPlaces {
+    /// The videos, in order. Those that are not in the collection yet become shortcuts.
+    #[schema(min_items = 1, max_items = 1000)]
+    pub ids: Vec<VideoId>,
+    /// They go before this video. Without one, they go to the end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before: Option<VideoId>,
+}
+
+/// The result of adding shortcuts.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Placed {
+    /// The shortcuts that the caller will not see in the collection, because their videos are unlisted.
+    pub hidden: Vec<VideoId>,
+}
+
+/// A request with a guest link of a collection.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct GuestRequest {
+    /// The password, if the link needs one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(format = Password)]
+    pub password: Option<String>,
+    /// The `next_cursor` of the previous page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
+/// A collection that was opened with a guest link, with up to 100 of its videos. They play without an account.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct SharedCollection {
+    /// The collection.
+    pub collection: Collection,
+    /// The videos, in order.
+    pub items: Vec<Video>,
+    /// Pass this value as `cursor` to get the next page. Null on the last page.
+    #[schema(required)]
+    pub next_cursor: Option<String>,
+    /// The name of the person who created the link. Null if it is unknown.
+    #[schema(required)]
+    pub shared_by: Option<String>,
+    /// The time at which the link expires. Null if it never does.
+    #[schema(required)]
+    pub link_expires_at: Option<Timestamp>,
+}

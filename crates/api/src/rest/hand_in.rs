@@ -1,0 +1,89 @@
+//! The REST types of hand-in links, through which people upload into a collection with or without an account.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::LinkId;
+
+/// Paths of the API for hand-in links.
+pub mod route {
+    /// List or create the hand-in links of a collection.
+    pub const LINKS: &str = "/api/v1/collections/{id}/hand-in-links";
+    /// One hand-in link.
+    pub const LINK: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}";
+    /// Open a hand-in link.
+    pub const OPEN_LINK: &str = "/api/v1/hand-in-links/{token}";
+}
+
+/// The header with the token of a hand-in link. Every request of the resumable upload has it.
+pub const HAND_IN_TOKEN: &str = "hand-in-token";
+/// Maximum number of hand-in links per collection.
+pub const HAND_IN_LINKS_MAX: usize = 10;
+
+/// A hand-in link.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct HandInLink {
+    /// The id of the link, which is not secret.
+    pub id: LinkId,
+    /// The name, such as the assignment.
+    #[schema(required)]
+    pub name: Option<String>,
+    /// The address of the page for uploading.
+    #[schema(example = "https://videos.example.com/hand-in/4f2c…")]
+    pub url: String,
+    /// The time at which the link ends.
+    pub expires_at: Timestamp,
+    /// The maximum size of all files, in bytes.
+    pub quota_bytes: u64,
+    /// The size of the files that have arrived or are arriving, in bytes. Deleted videos do not count.
+    pub used_bytes: u64,
+    /// The time at which the link was created.
+    pub created_at: Timestamp,
+}
+
+/// A new hand-in link.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewHandInLink {
+    /// A name of at most 64 characters. Everybody who opens the link sees it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub name: Option<String>,
+    /// The time at which the link ends. The default is in 14 days.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<Timestamp>,
+    /// The maximum size of all files, in bytes. The default is 20 GB.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1)]
+    pub quota_bytes: Option<u64>,
+}
+
+/// A hand-in link, as the people who upload see it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct OpenHandInLink {
+    /// The title of the collection.
+    pub title: String,
+    /// The name of the link.
+    #[schema(required)]
+    pub name: Option<String>,
+    /// The name of the person who gets the videos. Null if it is unknown.
+    #[schema(required)]
+    pub owner: Option<String>,
+    /// The time at which the link ends. Uploads have to be complete by then.
+    pub expires_at: Timestamp,
+    /// The size of the largest file that still fits, in bytes.
+    pub bytes_left: u64,
+}
+
+/// The origin of a handed-in video.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct HandedIn {
+    /// The name of the sender. Null if they gave none.
+    #[schema(required)]
+    pub from: Option<String>,
+    /// True if the sender was signed in. Otherwise, they have typed the name.
+    pub was_signed_in: bool,
+    /// While this is false, only the owner, the editors of its home and administrators can watch the video.
+    pub released: bool,
+}

@@ -1,0 +1,121 @@
+//! The records of a collection.
+//!
+//! Every decision about one of its videos reads the collection's record. So the long lists of videos have a record of
+//! their own.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use triton_api::{
+    CollectionId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
+    rest::{collection::CollectionOrder, video::Visibility},
+};
+
+use super::{LinkRecord, VideoAccess};
+
+/// The record of a collection. The videos name their home in their own records.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
+pub struct CollectionRecord {
+    /// The version of this shape.
+    pub v: u32,
+    pub id: CollectionId,
+    pub title: String,
+    pub description: String,
+    pub order: CollectionOrder,
+    pub visibility: Visibility,
+    /// The owner, the audience while it is private, and the access epoch.
+    pub access: VideoAccess,
+    /// The people who may manage it and its videos, if they have the role for that.
+    pub editors: People,
+    /// The guest links.
+    pub links: Vec<LinkRecord>,
+    pub hand_in_links: Vec<LinkRecord>,
+    pub created_at: Timestamp,
+    /// Fields of newer versions.
+    #[serde(skip)]
+    pub rest: UnknownFields,
+}
+
+keeps_unknown_fields!(CollectionRecord);
+
+impl CollectionRecord {
+    /// A private collection without a title.
+    pub fn new(id: CollectionId, owner: Option<UserId>) -> Self {
+        Self {
+            v: 1,
+            id,
+            title: String::new(),
+            description: String::new(),
+            order: CollectionOrder::default(),
+            visibility: Visibility::Private,
+            access: VideoAccess { owner, ..VideoAccess::default() },
+            editors: People::default(),
+            links: Vec::new(),
+            hand_in_links: Vec::new(),
+            created_at: Timestamp::now(),
+            rest: UnknownFields::new(),
+        }
+    }
+
+    /// The collection with the saved videos of a person. Only its entries are stored.
+    pub fn saved_by(person: UserId) -> Self {
+        let new = Self::new(CollectionId::saved_by(person), Some(person));
+        Self { title: "Saved".to_owned(), created_at: Timestamp::UNIX_EPOCH, ..new }
+    }
+
+    /// The person whose saved videos these are. `None` for other collections.
+    pub fn saver(&self) -> Option<UserId> {
+        self.access.owner.filter(|owner| CollectionId::saved_by(*owner) == self.id)
+    }
+}
+
+/// Some people and groups.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct People {
+    pub users: Vec<UserId>,
+    pub groups: Vec<String>,
+}
+
+impl People {
+    /// The people and groups with whom something is shared.
+    pub fn of(access: &VideoAccess) -> Self {
+        Self { users: access.users.clone(), groups: access.groups.clone() }
+    }
+
+    /// Returns true if all these people and groups are among the others.
+    pub fn are_among(&self, others: &Self) -> bool {
+        self.users.iter().all(|user| others.users.contains(user))
+            && self.groups.iter().all(|group| others.groups.contains(group))
+    }
+}
+
+/// The order and the shortcuts of a collection, or the saved videos and the pins of a person.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EntriesRecord {
+    /// The version of this shape.
+    pub v: u32,
+    /// The manual order. Videos that were uploaded since its last change are missing, and come after the others. Videos
+    /// that have left the collection may still be here.
+    pub order: Vec<VideoId>,
+    /// The videos that the collection lists, although it is not their home.
+    pub shortcuts: Vec<VideoId>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pinned: Vec<CollectionId>,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    pub rest: UnknownFields,
+}
+
+impl Default for EntriesRecord {
+    fn default() -> Self {
+        Self { v: 1, order: Vec::new(), shortcuts: Vec::new(), pinned: Vec::new(), rest: UnknownFields::new() }
+    }
+}
+
+/// Finds the collection of a guest link or a hand-in link. Its key contains the hash of the link's token.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CollectionLinkTarget {
+    /// The version of this shape.
+    pub v: u32,
+    pub collection_id: CollectionId,
+}

@@ -1,0 +1,159 @@
+//! Queries over collections and their videos.
+
+use std::collections::HashMap;
+
+use jiff::Timestamp;
+use sqlx::{QueryBuilder, Row as _};
+use triton_api::{CollectionId, Language, LinkId, VideoId, rest::collection::CollectionOrder};
+
+use super::{
+    ids, json_list,
+    list_viewer::{Candidates, ListViewer},
+};
+use crate::{
+    journal::RecordKey,
+    records::{CollectionRecord, EntriesRecord, VideoRecord, folded_tag},
+    store::{
+        During, Store, StoreError, Stored, VideoPosition, projection::DELETED, title_order, video_queries::match_text,
+    },
+};
+
+/// The filter of a list of collections. They are sorted by title.
+#[derive(Debug, Clone, Default)]
+pub struct CollectionListing {
+    pub viewer: ListViewer,
+    /// Only collections that the viewer owns or edits.
+    pub mine: bool,
+    /// Words that the title contains.
+    pub search: String,
+    /// The language whose alphabet decides the order.
+    pub language: Option<Language>,
+    /// The position after which the page starts.
+    pub after: Option<VideoPosition>,
+    pub limit: usize,
+}
+
+/// The filter of the list of a collection's videos.
+#[derive(Debug, Clone, Default)]
+pub struct EntryListing {
+    /// Somebody who may watch the collection. Their own rights decide about shortcuts and withheld videos.
+    pub viewer: ListViewer,
+    pub search: Option<String>,
+    pub tag: Option<String>,
+    /// The language whose alphabet decides the order of titles.
+    pub language: Option<Language>,
+}
+
+/// The facts about a video from which the figures of its collection follow.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Deserialize)]
+pub struct ListedVideo {
+    pub id: VideoId,
+    title: String,
+    recorded_ms: i64,
+    /// `None` until it plays.
+    pub duration_ms: Option<u64>,
+    pub is_unreleased: bool,
+    pub downloads_off: bool,
+}
+
+impl Store {
+    /// One collection.
+    pub async fn collection(&self, id: CollectionId) -> Result<Option<Stored<CollectionRecord>>, StoreError> {
+        self.get(&RecordKey::collection(id)).await
+    }
+
+    /// The home of a video. A collection that was deleted, or that this version cannot read, grants nothing.
+    pub async fn home_of(&self, video: &VideoRecord) -> Result<Option<CollectionRecord>, StoreError> {
+        let Some(id) = video.collection else { return Ok(None) };
+        match self.collection(id).await {
+            Err(StoreError::Decode { .. }) => Ok(None),
+            found => Ok(found?.map(|home| home.value)),
+        }
+    }
+
+    /// The positions of a page of collections. Their keys are titles.
+    pub async fn collections(&self, listing: &CollectionListing) -> Result<Vec<VideoPosition>, StoreError> {
+        let mut query = QueryBuilder::new("SELECT json_group_array(json_array(title, id)) FROM collections");
+        if listing.viewer != ListViewer::Administrator {
+            let can_edit = matches!(listing.viewer, ListViewer::Person { can_edit: true, .. });
+            let roles = [(!listing.mine).then_some("finder"), can_edit.then_some("editor")];
+            query.push(" WHERE id IN (SELECT collection FROM collection_shares WHERE principal IN (SELECT value FROM json_each(");
+            query.push_bind(listing.viewer.principals()).push(")) AND role IN (SELECT value FROM json_each(");
+            query.push_bind(json_list(roles.into_iter().flatten())).push(")))");
+        }
+        let all: Vec<(String, String)> = self.json_rows(query, "listing collections").await?;
+        let search = folded_tag(&listing.search);
+        let matches = |title: &str| search.is_empty() || search.split(' ').all(|word| folded_tag(title).contains(word));
+        let all = all.into_iter().filter(|(title, _)| matches(title)).map(|(key, id)| VideoPosition { key, id });
+        Ok(title_order::page(all.collect(), listing.language.as_ref(), listing.after.as_ref(), listing.limit))
+    }
+
+    /// All videos that somebody finds in a collection, in its order.
+    pub async fn collection_videos(
+        &self,
+        collection: &CollectionRecord,
+        entries: &EntriesRecord,
+        listing: &EntryListing,
+    ) -> Result<Vec<ListedVideo>, StoreError> {
+        let id = collection.id.to_string();
+        let mut query = QueryBuilder::new(
+            "SELECT json_group_array(json_array(v.id, v.title_key, v.recorded_ms, v.duration_ms,
+                                               json(iif(v.is_unreleased, 'true', 'false')),
+                                               json(iif(v.downloads_off, 'true', 'false'))))
+             FROM (SELECT row_id FROM videos WHERE collection = ",
+        );
+        query
+            .push_bind(id.clone())
+            .push(" UNION SELECT row_id FROM json_each(")
+            .push_bind(json_list(&entries.shortcuts));
+        query.push(
+            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value) entry CROSS JOIN videos v USING (row_id)",
+        );
+        query.push(" WHERE v.state <> ").push_bind(DELETED).push(" AND ((+v.collection = ").push_bind(id);
+        query.push(" AND v.listed_from_ms <= ").push_bind(Timestamp::now().as_millisecond()).push(") OR (TRUE");
+        listing.viewer.restrict(&mut query, Candidates::Few);
+        query.push("))");
+        if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {
+            return Ok(Vec::new());
+        }
+        let mut videos: Vec<ListedVideo> = self.json_rows(query, "listing the videos of a collection").await?;
+        // Ids grow with the time of the upload. The other orders keep this one among equal videos.
+        videos.sort_unstable_by_key(|video| video.id);
+        match collection.order {
+            CollectionOrder::Manual => {
+                let places: HashMap<VideoId, usize> = entries.order.iter().copied().zip(0..).collect();
+                videos.sort_by_cached_key(|video| places.get(&video.id).copied().unwrap_or(usize::MAX));
+            }
+            CollectionOrder::Title => {
+                let collator = title_order::collator(listing.language.as_ref());
+                videos.sort_by(|a, b| collator.compare(&a.title, &b.title));
+            }
+            CollectionOrder::Date => videos.sort_by_key(|video| video.recorded_ms),
+        }
+        Ok(videos)
+    }
+
+    /// All videos whose home is this collection, including deleted ones that can be restored, in the order of their uploads.
+    pub async fn videos_at_home_in(&self, id: CollectionId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT id FROM videos WHERE collection = ?").bind(id.to_string());
+        let mut videos: Vec<VideoId> = ids(&query.fetch_all(&self.readers).await.during("listing a collection")?);
+        videos.sort_unstable();
+        Ok(videos)
+    }
+
+    /// The videos of a collection with share links that nobody has ended.
+    pub async fn videos_with_links_in(&self, id: CollectionId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT id FROM videos WHERE has_links AND collection = ?").bind(id.to_string());
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for share links")?))
+    }
+
+    /// The size of the files that have arrived or are arriving through a hand-in link, in bytes.
+    pub async fn handed_in_bytes(&self, link: LinkId) -> Result<u64, StoreError> {
+        let query = sqlx::query(
+            "SELECT ifnull(sum(r.value ->> '$.hand_in.len_bytes'), 0) FROM videos v JOIN records r ON r.key = v.record_key
+             WHERE v.hand_in_link = ? AND +v.state <> ?",
+        );
+        let row = query.bind(link.to_string()).bind(DELETED).fetch_one(&self.readers).await;
+        Ok(row.during("adding up the sizes of handed-in videos")?.get::<i64, _>(0).unsigned_abs())
+    }
+}

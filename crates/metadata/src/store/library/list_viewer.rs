@@ -1,0 +1,137 @@
+//! The SQL conditions for the videos that somebody finds in lists.
+
+use jiff::Timestamp;
+use sqlx::{QueryBuilder, Sqlite};
+use triton_api::{UserId, VideoId};
+
+use super::{
+    audience_rows::{EVERYBODY, PEOPLE, principals},
+    json_list,
+};
+
+/// The person who asks for a list of videos.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub enum ListViewer {
+    /// Everybody: public videos, and those in public collections.
+    #[default]
+    Public,
+    /// A person who is signed in: also internal videos and collections, and private ones that are shared with the person.
+    Person {
+        /// The person.
+        id: UserId,
+        /// The groups of the person.
+        groups: Vec<String>,
+        /// Also list the unlisted and private videos that the person owns, or whose home the person edits.
+        own: bool,
+        /// Also list other people's videos that are being uploaded, have failed or are withheld.
+        is_admin: bool,
+        /// True if the person's role permits editing collections.
+        can_edit: bool,
+    },
+    /// A person who asks only for their own videos.
+    Owner(UserId),
+    /// An administrator who asks for all videos.
+    Administrator,
+    /// Exactly these videos. The caller has decided who may see them.
+    Chosen(Vec<VideoId>),
+}
+
+/// The number of videos for which a query evaluates the condition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::store) enum Candidates {
+    /// SQLite looks up the shares of each video.
+    Few,
+    /// SQLite first collects everything that is shared with the person.
+    Many,
+}
+
+impl ListViewer {
+    /// Adds the condition to a query over `videos v`, so that SQLite applies it before it counts and sorts. It lists only
+    /// what `may` in `crates/accounts/src/permission.rs` permits, and less: unlisted videos, and those that are reached
+    /// only through an unlisted home, appear only for the people in charge of them.
+    pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {
+        let now_ms = Timestamp::now().as_millisecond();
+        let mut condition = Condition { query, candidates, principals: self.principals() };
+        // The plus signs keep SQLite from collecting and sorting the videos of each visibility. It is faster to read
+        // them in the order of the list.
+        match self {
+            Self::Public => {
+                condition.query.push(" AND v.listed_from_ms <= ").push_bind(now_ms);
+                condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND ");
+                condition.home_has_role("finder").push("))");
+            }
+            Self::Person { id, own, is_admin, can_edit, .. } => {
+                condition
+                    .query
+                    .push(" AND (((+v.visibility IN ('public', 'internal') OR (+v.visibility = 'private' AND (");
+                condition.home_has_role("finder").push(" OR ");
+                condition.is_shared().push(")))");
+                if !is_admin {
+                    condition.query.push(" AND (v.listed_from_ms <= ").push_bind(now_ms).push(" OR ");
+                    condition.is_in_charge(*id, *can_edit).push(")");
+                }
+                condition.query.push(")");
+                if *own {
+                    condition.query.push(" OR ");
+                    condition.is_in_charge(*id, *can_edit);
+                }
+                condition.query.push(")");
+            }
+            Self::Owner(id) => {
+                condition.query.push(" AND v.owner = ").push_bind(id.to_string());
+            }
+            Self::Administrator => {}
+            Self::Chosen(ids) => {
+                condition
+                    .query
+                    .push(" AND +v.id IN (SELECT value FROM json_each(")
+                    .push_bind(json_list(ids))
+                    .push("))");
+            }
+        }
+    }
+
+    /// All names that stand for the person in the tables of shares, as a JSON array.
+    pub(super) fn principals(&self) -> String {
+        match self {
+            Self::Person { id, groups, .. } => {
+                json_list(principals(&[*id], groups).chain([EVERYBODY, PEOPLE].map(str::to_owned)))
+            }
+            _ => json_list([EVERYBODY]),
+        }
+    }
+}
+
+struct Condition<'a> {
+    query: &'a mut QueryBuilder<Sqlite>,
+    candidates: Candidates,
+    principals: String,
+}
+
+impl Condition<'_> {
+    fn is_in_charge(&mut self, id: UserId, can_edit: bool) -> &mut QueryBuilder<Sqlite> {
+        self.query.push("+v.owner = ").push_bind(id.to_string());
+        if can_edit {
+            self.query.push(" OR ");
+            self.home_has_role("editor");
+        }
+        self.query
+    }
+
+    fn home_has_role(&mut self, role: &str) -> &mut QueryBuilder<Sqlite> {
+        self.has_row("v.collection", "collection", &format!("collection_shares s WHERE s.role = '{role}' AND"))
+    }
+
+    fn is_shared(&mut self) -> &mut QueryBuilder<Sqlite> {
+        self.has_row("v.row_id", "video", "video_shares s WHERE")
+    }
+
+    /// True if `rows` has `value` in `column` for one of the person's principals.
+    fn has_row(&mut self, value: &str, column: &str, rows: &str) -> &mut QueryBuilder<Sqlite> {
+        match self.candidates {
+            Candidates::Few => self.query.push(format_args!("EXISTS (SELECT 1 FROM {rows} s.{column} = {value} AND +")),
+            Candidates::Many => self.query.push(format_args!("+{value} IN (SELECT s.{column} FROM {rows} ")),
+        };
+        self.query.push("s.principal IN (SELECT value FROM json_each(").push_bind(self.principals.clone()).push(")))")
+    }
+}

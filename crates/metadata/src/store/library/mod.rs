@@ -1,0 +1,18 @@
+//! Collections, tags, and the tables that tell who finds a video in lists.
+
+pub(super) mod audience_rows;
+pub(super) mod collection_queries;
+pub(super) mod list_viewer;
+mod owner_queries;
+
+use sqlx::{Row as _, sqlite::SqliteRow};
+
+/// A JSON array of texts, for `json_each`.
+pub(super) fn json_list(values: impl IntoIterator<Item = impl ToString>) -> String {
+    values.into_iter().map(|value| value.to_string()).collect::<serde_json::Value>().to_string()
+}
+
+/// The ids in the first column.
+fn ids<T: std::str::FromStr>(rows: &[SqliteRow]) -> Vec<T> {
+    rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect()
+}

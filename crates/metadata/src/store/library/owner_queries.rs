@@ -1,0 +1,88 @@
+//! Queries about what belongs to a person or a group, and about equal files.
+
+use sqlx::{QueryBuilder, Row as _};
+use triton_api::{
+    CollectionId, UserId, VideoId,
+    rest::library::{OwnVideos, TagCount},
+};
+
+use super::{
+    ids,
+    list_viewer::{Candidates, ListViewer},
+};
+use crate::{
+    journal::RecordKey,
+    store::{During, Store, StoreError, projection::DELETED},
+};
+
+/// The number of tags in the figures of a person's videos.
+const SUMMARY_TAGS_MAX: u32 = 200;
+
+impl Store {
+    /// The figures and the most used tags of the videos in a list.
+    pub async fn summary(&self, viewer: &ListViewer) -> Result<OwnVideos, StoreError> {
+        let select = |columns: &str| {
+            let mut query = QueryBuilder::new(format!("SELECT {columns} WHERE +v.state <> "));
+            query.push_bind(DELETED);
+            viewer.restrict(&mut query, Candidates::Many);
+            query
+        };
+        let mut figures = select(
+            "count(*), ifnull(sum(original_bytes), 0), count(*) FILTER (WHERE state IN ('queued', 'processing')),
+             count(*) FILTER (WHERE state = 'failed') FROM videos v",
+        );
+        let row = figures.build().fetch_one(&self.readers).await.during("counting videos")?;
+        let [count, original_bytes, processing, failed] = [0, 1, 2, 3].map(|at| row.get::<i64, _>(at).unsigned_abs());
+        let mut tags = select("min(t.name), count(*) FROM videos v JOIN video_tags t ON t.video = v.row_id");
+        tags.push(" GROUP BY +t.folded ORDER BY 2 DESC, 1 LIMIT ").push_bind(SUMMARY_TAGS_MAX);
+        let tags = tags.build().fetch_all(&self.readers).await.during("counting tags")?;
+        let tags = tags.iter().map(|row| TagCount { name: row.get(0), count: row.get::<i64, _>(1).unsigned_abs() });
+        Ok(OwnVideos { count, original_bytes, processing, failed, tags: tags.collect() })
+    }
+
+    /// The listed videos whose complete original has this size, the newest first, at most `limit`.
+    pub async fn videos_of_size(
+        &self,
+        bytes: u64,
+        viewer: &ListViewer,
+        limit: u32,
+    ) -> Result<Vec<VideoId>, StoreError> {
+        let mut query = QueryBuilder::new("SELECT v.id FROM videos v WHERE v.original_bytes = ");
+        query.push_bind(i64::try_from(bytes).unwrap_or(i64::MAX));
+        query.push(" AND +v.state NOT IN ('uploading', ").push_bind(DELETED).push(")");
+        viewer.restrict(&mut query, Candidates::Few);
+        query.push(" ORDER BY +v.created_ms DESC LIMIT ").push_bind(limit);
+        Ok(ids(&query.build().fetch_all(&self.readers).await.during("looking for videos of the same size")?))
+    }
+
+    /// The videos with share links that a person has created and nobody has ended.
+    pub async fn videos_with_links_of(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT v.id FROM videos v INDEXED BY videos_with_links CROSS JOIN records r ON r.key = v.record_key
+             WHERE v.has_links AND EXISTS (SELECT 1 FROM json_each(r.value, '$.links') link
+                                           WHERE link.value ->> 'created_by' = ? AND link.value ->> 'ended_at' IS NULL)",
+        );
+        Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for share links")?))
+    }
+
+    /// The collections with guest links or hand-in links that a person has created.
+    pub async fn collections_with_links_of(&self, user: UserId) -> Result<Vec<CollectionId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT c.id FROM collections c CROSS JOIN records r ON r.key = 'collection/' || c.id
+             WHERE EXISTS (SELECT 1 FROM json_each(r.value, '$.links') WHERE value ->> 'created_by' = ?1)
+                OR EXISTS (SELECT 1 FROM json_each(r.value, '$.hand_in_links') WHERE value ->> 'created_by' = ?1)",
+        );
+        Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for guest links")?))
+    }
+
+    /// The videos and collections that name a group in their audience or among their editors, at most `limit`.
+    pub async fn records_shared_with(&self, group: &str, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
+        let query = sqlx::query(
+            "SELECT v.record_key FROM video_shares s JOIN videos v ON v.row_id = s.video WHERE s.principal = 'g:' || ?1
+             UNION ALL SELECT DISTINCT 'collection/' || collection FROM collection_shares WHERE principal = 'g:' || ?1
+             LIMIT ?2",
+        );
+        let rows = query.bind(group).bind(limit).fetch_all(&self.readers).await.during("looking for shares")?;
+        Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+}

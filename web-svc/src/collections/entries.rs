@@ -1,0 +1,156 @@
+//! The videos in a collection: their order and the shortcuts. Also a person's saved videos and pins.
+
+use std::collections::HashSet;
+
+use triton_accounts::{Identity, list_viewer};
+use triton_api::{
+    CollectionId, ProblemType, UserId, VideoId,
+    rest::collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionRecord, EntriesRecord},
+    store::{EntryListing, ListedVideo, StoreError},
+};
+
+use crate::{app::App, uploads::UploadError};
+
+/// The videos that a caller finds in a collection that they may watch, in its order.
+pub(crate) async fn listed(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    filter: EntryListing,
+) -> Result<Vec<ListedVideo>, StoreError> {
+    let (entries, _) = read(app, &key(collection)).await?;
+    app.store
+        .collection_videos(collection, &entries, &EntryListing { viewer: list_viewer(caller, true), ..filter })
+        .await
+}
+
+/// The saved videos and the pins of a person.
+pub(crate) async fn saved_by(app: &App, person: UserId) -> Result<EntriesRecord, StoreError> {
+    Ok(read(app, &RecordKey::saved(person)).await?.0)
+}
+
+/// Checks that more videos fit into a collection.
+pub(crate) async fn check_room(app: &App, collection: &CollectionRecord, more: usize) -> Result<(), UploadError> {
+    if more == 0 { Ok(()) } else { check_count(current(app, collection).await?.0.order.len() + more) }
+}
+
+/// Adds to a change that videos have come home to the end of a collection.
+pub(crate) async fn with_moved_in(
+    app: &App,
+    collection: &CollectionRecord,
+    videos: &[VideoId],
+    change: Change,
+) -> Result<Change, ApiError> {
+    let (mut entries, expect) = current(app, collection).await?;
+    entries.shortcuts.retain(|id| !videos.contains(id));
+    entries.order.retain(|id| !videos.contains(id));
+    entries.order.extend(videos);
+    Ok(change.put(key(collection), expect, &entries)?)
+}
+
+/// Puts videos before another one, or at the end. Those that are not in the collection yet become shortcuts.
+pub(crate) async fn place(
+    app: &App,
+    collection: &CollectionRecord,
+    videos: &[VideoId],
+    before: Option<VideoId>,
+) -> Result<(), ApiError> {
+    let placed: HashSet<&VideoId> = videos.iter().collect();
+    change(app, collection, |EntriesRecord { order, shortcuts, .. }| {
+        let present: HashSet<VideoId> = order.iter().copied().collect();
+        shortcuts.extend(videos.iter().filter(|id| !present.contains(id)));
+        order.retain(|id| !placed.contains(id));
+        let absent = || ApiError::new(ProblemType::Unprocessable, "`before` must be another video of the collection.");
+        let at =
+            before.map_or(Some(order.len()), |before| order.iter().position(|id| *id == before)).ok_or_else(absent)?;
+        order.splice(at..at, videos.iter().copied());
+        if order.len() > present.len() {
+            check_count(order.len())?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+/// Removes a shortcut. A video at home in the collection stays.
+pub(crate) async fn remove_shortcut(app: &App, collection: &CollectionRecord, video: VideoId) -> Result<(), ApiError> {
+    change(app, collection, |EntriesRecord { order, shortcuts, .. }| {
+        if !shortcuts.contains(&video) && order.contains(&video) {
+            let detail =
+                "The collection is the home of this video. Set the video's `collection` to null to take it out.";
+            return Err(ApiError::new(ProblemType::Conflict, detail));
+        }
+        shortcuts.retain(|id| *id != video);
+        order.retain(|id| *id != video);
+        Ok(())
+    })
+    .await
+}
+
+/// Changes a person's pins to those that are kept, followed by `added`.
+pub(crate) async fn set_pins(
+    app: &App,
+    person: UserId,
+    is_kept: impl Fn(CollectionId) -> bool,
+    added: Option<CollectionId>,
+) -> Result<(), ApiError> {
+    change(app, &CollectionRecord::saved_by(person), |EntriesRecord { pinned, .. }| {
+        pinned.retain(|id| is_kept(*id));
+        pinned.extend(added.filter(|id| !pinned.contains(id)));
+        let detail = format!("You can pin at most {PINS_MAX} collections. Unpin one first.");
+        if pinned.len() > PINS_MAX { Err(ApiError::new(ProblemType::Conflict, detail)) } else { Ok(()) }
+    })
+    .await
+}
+
+fn check_count(videos: usize) -> Result<(), UploadError> {
+    let detail = format!("A collection has room for {COLLECTION_VIDEOS_MAX} videos. Use another one.");
+    if videos > COLLECTION_VIDEOS_MAX { Err(UploadError::Refused(ProblemType::Conflict, detail)) } else { Ok(()) }
+}
+
+async fn change(
+    app: &App,
+    collection: &CollectionRecord,
+    edit: impl Fn(&mut EntriesRecord) -> Result<(), ApiError>,
+) -> Result<(), ApiError> {
+    decide(&*app.journal, || async {
+        let mut change = Change::new();
+        // Otherwise, the entries could outlive their collection.
+        if collection.saver().is_none() {
+            let revision = super::find(app, collection.id).await?.revision;
+            change = change.require(RecordKey::collection(collection.id), Expect::At(revision));
+        }
+        let (mut entries, expect) = current(app, collection).await?;
+        edit(&mut entries)?;
+        Ok(((), Some(change.put(key(collection), expect, &entries)?)))
+    })
+    .await
+}
+
+/// The entries with exactly the videos that the collection has now. Deleted ones keep their place while they can be restored.
+async fn current(app: &App, collection: &CollectionRecord) -> Result<(EntriesRecord, Expect), StoreError> {
+    let (mut entries, expect) = read(app, &key(collection)).await?;
+    let at_home = app.store.videos_at_home_in(collection.id).await?;
+    let mut present = app.store.existing_videos(&entries.shortcuts).await?;
+    entries.shortcuts.retain(|id| present.contains(id) && at_home.binary_search(id).is_err());
+    present.extend(&at_home);
+    entries.order = entries.order.into_iter().chain(at_home).filter(|id| present.remove(id)).collect();
+    Ok((entries, expect))
+}
+
+async fn read(app: &App, key: &RecordKey) -> Result<(EntriesRecord, Expect), StoreError> {
+    let stored = app.store.get::<EntriesRecord>(key).await?;
+    Ok(stored.map_or_else(
+        || (EntriesRecord::default(), Expect::Absent),
+        |stored| (stored.value, Expect::At(stored.revision)),
+    ))
+}
+
+fn key(collection: &CollectionRecord) -> RecordKey {
+    collection.saver().map_or_else(|| RecordKey::entries(collection.id), RecordKey::saved)
+}

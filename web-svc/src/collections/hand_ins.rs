@@ -1,0 +1,71 @@
+//! Hand-in links: people upload into a collection with them, and can do nothing else.
+
+use jiff::{SignedDuration, Timestamp};
+use triton_accounts::Identity;
+use triton_api::{
+    CollectionId, ProblemType,
+    rest::{feature::Feature, hand_in::NewHandInLink, share::NewShareLink},
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect},
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord},
+    store::StoreError,
+};
+
+use super::guest_links::{LinkKind, link_key};
+use crate::{app::App, uploads::UploadError, videos::share_links::new_link};
+
+const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
+const QUOTA_BYTES_DEFAULT: u64 = 20_000_000_000;
+
+/// A hand-in link that works.
+#[derive(Debug, Clone)]
+pub(crate) struct OpenLink {
+    pub(crate) collection: CollectionRecord,
+    pub(crate) link: LinkRecord,
+}
+
+pub(crate) async fn create(
+    app: &App,
+    caller: &Identity,
+    id: CollectionId,
+    new: NewHandInLink,
+) -> Result<LinkRecord, ApiError> {
+    app.membership.require(Feature::WithheldVideos)?;
+    if new.quota_bytes == Some(0) {
+        return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
+    }
+    let expires_at = Some(new.expires_at.unwrap_or_else(|| Timestamp::now() + OPEN_FOR_DEFAULT));
+    let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
+    let link = LinkRecord { quota_bytes: Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT)), ..link };
+    LinkKind::HandIn.add(app, caller, id, &link).await?;
+    Ok(link)
+}
+
+pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
+    let (collection, link) = LinkKind::HandIn.open(app, token).await?;
+    Ok(OpenLink { collection, link })
+}
+
+impl OpenLink {
+    /// The size of the largest file that fits into the link's quota, and into that of the collection's owner.
+    pub(crate) async fn bytes_left(&self, app: &App) -> Result<u64, StoreError> {
+        let of_link =
+            self.link.quota_bytes.unwrap_or_default().saturating_sub(app.store.handed_in_bytes(self.link.id).await?);
+        let of_owner = match self.collection.access.owner {
+            Some(owner) => app.accounts.quota_left_for_upload(owner, None).await?,
+            None => None,
+        };
+        Ok(of_link.min(of_owner.unwrap_or(u64::MAX)).min(app.upload_bytes_max))
+    }
+
+    /// Makes a change conflict with every other upload that the link begins from now on. So two web services never give
+    /// away the same bytes of its quota.
+    pub(crate) async fn with_reservation(&self, app: &App, change: Change) -> Result<Change, UploadError> {
+        let key = link_key(&self.link.token);
+        let ended = || UploadError::Refused(ProblemType::NotFound, "This link has ended.".to_owned());
+        let target = app.store.get::<CollectionLinkTarget>(&key).await?.ok_or_else(ended)?;
+        Ok(change.put(key, Expect::At(target.revision), &target.value)?)
+    }
+}

@@ -1,0 +1,142 @@
+//! Creates, changes and deletes collections.
+//!
+//! The videos name their home, and the collection's record has its audience and its links. So one commit changes who may
+//! watch all of them.
+
+pub(crate) mod collection_view;
+pub(crate) mod entries;
+pub(crate) mod guest_links;
+pub(crate) mod hand_ins;
+pub(crate) mod people;
+
+use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
+use triton_api::{CollectionId, rest::collection::CollectionPatch};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionRecord, People, Title},
+    store::Stored,
+};
+
+use crate::{
+    access::{no_collection, require_on_collection},
+    app::App,
+    uploads::UploadError,
+};
+
+pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
+    app.store.collection(id).await?.ok_or_else(|| no_collection(id))
+}
+
+/// Creates a collection that belongs to the caller.
+pub(crate) async fn create(
+    app: &App,
+    caller: &Identity,
+    details: &CollectionPatch,
+) -> Result<CollectionRecord, ApiError> {
+    let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id());
+    let (collection, changes) = patched(app, caller, &empty, details).await?;
+    app.journal.commit(Change::new().put(RecordKey::collection(collection.id), Expect::Absent, &collection)?).await?;
+    app.accounts.note(caller, changes).await;
+    Ok(collection)
+}
+
+pub(crate) async fn edit(
+    app: &App,
+    caller: &Identity,
+    id: CollectionId,
+    patch: &CollectionPatch,
+) -> Result<CollectionRecord, ApiError> {
+    let (collection, changes) = decide(&*app.journal, || async {
+        let Stored { value: before, revision } = find(app, id).await?;
+        require_on_collection(caller, Action::Manage, &before)?;
+        let (collection, changes) = patched(app, caller, &before, patch).await?;
+        let change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
+        Ok::<_, ApiError>(((collection, changes), Some(change)))
+    })
+    .await?;
+    app.accounts.note(caller, changes).await;
+    if patch.editors.is_some() || patch.owner.is_some() {
+        app.accounts.end_unentitled_links_in(id).await?;
+    }
+    Ok(collection)
+}
+
+/// Deletes a collection with its links. Its videos keep only their own audience.
+pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
+    decide(&*app.journal, || async {
+        let Stored { value: collection, revision } = find(app, id).await?;
+        require_on_collection(caller, Action::Own, &collection)?;
+        let links =
+            collection.links.iter().chain(&collection.hand_in_links).map(|link| guest_links::link_key(&link.token));
+        let change = Change::new().delete(RecordKey::collection(id), Expect::At(revision));
+        let change =
+            links.chain([RecordKey::entries(id)]).fold(change, |change, key| change.delete(key, Expect::Anything));
+        Ok::<_, ApiError>(((), Some(change)))
+    })
+    .await?;
+    app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
+    app.accounts.end_unentitled_links_in(id).await
+}
+
+/// The changed collection, and the changes that administrators can look up.
+async fn patched(
+    app: &App,
+    caller: &Identity,
+    before: &CollectionRecord,
+    patch: &CollectionPatch,
+) -> Result<(CollectionRecord, Vec<NotedChange>), ApiError> {
+    let mut after = with_details(before, patch)?;
+    let former_audience = people::existing(app, People::of(&before.access)).await?;
+    let former_editors = people::existing(app, before.editors.clone()).await?;
+    let audience = match &patch.shared_with {
+        Some(names) => people::look_up(app, names, &before.access.groups).await?,
+        None => former_audience.clone(),
+    };
+    after.editors = match &patch.editors {
+        Some(names) => people::look_up_editors(app, names, &before.editors).await?,
+        None => former_editors.clone(),
+    };
+    if let Some(name) = &patch.owner {
+        require_on_collection(caller, Action::Own, before)?;
+        after.access.owner = Some(people::creator(app, name).await?);
+    }
+    let mut changes = Vec::new();
+    if after.visibility != before.visibility || audience != former_audience {
+        let detail = Some(AuditDetail::new(&after.visibility));
+        changes.push(NotedChange { detail, ..noted("collection-audience-changed", after.id) });
+    }
+    if after.editors != former_editors {
+        require_on_collection(caller, Action::Own, before)?;
+        changes.push(noted("collection-editors-changed", after.id));
+    }
+    let has_new_owner = after.access.owner != before.access.owner;
+    if has_new_owner {
+        let detail = patch.owner.as_ref().map(AuditDetail::new);
+        changes.push(NotedChange { person: after.access.owner, detail, ..noted("owner-changed", after.id) });
+    }
+    let is_narrower = people::is_narrowed((before.visibility, &former_audience), (after.visibility, &audience));
+    if is_narrower || has_new_owner || !former_editors.are_among(&after.editors) {
+        after.access.epoch += 1;
+    }
+    (after.access.users, after.access.groups) = (audience.users, audience.groups);
+    Ok((after, changes))
+}
+
+fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<CollectionRecord, UploadError> {
+    let mut after = before.clone();
+    if let Some(title) = &patch.title {
+        after.title = Title::parse(title)?.into_string();
+    }
+    if let Some(description) = &patch.description {
+        Title::check_description(description)?;
+        after.description.clone_from(description);
+    }
+    after.order = patch.order.unwrap_or(after.order);
+    after.visibility = patch.visibility.unwrap_or(after.visibility);
+    Ok(after)
+}
+
+fn noted(event: &'static str, id: CollectionId) -> NotedChange {
+    NotedChange { collection: Some(id), ..NotedChange::of_access(event) }
+}

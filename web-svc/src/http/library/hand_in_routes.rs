@@ -1,0 +1,124 @@
+//! The API for hand-in links. The files arrive as resumable uploads.
+
+use axum::{extract::State, response::IntoResponse};
+use http::{HeaderMap, StatusCode, header::LOCATION};
+use jiff::Timestamp;
+use triton_api::{
+    CollectionId, LinkId, Page, Problem,
+    rest::hand_in::{HandInLink, NewHandInLink, OpenHandInLink, route},
+};
+use triton_http::{
+    ApiError,
+    public_url::page_address,
+    request::extract::{Json, Path},
+};
+use triton_metadata::records::LinkRecord;
+
+use crate::{
+    access::{AuthorizedCollection, Manage},
+    app::App,
+    collections::{guest_links::LinkKind, hand_ins},
+    http::share_links::LinkPath,
+};
+
+async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
+    Ok(HandInLink {
+        id: link.id,
+        name: link.name.clone(),
+        url: page_address(app.public_url.as_deref(), headers, &format!("/hand-in/{}", link.token)),
+        expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
+        quota_bytes: link.quota_bytes.unwrap_or_default(),
+        used_bytes: app.store.handed_in_bytes(link.id).await?,
+        created_at: link.created_at,
+    })
+}
+
+/// List the hand-in links of a collection.
+///
+/// Ended and expired links are not included.
+#[utoipa::path(
+    get, path = route::LINKS, tag = "collections", operation_id = "listHandInLinks", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    responses(
+        (status = 200, description = "The links, oldest first.", body = Page<HandInLink>),
+        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn list(
+    State(app): State<App>,
+    AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
+    headers: HeaderMap,
+) -> Result<Json<Page<HandInLink>>, ApiError> {
+    let mut items = Vec::new();
+    for link in &collection.hand_in_links {
+        if link.is_live(Timestamp::now()) {
+            items.push(view(&app, &headers, link).await?);
+        }
+    }
+    Ok(Json(Page { items, next_cursor: None }))
+}
+
+/// Create a hand-in link.
+///
+/// Everybody who has the link can upload into the collection, and nothing else. The videos belong to the collection's owner.
+/// Only the owner and the editors see them until one of them sets `released`.
+#[utoipa::path(
+    post, path = route::LINKS, tag = "collections", operation_id = "createHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    request_body = NewHandInLink,
+    responses(
+        (status = 201, description = "The new link.", body = HandInLink,
+         headers(("location" = String, description = "The path of the link."))),
+        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The collection has too many hand-in links, or a service is too old for them.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The name, the end or the quota is not allowed.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn create(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    headers: HeaderMap,
+    Json(new): Json<NewHandInLink>,
+) -> Result<impl IntoResponse, ApiError> {
+    let link = hand_ins::create(&app, &caller, collection.id, new).await?;
+    let location = route::LINK.replace("{id}", &collection.id.to_string()).replace("{link_id}", &link.id.to_string());
+    Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, &link).await?)))
+}
+
+/// End a hand-in link.
+///
+/// The videos that have arrived stay.
+#[utoipa::path(
+    delete, path = route::LINK, tag = "collections", operation_id = "deleteHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
+    responses(
+        (status = 204, description = "The link has ended."),
+        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn delete(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+) -> Result<StatusCode, ApiError> {
+    LinkKind::HandIn.set_ended(&app, &caller, collection.id, link_id, true).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Open a hand-in link.
+///
+/// To hand in a file, send a resumable upload whose requests have the token in the header `Hand-In-Token`.
+#[utoipa::path(
+    get, path = route::OPEN_LINK, tag = "collections", operation_id = "openHandInLink",
+    params(("token" = String, Path, description = "The last part of the link's address.")),
+    responses(
+        (status = 200, description = "The link.", body = OpenHandInLink),
+        (status = 404, description = "The link does not exist or has ended.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn open(State(app): State<App>, Path(token): Path<String>) -> Result<Json<OpenHandInLink>, ApiError> {
+    let open = hand_ins::open(&app, &token).await?;
+    let owner = match open.collection.access.owner {
+        Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
+        None => None,
+    };
+    let (bytes_left, expires_at) = (open.bytes_left(&app).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
+    Ok(Json(OpenHandInLink { title: open.collection.title, name: open.link.name, owner, expires_at, bytes_left }))
+}

@@ -1,0 +1,38 @@
+//! The routes for collections, and for many videos at once.
+
+mod collection_routes;
+mod entry_routes;
+mod feed;
+mod guest_link_routes;
+mod hand_in_routes;
+mod selection_routes;
+mod zip_routes;
+mod zip_stream;
+
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::app::App;
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(collection_routes::list, collection_routes::create))
+        .routes(routes!(collection_routes::show, collection_routes::edit, collection_routes::delete))
+        .routes(routes!(collection_routes::saved))
+        .routes(routes!(collection_routes::pin, collection_routes::unpin))
+        .routes(routes!(entry_routes::list, entry_routes::place))
+        .routes(routes!(entry_routes::remove))
+        .routes(routes!(feed::feed))
+        .routes(routes!(guest_link_routes::list, guest_link_routes::create))
+        .routes(routes!(guest_link_routes::delete))
+        .routes(routes!(guest_link_routes::restore))
+        .routes(routes!(guest_link_routes::open))
+        .routes(routes!(hand_in_routes::list, hand_in_routes::create))
+        .routes(routes!(hand_in_routes::delete))
+        .routes(routes!(hand_in_routes::open))
+        .routes(routes!(selection_routes::edit))
+        .routes(routes!(selection_routes::own_videos))
+        .routes(routes!(selection_routes::find_file))
+        .routes(routes!(selection_routes::duplicates_of))
+        .routes(routes!(zip_routes::of_collection))
+        .routes(routes!(zip_routes::of_selection))
+}
