@@ -16,7 +16,10 @@
   import { prepareCode, prepareVideo } from './watch/prepare';
 
   /** Pages from which people open videos. */
-  const LISTS: Route['page'][] = ['home', 'videos', 'search', 'history'];
+  const LISTS: Route['page'][] = ['home', 'videos', 'search', 'history', 'collection', 'saved'];
+
+  /** Pages that stay in full screen when the next video changes their address. */
+  const PLAYS_ON: Route['page'][] = ['watch', 'guest-collection'];
 
   /** The page in the document. It stays until the code of the next one has arrived. */
   let shown: { route: Route; path: string; Page: Component<Route> } | null = $state.raw(null);
@@ -36,7 +39,7 @@
       shown = { route, path: location.pathname, Page: Page as Component<Route> };
       await tick();
       navigation.shown(main);
-      if (route.page !== 'watch' && document.fullscreenElement) void document.exitFullscreen();
+      if (!PLAYS_ON.includes(route.page) && document.fullscreenElement) void document.exitFullscreen();
       if (LISTS.includes(route.page)) prepareCode();
     } catch (error) {
       if (!shown) failure = error;

@@ -24,8 +24,11 @@ export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promi
   if (query.before) params.set('before', query.before);
   if (query.limit) params.set('limit', String(query.limit));
   if (query.sort) params.set('sort', query.sort);
+  if (query.state) params.set('state', query.state);
+  if (query.visibility) params.set('visibility', query.visibility);
   if (query.all) params.set('all', 'true');
   if (query.mine) params.set('mine', 'true');
+  if (query.tag) params.set('tag', query.tag);
   if (query.deleted) params.set('deleted', 'true');
   const suffix = params.size > 0 ? `?${params}` : '';
   try {
@@ -45,8 +48,10 @@ export interface TaggedVideo {
   tag: string | null;
 }
 
-export async function getVideo(id: string, signal?: AbortSignal): Promise<TaggedVideo> {
-  return tagged(await request(videoUrl(id), { signal }));
+/** `collection` is the one through which the person came. */
+export async function getVideo(id: string, signal?: AbortSignal, collection?: string): Promise<TaggedVideo> {
+  const suffix = collection ? `?${new URLSearchParams({ collection })}` : '';
+  return tagged(await request(videoUrl(id) + suffix, { signal }));
 }
 
 /** Changes the state that the tag stands for; fails with status 412 where there is another one by now. */
@@ -65,7 +70,8 @@ export function whenVideoChanges(listener: (video: Video) => void): void {
   changeListeners.push(listener);
 }
 
-function announce(video: Video): void {
+/** Tells the listeners of `whenVideoChanges` about a change. */
+export function announce(video: Video): void {
   for (const listener of changeListeners) listener(video);
 }
 
@@ -117,8 +123,8 @@ export function uploadUrl(id: string): string {
 }
 
 /** Deletes an upload, or the video that it has become. Works while the page is being closed. */
-export async function deleteUpload(id: string): Promise<void> {
-  await request(uploadUrl(id), { method: 'DELETE', headers: UPLOAD_PROTOCOL, keepalive: true });
+export async function deleteUpload(id: string, headers: Record<string, string> = {}): Promise<void> {
+  await request(uploadUrl(id), { method: 'DELETE', headers: { ...UPLOAD_PROTOCOL, ...headers }, keepalive: true });
 }
 
 /** Cancels an upload. If it has become a video meanwhile, the video goes to the trash. */

@@ -3,40 +3,48 @@
 import { api, bodyOf } from './operations';
 import { formatDate } from '../lib/format';
 import { explain, RequestFailed, tooManyTries, type Explanation } from './problem';
-import { embedLinkPath, embedPath } from '../lib/route';
+import { embedCollectionPath, embedLinkPath, embedPath } from '../lib/route';
 import { m } from '../paraglide/messages';
 import type { components } from './schema';
 import type { Video, Visibility } from './video';
 
 type Schemas = components['schemas'];
 
-/** Lets people without an account watch one video. */
+/** Lets people without an account watch one video or collection. */
 export type ShareLink = Schemas['ShareLink'];
 export type NewShareLink = Schemas['NewShareLink'];
 /** A video as a guest sees it. */
 export type SharedVideo = Schemas['SharedVideo'];
+/** A collection and one page of its videos, as a guest sees them. */
+export type SharedCollection = Schemas['SharedCollection'];
 
 const DAY_MS = 86_400_000;
 
-export async function listShareLinks(videoId: string): Promise<ShareLink[]> {
-  return (await bodyOf(api.GET('/api/v1/videos/{id}/links', { params: { path: { id: videoId } } }))).items;
+/** The requests for the guest links of one video or collection. */
+export interface LinkRequests {
+  list(): Promise<{ items: ShareLink[] }>;
+  add(link: NewShareLink): Promise<ShareLink>;
+  end(linkId: string): Promise<unknown>;
+  /** Undoes the end of a link: the same address works again. */
+  restore(linkId: string): Promise<ShareLink>;
 }
 
-export function addShareLink(videoId: string, link: NewShareLink): Promise<ShareLink> {
-  return bodyOf(api.POST('/api/v1/videos/{id}/links', { params: { path: { id: videoId } }, body: link }));
-}
-
-export async function endShareLink(videoId: string, linkId: string): Promise<void> {
-  await api.DELETE('/api/v1/videos/{id}/links/{link_id}', { params: { path: { id: videoId, link_id: linkId } } });
-}
-
-/** Undoes the end of a link: the same address works again. */
-export function restoreShareLink(videoId: string, linkId: string): Promise<ShareLink> {
-  return bodyOf(api.POST('/api/v1/videos/{id}/links/{link_id}/restore', { params: { path: { id: videoId, link_id: linkId } } }));
+export function linkRequests(of: 'videos' | 'collections', id: string): LinkRequests {
+  const links = `/api/v1/${of}/{id}/links` as const;
+  return {
+    list: () => bodyOf(api.GET(links, { params: { path: { id } } })),
+    add: (link) => bodyOf(api.POST(links, { params: { path: { id } }, body: link })),
+    end: (link_id) => api.DELETE(`${links}/{link_id}`, { params: { path: { id, link_id } } }),
+    restore: (link_id) => bodyOf(api.POST(`${links}/{link_id}/restore`, { params: { path: { id, link_id } } })),
+  };
 }
 
 export function openShareLink(token: string, password: string | null, signal?: AbortSignal): Promise<SharedVideo> {
   return bodyOf(api.POST('/api/v1/links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal }));
+}
+
+export function openCollectionLink(token: string, password: string | null, cursor: string | undefined, signal?: AbortSignal): Promise<SharedCollection> {
+  return bodyOf(api.POST('/api/v1/collection-links/{token}', { params: { path: { token } }, body: { password: password || undefined, cursor }, signal }));
 }
 
 export function explainLinkPassword(error: unknown): Explanation {
@@ -73,8 +81,18 @@ export function isOpenToAll(visibility: Visibility): boolean {
 export function embedCode(origin: string, video: Pick<Video, 'id' | 'title' | 'width' | 'height'>, token?: string): string {
   const src = origin + (token ? embedLinkPath(token) : embedPath(video.id));
   const shape = video.width && video.height ? `${video.width}/${video.height}` : '16/9';
+  return frameCode(src, video.title, shape);
+}
+
+/** HTML that plays the videos of a collection on another website. With a token, it uses that guest link. */
+export function collectionEmbedCode(origin: string, collection: { id: string; title: string }, token?: string): string {
+  // The bar below the player needs some height, too.
+  return frameCode(origin + embedCollectionPath(collection.id, token), collection.title, '16/10');
+}
+
+function frameCode(src: string, title: string, shape: string): string {
   const style = `width: 100%; aspect-ratio: ${shape}; border: 0`;
-  return `<iframe src="${src}" title="${escapeAttribute(video.title)}" style="${style}" allow="autoplay; fullscreen; picture-in-picture"></iframe>`;
+  return `<iframe src="${src}" title="${escapeAttribute(title)}" style="${style}" allow="autoplay; fullscreen; picture-in-picture"></iframe>`;
 }
 
 function escapeAttribute(text: string): string {

@@ -26,6 +26,11 @@ export function thumbnailUrl(playback: Playback | null | undefined): string | nu
   return playback?.poster ? `${playback.poster}&small=true` : null;
 }
 
+/** The time of the recording, or else of the upload. */
+export function dateOf(video: Pick<Video, 'recorded_at' | 'created_at'>): string {
+  return video.recorded_at ?? video.created_at;
+}
+
 /** True while the server still works on the video, so that its state will change by itself. */
 export function isActive(video: Video): boolean {
   return video.state === 'uploading' || video.state === 'queued' || video.state === 'processing';

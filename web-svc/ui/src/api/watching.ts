@@ -13,13 +13,18 @@ export type Sentence = Schemas['Sentence'];
 type PageQuery = paths['/api/v1/history']['get']['parameters']['query'];
 type SearchQuery = paths['/api/v1/search']['get']['parameters']['query'];
 
-/** The list of begun videos may wait this long for a position that is being saved. */
+/** Lists may wait this long for a position that is being saved. */
 const SAVE_WAIT_MS = 1_000;
 let saving: Promise<unknown> = Promise.resolve();
 
+/** Waits until the server knows the position in the video that somebody has just left. */
+export function positionSaved(): Promise<unknown> {
+  return Promise.race([saving, new Promise((resolve) => setTimeout(resolve, SAVE_WAIT_MS))]);
+}
+
 /** Videos that the person has begun and not finished, including the one just left. */
 export async function listContinue(query: PageQuery, signal?: AbortSignal): Promise<Schemas['Page_WatchedVideo']> {
-  await Promise.race([saving, new Promise((resolve) => setTimeout(resolve, SAVE_WAIT_MS))]);
+  await positionSaved();
   return bodyOf(api.GET('/api/v1/continue', { params: { query }, signal }));
 }
 

@@ -27,12 +27,14 @@
   }
 
   select {
+    max-width: 16rem;
     height: 100%;
     padding: 0 2rem 0 0.75rem;
     border: 0;
     border-radius: inherit;
     appearance: none;
     background: transparent;
+    text-overflow: ellipsis;
     field-sizing: content;
   }
 

@@ -1,14 +1,14 @@
 <script lang="ts">
-  import { EllipsisVertical, Link, Lock } from 'lucide';
-  import { audienceName } from '../api/audiences';
-  import type { Video } from '../api/video';
-  import { formatAgo, formatDate, formatList, speakDuration } from '../lib/format';
+  import { CornerUpRight, EllipsisVertical } from 'lucide';
+  import { dateOf, type Video } from '../api/video';
+  import { formatDate, formatVideoDate, speakDuration } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
-  import { whoCanOpen } from '../sharing/share-video';
+  import { withheldUntil } from '../sharing/reach';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
+  import CardAudience from './CardAudience.svelte';
   import StoryboardPreview from './StoryboardPreview.svelte';
   import Thumbnail from './Thumbnail.svelte';
 
@@ -22,21 +22,20 @@
     entries?: MenuEntry[];
     /** True for the first card of a page: its picture loads before the others. */
     urgent?: boolean;
+    /** The collection whose page shows the card. */
+    collection?: { id: string; is_saved: boolean };
   }
-  const { video, position_ms = null, level = 3, entries = [], urgent = false }: Props = $props();
+  const { video, position_ms = null, level = 3, entries = [], urgent = false, collection }: Props = $props();
 
   const title = $derived(video.title || m.shell_untitled());
-  // Only for videos that fewer people can find than the page that shows them.
-  const hidden = $derived({ private: Lock, unlisted: Link, internal: null, public: null }[video.visibility]);
-  const chosen = $derived.by(() => {
-    if (video.visibility !== 'private' || !video.shared_with) return '';
-    return formatList([...video.shared_with.groups, ...video.shared_with.users]) || m.home_not_shared();
-  });
+  const isAtHome = $derived(collection?.id === video.collection);
+  // A handed-in video belongs to the collection's owner, but people look for its sender.
+  const person = $derived(video.hand_in?.from ?? (session.open || isAtHome ? null : video.owner));
   let hovered = $state(false);
 </script>
 
 <li class="card" data-video={video.id} onpointerenter={() => (hovered = true)} onpointerleave={() => (hovered = false)}>
-  <a class="card-link" href={watchPath(video.id)}>
+  <a class="card-link" href={watchPath(video.id, 0, undefined, collection?.id)}>
     <span class="picture">
       <Thumbnail {video} {position_ms} {urgent} />
       {#if hovered && video.playback?.storyboard}<StoryboardPreview storyboard={video.playback.storyboard} />{/if}
@@ -45,14 +44,13 @@
     <span class="visually-hidden">{speakDuration(video.duration_ms)}</span>
   </a>
   <p class="card-meta">
-    {#if hidden}
-      <span class={['audience', { chosen }]} title={whoCanOpen(video)}>
-        <Icon icon={hidden} />
-        {#if chosen}{chosen}{:else}<span class="visually-hidden">{audienceName(video.visibility)}</span>{/if}
-      </span>
+    {#if collection && !collection.is_saved && !isAtHome}
+      <span class="audience" title={m.collections_shortcut()}><Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span></span>
     {/if}
-    {#if video.owner && !session.open}<span class="owner">{video.owner}</span>{/if}
-    <time datetime={video.created_at} title={formatDate(video.created_at)}>{formatAgo(video.created_at)}</time>
+    <CardAudience shared={video} {isAtHome} />
+    {#if person}<span class="owner">{person}</span>{/if}
+    <!-- A scheduled video shows the day on which it appears instead. -->
+    {#if !withheldUntil(video)}<time datetime={dateOf(video)} title={formatDate(dateOf(video))}>{formatVideoDate(video)}</time>{/if}
   </p>
   {#if entries.length > 0}
     <div class="more"><Menu label={m.shell_more_about({ title })} {entries}><Icon icon={EllipsisVertical} /></Menu></div>

@@ -67,7 +67,8 @@ export class PagedList<T> {
     this.items = this.items.map((item) => (this.#idOf(item) === id ? edit(item) : item));
   }
 
-  protected close(): void {
+  /** Stops all requests. */
+  close(): void {
     this.#abort.abort();
     this.loading = false;
   }

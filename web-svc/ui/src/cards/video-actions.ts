@@ -1,12 +1,14 @@
 /** Actions in the menus of video cards. Those that remove a card take effect at once and can be undone. */
 
-import { Link, Pencil, Share2, Trash2 } from 'lucide';
+import { Bookmark, Link, ListPlus, Pencil, Share2, Trash2 } from 'lucide';
 import { flushSync } from 'svelte';
 import { cancelUpload, deleteVideo, restoreVideo } from '../api/client';
 import { explain } from '../api/problem';
 import type { Video } from '../api/video';
 import type { MenuEntry } from '../components/Menu.svelte';
+import { loadOrExplain } from '../lib/load-code';
 import { editPath } from '../lib/route';
+import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 import { copyLink, shareVideo } from '../sharing/share-video';
@@ -17,15 +19,22 @@ export interface CardList {
   remove(id: string): () => void;
   /** Shows a changed video in place of the old one. */
   replace(video: Video): void;
+  /** The collection whose videos it lists. */
+  collection?: { id: string; is_saved: boolean } | null;
 }
 
 /** `others` are actions that only this list has. */
 export function videoEntries(video: Video, cardList: CardList, others: MenuEntry[] = []): MenuEntry[] {
-  const share = (): void => void shareVideo(video.id, { onChange: (changed) => cardList.replace(changed) });
+  const onChange = (changed: Video): void => cardList.replace(changed);
+  const share = (): void => void shareVideo(video.id, { onChange, collection: cardList.collection?.id });
   const entries: MenuEntry[] = [
     { label: m.home_share(), icon: Share2, onSelect: share },
     { label: m.home_copy_link(), icon: Link, onSelect: () => void copyLink(video, share) },
   ];
+  if (session.user && !cardList.collection?.is_saved) {
+    entries.push({ label: m.collections_save(), icon: Bookmark, onSelect: () => void loadCollecting().then((code) => code?.saveVideo(video)) });
+  }
+  if (session.mayUpload) entries.push(collectEntry(video, onChange));
   if (video.can_manage) {
     const { id } = video;
     const title = video.title || m.shell_untitled();
@@ -38,6 +47,16 @@ export function videoEntries(video: Video, cardList: CardList, others: MenuEntry
     return [...entries, ...others, 'line', { label: m.home_delete(), icon: Trash2, onSelect: onDelete, danger: true }];
   }
   return [...entries, ...others];
+}
+
+/** Opens the dialog that moves a video into a collection, or adds a shortcut. */
+export function collectEntry(video: Video, onChange: (video: Video) => void): MenuEntry {
+  return { label: m.collections_add(), icon: ListPlus, onSelect: () => void loadCollecting().then((code) => code?.addToCollection(video, onChange)) };
+}
+
+/** The home page has no room for this code. */
+export function loadCollecting(): Promise<typeof import('../collections/collect-video') | null> {
+  return loadOrExplain(() => import('../collections/collect-video'));
 }
 
 /**

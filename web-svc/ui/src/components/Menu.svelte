@@ -10,7 +10,7 @@
 
   /** A link, an action, or a choice between a few values. */
   export type MenuEntry =
-    | { label: string; icon?: IconNode; href: string }
+    | { label: string; icon?: IconNode; href: string; download?: boolean }
     | { label: string; hint?: string; icon?: IconNode; onSelect(): void; danger?: boolean }
     | { heading: string; value: string; choices: MenuChoice[]; onChoose(value: string): void }
     | 'line';

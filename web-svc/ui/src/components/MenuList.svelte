@@ -74,7 +74,7 @@
         {:else if 'href' in entry}
           <DropdownMenu.Item>
             {#snippet child({ props })}
-              <a {...props} class="menu-item" href={entry.href}>{#if entry.icon}<Icon icon={entry.icon} />{/if}{entry.label}</a>
+              <a {...props} class="menu-item" href={entry.href} download={entry.download ? '' : undefined}>{#if entry.icon}<Icon icon={entry.icon} />{/if}{entry.label}</a>
             {/snippet}
           </DropdownMenu.Item>
         {:else}

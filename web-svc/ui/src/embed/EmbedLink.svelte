@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import Frame from './Frame.svelte';
-  import { GuestVideo } from '../guest/guest-video.svelte';
+  import { GuestVideo } from '../guest/guest-video';
   import LinkPassword from '../guest/LinkPassword.svelte';
   import { guestPath } from '../lib/route';
   import { m } from '../paraglide/messages';
@@ -30,7 +30,7 @@
 {#if guest.locked}
   <main><LinkPassword {guest} /></main>
 {:else}
-  <Frame video={guest.video} {message} page={guestPath(token)} {start_s} {autoplay} onMissing={() => guest.renew()} />
+  <Frame video={guest.content} {message} page={guestPath(token)} {start_s} {autoplay} onMissing={() => guest.renew()} />
 {/if}
 
 <style>

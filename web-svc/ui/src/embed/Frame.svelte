@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { isPlayable, type Video } from '../api/video';
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
@@ -14,8 +15,11 @@
     start_s: number;
     autoplay: boolean;
     onMissing(): Promise<boolean>;
+    onEnded?(): void;
+    /** A bar below the player. */
+    children?: Snippet;
   }
-  const { video, message, page, start_s, autoplay, onMissing }: Props = $props();
+  const { video, message, page, start_s, autoplay, onMissing, onEnded, children }: Props = $props();
 </script>
 
 <svelte:head><title>{video?.title || site.current.name}</title></svelte:head>
@@ -24,12 +28,13 @@
   {#if message}
     <p>{message}</p>
   {:else if video && isPlayable(video) && video.playback}
-    <LazyPlayer {video} playback={video.playback} {start_s} {autoplay} embeddedFrom={page} {onMissing} />
+    {#key video.id}<LazyPlayer {video} playback={video.playback} {start_s} {autoplay} embeddedFrom={page} {onMissing} {onEnded} />{/key}
   {:else if video?.state === 'failed'}
     <p>{m.guest_embed_failed()}</p>
   {:else if video}
     <p>{m.guest_embed_soon()}</p>
   {/if}
+  {@render children?.()}
 </main>
 
 <style>
@@ -42,6 +47,8 @@
   main {
     position: fixed;
     inset: 0;
+    display: grid;
+    grid-template: minmax(0, 1fr) auto / minmax(0, 1fr);
     background: #000;
     color: var(--media-text);
   }

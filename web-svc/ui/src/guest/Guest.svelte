@@ -1,15 +1,10 @@
 <script lang="ts">
-  import { Download, Link2Off, RotateCw } from 'lucide';
-  import { onMount } from 'svelte';
+  import { Download } from 'lucide';
   import { isPlayable } from '../api/video';
   import Clamp from '../components/Clamp.svelte';
-  import EmptyState from '../components/EmptyState.svelte';
   import Icon from '../components/Icon.svelte';
-  import Notice from '../components/Notice.svelte';
   import { formatDate } from '../lib/format';
   import { followRenewed } from '../lib/navigation.svelte';
-  import { loginPath } from '../lib/route';
-  import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
@@ -17,8 +12,8 @@
   import Description from '../watch/Description.svelte';
   import Pending from '../watch/Pending.svelte';
   import Progress from '../watch/Progress.svelte';
-  import { GuestVideo } from './guest-video.svelte';
-  import LinkPassword from './LinkPassword.svelte';
+  import { GuestVideo } from './guest-video';
+  import LinkGate from './LinkGate.svelte';
 
   interface Props {
     token: string;
@@ -30,35 +25,14 @@
   // svelte-ignore state_referenced_locally
   const guest = new GuestVideo(token);
   const player = new PlayerState();
-  const video = $derived(guest.video);
-
-  onMount(() => {
-    void guest.load();
-    return () => guest.close();
-  });
+  const video = $derived(guest.content);
 </script>
 
 <svelte:head>
   <title>{video ? pageTitle(video.title || m.shell_untitled()) : site.current.name}</title>
-  <meta name="robots" content="noindex" />
 </svelte:head>
 
-{#if guest.ended}
-  <EmptyState title={m.guest_ended()} icon={Link2Off}>
-    <p>{session.signedOut ? m.guest_ended_signed_out() : m.guest_ended_hint()}</p>
-    {#if session.signedOut}
-      <a class="button primary" href={loginPath()}>{m.shell_sign_in()}</a>
-    {:else}
-      <a class="button primary" href="/">{m.shell_go_home()}</a>
-    {/if}
-  </EmptyState>
-{:else if guest.locked}
-  <LinkPassword {guest} />
-{:else if guest.error}
-  <Notice error={guest.error}>
-    <button class="button" type="button" onclick={() => void guest.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
-  </Notice>
-{:else}
+<LinkGate {guest}>
   <div class="guest">
     {#if !video}
       <div class="ghost" role="status"><span class="visually-hidden">{m.guest_loading()}</span></div>
@@ -86,7 +60,7 @@
       {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
     {/if}
   </div>
-{/if}
+</LinkGate>
 
 <style>
   .guest {

@@ -7,12 +7,13 @@
   import picture from '../entrance/pictures/sea-blurred.webp';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
-  import type { GuestVideo } from './guest-video.svelte';
+  import type { GuestLink } from './guest-link.svelte';
 
   interface Props {
-    guest: GuestVideo;
+    guest: GuestLink<unknown>;
+    title?: string;
   }
-  const { guest }: Props = $props();
+  const { guest, title = m.guest_locked() }: Props = $props();
 
   const attempt = new Attempt();
   let password = $state('');
@@ -29,7 +30,7 @@
   <img src={picture} alt="" />
   <form onsubmit={submit} {@attach focusFirstEmpty}>
     <div>
-      <h1>{m.guest_locked()}</h1>
+      <h1>{title}</h1>
       <p class="muted">{m.guest_locked_hint()}</p>
     </div>
     <PasswordField label={m.account_password()} {problem} bind:value={password} />

@@ -41,6 +41,9 @@
     },
   };
 
+  /** The home page is useful without this row. */
+  const loadCollections = () => import('../collections/CollectionRow.svelte').catch(() => null);
+
   function begunEntries(seen: SeenVideo): MenuEntry[] {
     return videoEntries(seen.video, cardList, [{ label: m.home_forget(), icon: History, onSelect: () => lists?.forget(seen) }]);
   }
@@ -84,6 +87,9 @@
     </ul>
     {#if lists.newest.nextCursor}<a class="button all" href="/videos">{m.home_all_videos()}</a>{/if}
   </section>
+  {#await loadCollections() then row}
+    {#if row}<row.default />{/if}
+  {/await}
 {/if}
 
 <style>

@@ -77,15 +77,17 @@
           <p class="card-meta">{m.home_trash_left({ count: daysLeft(video) })}</p>
           <div class="buttons">
             <button class="button" type="button" aria-label={m.home_restore_named({ title })} onclick={() => restore(video)}>{m.home_restore()}</button>
-            <button
-              class="icon-button"
-              type="button"
-              aria-label={m.home_delete_for_good_named({ title })}
-              title={m.home_delete_for_good()}
-              onclick={() => ask(video)}
-            >
-              <Icon icon={Trash2} />
-            </button>
+            {#if video.can_own}
+              <button
+                class="icon-button"
+                type="button"
+                aria-label={m.home_delete_for_good_named({ title })}
+                title={m.home_delete_for_good()}
+                onclick={() => ask(video)}
+              >
+                <Icon icon={Trash2} />
+              </button>
+            {/if}
           </div>
         </li>
       {/each}

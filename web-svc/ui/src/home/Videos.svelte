@@ -1,10 +1,13 @@
 <script lang="ts">
+  import { Tag } from 'lucide';
   import { untrack } from 'svelte';
+  import type { Video } from '../api/video';
   import ChoiceChip from '../cards/ChoiceChip.svelte';
   import LoadMore from '../cards/LoadMore.svelte';
   import SkeletonCards from '../cards/SkeletonCards.svelte';
   import { videoEntries } from '../cards/video-actions';
   import VideoCard from '../cards/VideoCard.svelte';
+  import EmptyState from '../components/EmptyState.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { videosPath, type VideoFilters } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -13,12 +16,13 @@
   import { begunPositions } from '../watch/resume';
   import NoVideos from './NoVideos.svelte';
   import { VideoList } from './video-list.svelte';
+  import { groupByMonth } from './video-months';
 
-  const { sort, mine }: VideoFilters = $props();
+  const { sort, mine, tag }: VideoFilters = $props();
 
   // The list depends on the person, so it waits for the session.
   const all = $derived(session.user !== null);
-  const list = $derived(session.settled ? navigation.keep(`videos ${all} ${videosPath({ sort, mine })}`, () => new VideoList({ all, sort, mine })) : null);
+  const list = $derived(session.settled ? navigation.keep(`videos ${all} ${videosPath({ sort, mine, tag })}`, () => new VideoList({ all, sort, mine, tag })) : null);
   $effect(() => {
     const opened = list;
     return untrack(() => opened?.open());
@@ -29,6 +33,17 @@
     // The list is useful without them.
     if (session.settled) begunPositions(all).then((positions) => (begun = positions), () => undefined);
   });
+
+  const months = $derived(sort?.startsWith('recorded') ? groupByMonth(list?.items ?? []) : null);
+  /** The tags of the videos that have loaded, by their lower case. The chosen one comes last, so that its spelling wins. */
+  const tags = $derived.by(() => {
+    const names = [...(list?.items.flatMap((video) => video.tags) ?? []), ...(tag ? [tag] : [])];
+    return Object.values(Object.fromEntries(names.map((name) => [name.toLowerCase(), name]))).sort((a, b) => a.localeCompare(b));
+  });
+
+  function choose(changes: VideoFilters): void {
+    navigation.replace(videosPath({ sort, mine, tag, ...changes }));
+  }
 </script>
 
 <svelte:head><title>{pageTitle(m.shell_videos())}</title></svelte:head>
@@ -36,7 +51,10 @@
 <div class="section-head">
   <h1>{m.shell_videos()}</h1>
   {#if session.hasAccount && session.mayUpload}
-    <button class="chip" type="button" aria-pressed={mine ?? false} onclick={() => navigation.replace(videosPath({ sort, mine: !mine }))}>{m.home_mine()}</button>
+    <button class="chip" type="button" aria-pressed={mine ?? false} onclick={() => choose({ mine: !mine })}>{m.home_mine()}</button>
+  {/if}
+  {#if tags.length > 0}
+    <ChoiceChip label={m.home_tag()} value={tag} choices={[{ label: m.home_any_tag() }, ...tags.map((name) => ({ value: name, label: name }))]} onChoose={(chosen) => choose({ tag: chosen })} />
   {/if}
   {#if !list?.empty}
     <ChoiceChip
@@ -45,27 +63,47 @@
       choices={[
         { label: m.home_sort_newest() },
         { value: 'oldest', label: m.home_sort_oldest() },
+        { value: 'recorded', label: m.home_sort_recorded() },
+        { value: 'recorded-oldest', label: m.home_sort_recorded_oldest() },
         { value: 'title', label: m.home_sort_title() },
       ]}
-      onChoose={(chosen) => navigation.replace(videosPath({ sort: chosen, mine }))}
+      onChoose={(chosen) => choose({ sort: chosen })}
     />
   {/if}
 </div>
 
-{#if list?.empty}
+{#snippet cards(videos: Video[], level: 2 | 3)}
+  {#each videos as video (video.id)}
+    <VideoCard {video} position_ms={begun.get(video.id)} {level} entries={list ? videoEntries(video, list) : []} />
+  {/each}
+{/snippet}
+
+{#if list?.empty && tag}
+  <EmptyState title={m.home_no_tagged({ tag })} icon={Tag} level={2}><a class="button" href={videosPath()}>{m.home_all_videos()}</a></EmptyState>
+{:else if list?.empty}
   <NoVideos />
+{:else if months}
+  {#each months as { month, videos } (month)}
+    <section class="section">
+      <div class="section-head"><h2>{month}</h2></div>
+      <ul class="grid">{@render cards(videos, 3)}</ul>
+    </section>
+  {/each}
+  {#if !list || list.loading}<ul class="grid" aria-busy="true"><SkeletonCards count={24} /></ul>{/if}
 {:else}
   <ul class="grid" aria-busy={!list || list.loading}>
-    {#each list?.items ?? [] as video (video.id)}
-      <VideoCard {video} position_ms={begun.get(video.id)} level={2} entries={list ? videoEntries(video, list) : []} />
-    {/each}
+    {@render cards(list?.items ?? [], 2)}
     {#if !list || list.loading}<SkeletonCards count={24} />{/if}
   </ul>
 {/if}
 {#if list}<LoadMore {list} />{/if}
 
 <style>
-  h1 {
-    flex: 1;
+  .section-head {
+    flex-wrap: wrap;
+  }
+
+  .section-head > h1 {
+    flex: 1 0 auto;
   }
 </style>

@@ -1,7 +1,7 @@
 /** A list of videos, which follows those that are being processed. */
 
 import { isAborted, listVideos, type VideoQuery } from '../api/client';
-import { isActive, type Video } from '../api/video';
+import { isActive, type Video, type VideoPage } from '../api/video';
 import { PagedList } from '../cards/paged-list.svelte';
 import { refreshShown } from '../cards/video-pages';
 
@@ -9,13 +9,17 @@ const PAGE_VIDEOS = 24;
 const REFRESH_VIDEOS_MAX = 100;
 const REFRESH_MS = 2_500;
 
+type ListVideos = (query: VideoQuery, signal: AbortSignal) => Promise<VideoPage>;
+
 export class VideoList extends PagedList<Video> {
   readonly #query: VideoQuery;
+  readonly #list: ListVideos;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(query: VideoQuery, pageVideos = PAGE_VIDEOS) {
-    super((cursor, signal) => listVideos({ ...query, cursor, limit: pageVideos }, signal), (video) => video.id);
+  constructor(query: VideoQuery, pageVideos = PAGE_VIDEOS, list: ListVideos = listVideos) {
+    super((cursor, signal) => list({ ...query, cursor, limit: pageVideos }, signal), (video) => video.id);
     this.#query = query;
+    this.#list = list;
   }
 
   /** Loads the list, or refreshes what the back button has brought back. Call the answer when the page goes. */
@@ -34,7 +38,12 @@ export class VideoList extends PagedList<Video> {
     this.change(video.id, () => video);
   }
 
-  protected override close(): void {
+  /** Call this after the processing of a video has begun again. */
+  follow(): void {
+    this.#refreshLater();
+  }
+
+  override close(): void {
     clearTimeout(this.#timer);
     super.close();
   }
@@ -48,7 +57,7 @@ export class VideoList extends PagedList<Video> {
     if (!document.hidden && !this.loading) {
       const { items: shown, signal } = this;
       try {
-        const fresh = await listVideos({ ...this.#query, limit: Math.min(REFRESH_VIDEOS_MAX, shown.length) }, signal);
+        const fresh = await this.#list({ ...this.#query, limit: Math.min(REFRESH_VIDEOS_MAX, shown.length) }, signal);
         // The list may have changed in the meantime. The next round catches up.
         if (shown === this.items) this.items = refreshShown(shown, fresh);
       } catch (error) {

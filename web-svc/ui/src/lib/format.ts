@@ -1,6 +1,6 @@
 /** Numbers, sizes, times and dates as people read them, in the language of the page. */
 
-import { TITLE_CHARS_MAX } from '../api/video';
+import { TITLE_CHARS_MAX, type Video } from '../api/video';
 import { m } from '../paraglide/messages';
 import { getLocale } from '../paraglide/runtime';
 
@@ -24,6 +24,7 @@ function remember<Options extends (string | undefined)[], Formatter>(create: (..
 const unitFormat = remember((locale: string, unit: string, unitDisplay: 'short' | 'long') => new Intl.NumberFormat(locale, { style: 'unit', unit, unitDisplay }));
 const dateFormat = remember((locale: string) => new Intl.DateTimeFormat(locale, { dateStyle: 'long' }));
 const dayFormat = remember((locale: string, year?: 'numeric') => new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short', year }));
+const monthFormat = remember((locale: string) => new Intl.DateTimeFormat(locale, { month: 'long', year: 'numeric' }));
 const agoFormat = remember((locale: string) => new Intl.RelativeTimeFormat(locale, { numeric: 'auto', style: 'short' }));
 
 /** 0:07, 12:34, 1:02:03. */
@@ -171,6 +172,16 @@ export function formatAgo(rfc3339: string, now_ms = Date.now(), locale = regiona
   if (ago_s < DAY_S) return format.format(-Math.round(ago_s / HOUR_S), 'hour');
   // "Yesterday" is the last calendar day, and not 24 hours ago. Once a year, a day has 25 hours.
   return format.format(-Math.max(1, daysBetween(new Date(then_ms), new Date(now_ms))), 'day');
+}
+
+/** The day of the recording, or else the age of the upload. */
+export function formatVideoDate({ recorded_at, created_at }: Pick<Video, 'recorded_at' | 'created_at'>, now_ms = Date.now(), locale = regionalLocale()): string {
+  return recorded_at ? formatDay(new Date(recorded_at), new Date(now_ms), locale) : formatAgo(created_at, now_ms, locale);
+}
+
+/** November 2026. */
+export function formatMonth(rfc3339: string, locale = regionalLocale()): string {
+  return monthFormat(locale).format(new Date(rfc3339));
 }
 
 export function startOfDay(time: Date): Date {

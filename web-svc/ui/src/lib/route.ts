@@ -5,13 +5,22 @@ export type Route =
   | ({ page: 'videos' } & VideoFilters)
   | ({ page: 'search'; q: string } & SearchFilters)
   | { page: 'history' }
-  | { page: 'upload' }
-  | { page: 'watch'; id: string; start_s: number; q?: string }
+  | { page: 'collections' }
+  | { page: 'collection'; id: string; q?: string; share?: boolean }
+  | { page: 'saved'; q?: string }
+  | ({ page: 'studio' } & StudioFilters)
+  | { page: 'upload'; collection?: string }
+  | { page: 'hand-in'; token: string }
+  | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string }
   | { page: 'edit'; id: string }
   | { page: 'guest'; token: string; start_s: number }
   | { page: 'embed'; id: string; start_s: number; autoplay: boolean }
   | { page: 'embed-link'; token: string; start_s: number; autoplay: boolean }
+  | { page: 'guest-collection'; token: string; video?: string }
+  | { page: 'embed-collection'; id: string; autoplay: boolean }
+  | { page: 'embed-collection-link'; token: string; autoplay: boolean }
   | { page: 'invite'; token: string }
+  | { page: 'password'; token: string }
   | { page: 'trash' }
   | { page: 'login'; next: string; problem?: ProviderProblem; invitation?: string }
   | { page: 'setup' }
@@ -22,7 +31,7 @@ export type Route =
   | { page: 'account' }
   | { page: 'unknown' };
 
-const SORTS = ['oldest', 'title'] as const;
+const SORTS = ['oldest', 'title', 'recorded', 'recorded-oldest'] as const;
 /** Without it, the newest videos are first. */
 export type VideoSort = (typeof SORTS)[number];
 
@@ -30,6 +39,20 @@ export interface VideoFilters {
   sort?: VideoSort;
   /** Only the person's own videos. */
   mine?: boolean;
+  tag?: string;
+}
+
+const STUDIO_SORTS = [...SORTS, 'largest'] as const;
+const STUDIO_STATES = ['processing', 'failed'] as const;
+const VISIBILITIES = ['public', 'unlisted', 'internal', 'private'] as const;
+
+/** The filters of the page "My videos". */
+export interface StudioFilters {
+  q?: string;
+  tag?: string;
+  state?: (typeof STUDIO_STATES)[number];
+  visibility?: (typeof VISIBILITIES)[number];
+  sort?: (typeof STUDIO_SORTS)[number];
 }
 
 const PLACES = ['titles', 'spoken'] as const;
@@ -48,7 +71,7 @@ export interface SearchFilters {
 }
 
 /** Pages whose address is their name. */
-type SimplePage = 'history' | 'upload' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
+type SimplePage = 'history' | 'collections' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
 
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
@@ -62,7 +85,20 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/search':
       return { page: 'search', q, place: oneOf(PLACES, query.get('place')), length: oneOf(LENGTHS, query.get('length')), age: oneOf(AGES, query.get('age')) };
     case '/videos':
-      return { page: 'videos', sort: oneOf(SORTS, query.get('sort')), mine: query.get('mine') === 'true' || undefined };
+      return { page: 'videos', sort: oneOf(SORTS, query.get('sort')), mine: query.get('mine') === 'true' || undefined, tag: query.get('tag')?.trim() || undefined };
+    case '/studio':
+      return {
+        page: 'studio',
+        q: q || undefined,
+        tag: query.get('tag')?.trim() || undefined,
+        state: oneOf(STUDIO_STATES, query.get('state')),
+        visibility: oneOf(VISIBILITIES, query.get('visibility')),
+        sort: oneOf(STUDIO_SORTS, query.get('sort')),
+      };
+    case '/saved':
+      return { page: 'saved', q: q || undefined };
+    case '/upload':
+      return { page: 'upload', collection: query.get('collection') || undefined };
     case '/activity':
       return { page: 'activity', person: query.get('person') ?? undefined };
     case '/login':
@@ -73,7 +109,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
         invitation: query.get('invitation') ?? undefined,
       };
     case '/history':
-    case '/upload':
+    case '/collections':
     case '/trash':
     case '/machines':
     case '/people':
@@ -88,15 +124,28 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
 
 /** Addresses that end with an id or a token. */
 function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchParams): Route {
-  const [, folder, encoded = '', action] = /^(\/v|\/s|\/invite|\/embed\/s|\/embed)\/([^/]+)(\/edit)?$/.exec(path) ?? [];
+  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/edit)?$/.exec(path) ?? [];
   const name = decodeId(encoded);
   if (!name || (action && folder !== '/v')) return { page: 'unknown' };
   if (action) return { page: 'edit', id: name };
   const start_s = parseStart(query.get('t') ?? query.get('start') ?? fragment.get('t') ?? fragment.get('start'));
   const autoplay = query.get('autoplay') === '1';
+  const q = query.get('q')?.trim() || undefined;
   switch (folder) {
     case '/v':
-      return { page: 'watch', id: name, start_s, q: query.get('q')?.trim() || undefined };
+      return { page: 'watch', id: name, start_s, q, collection: query.get('c') || undefined };
+    case '/c':
+      return { page: 'collection', id: name, q, share: query.has('share') || undefined };
+    case '/cs':
+      return { page: 'guest-collection', token: name, video: query.get('v') || undefined };
+    case '/hand-in':
+      return { page: 'hand-in', token: name };
+    case '/embed/c':
+      return { page: 'embed-collection', id: name, autoplay };
+    case '/embed/cs':
+      return { page: 'embed-collection-link', token: name, autoplay };
+    case '/password':
+      return { page: 'password', token: name };
     case '/s':
       return { page: 'guest', token: name, start_s };
     case '/embed':
@@ -119,8 +168,12 @@ export function parseStart(text: string | null): number {
   return h * 3600 + m * 60 + s;
 }
 
-export function videosPath({ sort, mine }: VideoFilters = {}): string {
-  return withQuery('/videos', { sort, mine: mine ? 'true' : undefined });
+export function videosPath({ sort, mine, tag }: VideoFilters = {}): string {
+  return withQuery('/videos', { sort, mine: mine ? 'true' : undefined, tag });
+}
+
+export function studioPath(filters: StudioFilters = {}): string {
+  return withQuery('/studio', { ...filters });
 }
 
 /** The list of changes. With `person`, only changes by or about this person. */
@@ -132,9 +185,33 @@ export function searchPath(q: string, filters: SearchFilters = {}): string {
   return withQuery('/search', { q: q || undefined, ...filters });
 }
 
-/** The page of a video, which starts to play at `start_s`. With `q`, it marks these words in the transcript. */
-export function watchPath(id: string, start_s = 0, q?: string): string {
-  return withQuery(`/v/${encodeURIComponent(id)}`, { t: start_s > 0 ? String(Math.floor(start_s)) : undefined, q });
+/** The page of a video, which starts to play at `start_s`. With `q`, it marks these words in the transcript. The next videos come from `collection`. */
+export function watchPath(id: string, start_s = 0, q?: string, collection?: string): string {
+  return withQuery(`/v/${encodeURIComponent(id)}`, { t: start_s > 0 ? String(Math.floor(start_s)) : undefined, q, c: collection });
+}
+
+/** The page of a collection. With `q`, it shows the results of a search in the collection. */
+export function collectionPath(id: string, q?: string): string {
+  return withQuery(`/c/${encodeURIComponent(id)}`, { q: q || undefined });
+}
+
+export function savedPath(q?: string): string {
+  return withQuery('/saved', { q: q || undefined });
+}
+
+/** The upload page. With `collection`, new videos go into it. */
+export function uploadPath(collection?: string): string {
+  return withQuery('/upload', { collection });
+}
+
+/** The page behind a guest link of a collection. It begins with `video`, or else with the first one. */
+export function guestCollectionPath(token: string, video?: string): string {
+  return withQuery(`/cs/${encodeURIComponent(token)}`, { v: video });
+}
+
+/** The player of a collection for other websites. With a token, it uses that guest link. */
+export function embedCollectionPath(id: string, token?: string): string {
+  return token ? `/embed/cs/${encodeURIComponent(token)}` : `/embed/c/${encodeURIComponent(id)}`;
 }
 
 export function editPath(id: string): string {

@@ -25,6 +25,8 @@
     onChapters?: (() => void) | null;
     /** Asks for new media addresses after the server stopped knowing the old ones. Returns false if there are none. */
     onMissing(): Promise<boolean>;
+    /** Runs when the video has played to its end. */
+    onEnded?(): void;
   }
   const {
     video,
@@ -38,6 +40,7 @@
     onTheatre = () => undefined,
     onChapters = null,
     onMissing,
+    onEnded,
   }: Props = $props();
 
   // Most of the page's weight is the player, so it loads while people see the poster.
@@ -51,6 +54,10 @@
   // Addresses change when they expire. The old picture stays.
   const poster = untrack(posterUrl);
   const picture = $derived(poster ?? posterUrl());
+
+  $effect(() => {
+    if (player.ended) untrack(() => onEnded?.());
+  });
 </script>
 
 <div class="stage" class:embedded={embeddedFrom} data-theme="dark" bind:this={stage}>

@@ -7,7 +7,7 @@
   import Icon from '../components/Icon.svelte';
   import Menu from '../components/Menu.svelte';
   import { Attempt } from '../lib/attempt.svelte';
-  import { formatAgo, formatDuration } from '../lib/format';
+  import { formatDuration, formatVideoDate } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
@@ -23,6 +23,8 @@
 
   const SENTENCES_MAX = 100;
   const video = $derived(found.video);
+  const collection = $derived(cardList.collection?.id);
+  const path = $derived(watchPath(video.id, 0, undefined, collection));
   const title = $derived(video.title || m.shell_untitled());
   const loading = new Attempt();
   let all: Sentence[] | null = $state.raw(null);
@@ -34,7 +36,7 @@
   async function unfold(): Promise<void> {
     if (!all) {
       const isLoaded = await loading.run(async () => {
-        const { items } = await searchVideos({ q, video: video.id, sentences: SENTENCES_MAX, limit: 1 });
+        const { items } = await searchVideos({ q, collection, video: video.id, sentences: SENTENCES_MAX, limit: 1 });
         all = items[0]?.sentences ?? found.sentences;
       });
       if (!isLoaded) return;
@@ -52,7 +54,7 @@
   <!-- The title is the same link. -->
   <a
     class="picture"
-    href={watchPath(video.id)}
+    href={path}
     tabindex="-1"
     aria-hidden="true"
     onpointerenter={() => (isHovered = true)}
@@ -65,8 +67,8 @@
     {/if}
   </a>
   <div class="what">
-    <h2><a href={watchPath(video.id)}><Marked text={title} {q} /></a></h2>
-    <p class="muted">{[session.open ? null : video.owner, formatAgo(video.created_at)].filter(Boolean).join(' · ')}</p>
+    <h2><a href={path}><Marked text={title} {q} /></a></h2>
+    <p class="muted">{[session.open ? null : video.owner, formatVideoDate(video)].filter(Boolean).join(' · ')}</p>
     {#if video.description}<p class="muted about"><Marked text={video.description} {q} /></p>{/if}
     <div class="more"><Menu label={m.shell_more_about({ title })} entries={videoEntries(video, cardList)}><Icon icon={EllipsisVertical} /></Menu></div>
   </div>
@@ -74,7 +76,7 @@
     <ul class="sentences" aria-label={m.search_where_said({ title })}>
       {#each sentences as sentence, i (i)}
         <li>
-          <a href={watchPath(video.id, sentence.start_ms / 1000, q)}>
+          <a href={watchPath(video.id, sentence.start_ms / 1000, q, collection)}>
             <span class="number">{formatDuration(Math.floor(sentence.start_ms / 1000) * 1000)}</span>
             <span lang={sentence.language}><Marked text={sentence.text} {q} /></span>
           </a>

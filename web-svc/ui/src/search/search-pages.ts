@@ -1,7 +1,7 @@
 /** Loads the results of a search, with the filters that the server does not have. */
 
 import { listVideos } from '../api/client';
-import type { Video } from '../api/video';
+import { dateOf, type Video } from '../api/video';
 import { searchVideos, type FoundVideo } from '../api/watching';
 import type { Page } from '../cards/video-pages';
 import type { SearchFilters } from '../lib/route';
@@ -39,9 +39,9 @@ export async function loadResults(search: Search, cursor: string | undefined, si
 }
 
 /** Exported for its test. */
-export function fits({ video, matches }: Pick<FoundVideo, 'matches'> & { video: Pick<Video, 'duration_ms' | 'created_at'> }, filters: SearchFilters, now_ms = Date.now()): boolean {
+export function fits({ video, matches }: Pick<FoundVideo, 'matches'> & { video: Pick<Video, 'duration_ms' | 'created_at' | 'recorded_at'> }, filters: SearchFilters, now_ms = Date.now()): boolean {
   if (filters.place === 'spoken' && matches === 0) return false;
-  if (filters.age && now_ms - Date.parse(video.created_at) > AGES_MS[filters.age]) return false;
+  if (filters.age && now_ms - Date.parse(dateOf(video)) > AGES_MS[filters.age]) return false;
   if (!filters.length) return true;
   const [from_ms, to_ms] = LENGTHS_MS[filters.length];
   return video.duration_ms != null && video.duration_ms >= from_ms && video.duration_ms < to_ms;

@@ -1,6 +1,5 @@
 <script lang="ts">
-  import { embedCode, isOpenToAll, tokenOf } from '../api/share-urls';
-  import type { Video, Visibility } from '../api/video';
+  import { tokenOf } from '../api/share-urls';
   import CopyButton from '../components/CopyButton.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -8,17 +7,19 @@
   import type { ShareLinks } from './share-links.svelte';
 
   interface Props {
-    video: Video;
-    /** The current one, which the dialog may have changed. */
-    visibility: Visibility;
+    /** True if the player needs no guest link. */
+    isOpen: boolean;
     links: ShareLinks;
+    hint: string;
+    /** Explains the button that creates a guest link for the code. */
+    closedHint: string;
+    codeFor(token: string | undefined): string;
   }
-  const { video, visibility, links }: Props = $props();
+  const { isOpen, links, hint, closedHint, codeFor }: Props = $props();
 
   const attempt = new Attempt();
   let token: string | undefined = $state();
-  const isOpen = $derived(isOpenToAll(visibility));
-  const code = $derived(embedCode(location.origin, video, isOpen ? undefined : token));
+  const code = $derived(codeFor(isOpen ? undefined : token));
 
   function createLink(): void {
     void attempt.run(async () => {
@@ -29,11 +30,11 @@
 
 <div class="embed">
   {#if isOpen || token}
-    <p class="muted">{m.sharing_embed_hint()}</p>
+    <p class="muted">{hint}</p>
     <textarea class="input" rows="7" readonly aria-label={m.sharing_embed_code()} value={code} onfocus={(event) => event.currentTarget.select()}></textarea>
     <CopyButton value={code} action={m.sharing_copy_code()} />
   {:else}
-    <p class="muted">{m.sharing_embed_closed()}</p>
+    <p class="muted">{closedHint}</p>
     {#if attempt.error}<Notice error={attempt.error} />{/if}
     <button class="button" type="button" disabled={attempt.busy} onclick={createLink}>{m.sharing_embed_create()}</button>
   {/if}

@@ -18,8 +18,12 @@
     changes: AudienceChanges;
     /** False if the video's downloads are off. */
     allowsDownload: boolean;
+    /** Says that everybody can watch without a guest link. */
+    openText: string;
+    /** True if everybody can watch the video through its collection. */
+    isHomeOpen?: boolean;
   }
-  const { links, changes, allowsDownload }: Props = $props();
+  const { links, changes, allowsDownload, openText, isHomeOpen = false }: Props = $props();
 
   const loading = new Attempt();
   const ending = new Attempt();
@@ -47,9 +51,11 @@
   }
 </script>
 
-{#if protectsNothing}
+{#if isHomeOpen && !session.open}
+  <div class="notice"><div>{m.sharing_links_open_home()}</div></div>
+{:else if protectsNothing}
   <div class="notice">
-    <div>{m.sharing_links_open()}</div>
+    <div>{openText}</div>
     <button class="button" type="button" onclick={makePrivate}><Icon icon={Lock} />{m.sharing_make_private()}</button>
   </div>
 {:else}

@@ -1,20 +1,21 @@
 <script lang="ts">
   import { CircleAlert, Link, Send } from 'lucide';
-  import type { Video } from '../api/video';
   import CopyButton from '../components/CopyButton.svelte';
   import Icon from '../components/Icon.svelte';
   import { formatDuration, parseDuration } from '../lib/format';
-  import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
 
   interface Props {
-    video: Video;
+    title: string;
+    /** The path of the page that people share. */
+    pathAt(start_s: number): string;
+    duration_ms?: number | null;
     /** Undefined if there is no player. */
-    position_s: number | undefined;
+    position_s?: number;
     note: string;
     onDone(): void;
   }
-  const { video, position_s, note, onDone }: Props = $props();
+  const { title, pathAt, duration_ms = null, position_s, note, onDone }: Props = $props();
 
   const id = $props.id();
   let startsLater = $state(false);
@@ -23,18 +24,18 @@
   const start_ms = $derived(parseDuration(start));
   /** A link without the time would look like a success. */
   const problem = $derived(startsLater ? explainStart(start_ms) : null);
-  const link = $derived(location.origin + watchPath(video.id, startsLater ? (start_ms ?? 0) / 1000 : 0));
+  const link = $derived(location.origin + pathAt(startsLater ? (start_ms ?? 0) / 1000 : 0));
   /** Phones hand the link directly to another app. */
   const canSend = 'share' in navigator && matchMedia('(pointer: coarse)').matches;
 
   function explainStart(time_ms: number | null): string | null {
     if (time_ms === null) return m.sharing_start_wrong();
-    return video.duration_ms && time_ms >= video.duration_ms ? m.sharing_start_late({ length: formatDuration(video.duration_ms) }) : null;
+    return duration_ms && time_ms >= duration_ms ? m.sharing_start_late({ length: formatDuration(duration_ms) }) : null;
   }
 
   async function send(): Promise<void> {
     // Closing the system's sheet without a choice is no error.
-    await navigator.share({ title: video.title, url: link }).catch(() => undefined);
+    await navigator.share({ title, url: link }).catch(() => undefined);
   }
 </script>
 

@@ -15,13 +15,16 @@
     onChange(value: SharedWith, text: string): void;
     /** The name of the video's owner, or null for the signed-in person. */
     owner: string | null;
+    /** True for the editors of a collection, instead of the people who can watch. */
+    areEditors?: boolean;
   }
-  const { value, onChange, owner }: Props = $props();
+  const { value, onChange, owner, areEditors = false }: Props = $props();
 
   /** Videos name people by their user names. More of them are not worth the requests. */
   const LOOKED_UP_MAX = 10;
   const FIELDS = { person: 'users', group: 'groups' } as const;
 
+  const label = $derived(areEditors ? m.sharing_editors_add() : m.sharing_add());
   const isMine = $derived(!owner || owner === session.user?.display_name);
 
   /** Details of people and groups, by kind and name. */
@@ -70,14 +73,14 @@
 
 <div>
   <PickField
-    label={m.sharing_add()}
+    {label}
     labelShown={false}
-    placeholder={m.sharing_add()}
+    placeholder={label}
     accepts={(sharee) => !isListed(sharee) && !isMe(sharee)}
     onPick={add}
     onBackspace={() => remove(sharees.at(-1))}
   />
-  <ul aria-label={m.sharing_people()}>
+  <ul aria-label={areEditors ? m.sharing_editors() : m.sharing_people()}>
     <li>
       <Avatar name={owner ?? session.user?.display_name ?? ''} />
       <div><strong>{isMine ? m.sharing_you() : owner}</strong><span class="muted">{m.sharing_owner()}</span></div>
@@ -90,7 +93,7 @@
       </li>
     {/each}
   </ul>
-  <p class="muted">{m.sharing_admins()}</p>
+  {#if !areEditors}<p class="muted">{m.sharing_admins()}</p>{/if}
 </div>
 
 <style>

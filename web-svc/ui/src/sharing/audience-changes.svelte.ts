@@ -1,7 +1,6 @@
-/** Saves the people who can watch a video shortly after each choice, and can undo the last change. */
+/** Saves the people who can watch a video or a collection shortly after each choice, and can undo the last change. */
 
 import { audienceOf, type AudienceChoice } from '../api/audiences';
-import { changeVideo } from '../api/client';
 import type { Video } from '../api/video';
 import { Attempt } from '../lib/attempt.svelte';
 
@@ -15,17 +14,15 @@ export class AudienceChanges {
   done: { text: string; undo(): Promise<void> } | null = $state.raw(null);
   readonly attempt: Attempt = new Attempt();
 
-  readonly #id: string;
-  readonly #onSave: (video: Video) => void;
+  readonly #store: (choice: AudienceChoice) => Promise<void>;
   #saved: AudienceChoice;
   #text = '';
   #timer: ReturnType<typeof setTimeout> | undefined;
   #saving: Promise<void> = Promise.resolve();
 
-  constructor(video: Video, onSave: (video: Video) => void) {
-    this.#id = video.id;
-    this.#onSave = onSave;
-    this.#saved = audienceOf(video);
+  constructor(shared: Pick<Video, 'visibility' | 'shared_with'>, store: (choice: AudienceChoice) => Promise<void>) {
+    this.#store = store;
+    this.#saved = audienceOf(shared);
     this.current = this.#saved;
   }
 
@@ -60,8 +57,7 @@ export class AudienceChanges {
   }
 
   async #send(next: AudienceChoice): Promise<void> {
-    const { video } = await changeVideo(this.#id, next, null);
+    await this.#store(next);
     this.#saved = next;
-    this.#onSave(video);
   }
 }

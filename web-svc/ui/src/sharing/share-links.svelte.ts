@@ -1,36 +1,36 @@
-/** The guest links of one video as reactive state. */
+/** The guest links of one video or collection as reactive state. */
 
-import { addShareLink, endShareLink, listShareLinks, restoreShareLink, type NewShareLink, type ShareLink } from '../api/share-urls';
+import type { LinkRequests, NewShareLink, ShareLink } from '../api/share-urls';
 
 export class ShareLinks {
   items: ShareLink[] = $state.raw([]);
   /** Links that have just ended. They stay in the list as long as this can be undone. */
   ended: string[] = $state.raw([]);
 
-  readonly #videoId: string;
+  readonly #requests: LinkRequests;
 
-  constructor(videoId: string) {
-    this.#videoId = videoId;
+  constructor(requests: LinkRequests) {
+    this.#requests = requests;
   }
 
   async load(): Promise<void> {
-    this.items = await listShareLinks(this.#videoId);
+    this.items = (await this.#requests.list()).items;
     this.ended = [];
   }
 
   async add(link: NewShareLink): Promise<ShareLink> {
-    const added = await addShareLink(this.#videoId, link);
+    const added = await this.#requests.add(link);
     this.items = [added, ...this.items];
     return added;
   }
 
   async end(id: string): Promise<void> {
-    await endShareLink(this.#videoId, id);
+    await this.#requests.end(id);
     this.ended = [...this.ended, id];
   }
 
   async restore(id: string): Promise<void> {
-    const restored = await restoreShareLink(this.#videoId, id);
+    const restored = await this.#requests.restore(id);
     this.items = this.items.map((link) => (link.id === id ? restored : link));
     this.ended = this.ended.filter((other) => other !== id);
   }

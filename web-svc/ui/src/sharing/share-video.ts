@@ -1,7 +1,7 @@
 import { mount, unmount } from 'svelte';
 import { getVideo } from '../api/client';
 import { explain } from '../api/problem';
-import type { SharedWith, Video } from '../api/video';
+import type { Video } from '../api/video';
 import { copyText } from '../lib/clipboard';
 import { formatList } from '../lib/format';
 import { loadOrExplain } from '../lib/load-code';
@@ -9,12 +9,15 @@ import { watchPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
+import { chosenNames, isWithheld, widestVisibility, type Shared } from './reach';
 
 export interface ShareOptions {
   /** The current position of the player. The link can start there. */
   position_s?: number;
   /** Gets the video after its audience has changed. */
   onChange?(video: Video): void;
+  /** The collection through which the person came. */
+  collection?: string;
 }
 
 /**
@@ -23,7 +26,7 @@ export interface ShareOptions {
  */
 export async function shareVideo(id: string, options: ShareOptions = {}): Promise<void> {
   try {
-    const [code, { video }] = await Promise.all([loadOrExplain(() => import('./ShareDialog.svelte')), getVideo(id)]);
+    const [code, { video }] = await Promise.all([loadOrExplain(() => import('./ShareDialog.svelte')), getVideo(id, undefined, options.collection)]);
     // Somebody may have clicked twice.
     if (!code || document.querySelector('dialog[open]')) return;
     const dialog = mount(code.default, { target: document.body, props: { video, ...options, onClose: () => void unmount(dialog) } });
@@ -31,9 +34,6 @@ export async function shareVideo(id: string, options: ShareOptions = {}): Promis
     toaster.show(explain(error).what);
   }
 }
-
-/** The part of a video that says who can watch it. People who may not manage it do not know `shared_with`. */
-type Shared = Pick<Video, 'visibility' | 'shared_with'>;
 
 /** Copies the link of a video and says who can open it, because people send it next. `share` opens the share dialog. */
 export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => void, start_s = 0): Promise<void> {
@@ -49,21 +49,23 @@ export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => v
   });
 }
 
-/** Says for whom the link of a video works. */
-export function whoCanOpen({ visibility, shared_with }: Shared): string {
+/** Says for whom the link of a video or a collection works. */
+export function whoCanOpen(shared: Shared): string {
   // Without accounts, only the computer itself can open the page.
   if (session.open) return m.sharing_opens_here();
+  if (isWithheld(shared)) return m.sharing_opens_withheld();
+  const visibility = widestVisibility(shared);
   if (visibility === 'public') return m.sharing_opens_public();
   if (visibility === 'unlisted') return m.sharing_opens_unlisted();
   if (visibility === 'internal') return m.sharing_opens_internal();
-  return shared_with ? whoWasChosen(shared_with) : m.sharing_opens_private();
+  const names = chosenNames(shared);
+  return names ? whoWasChosen(names) : m.sharing_opens_private();
 }
 
 /** More names than this do not fit into a line. */
 const NAMES_MAX = 3;
 
-function whoWasChosen({ users, groups }: SharedWith): string {
-  const names = [...groups, ...users];
+function whoWasChosen(names: string[]): string {
   if (names.length === 0) return m.sharing_opens_nobody();
   return names.length > NAMES_MAX ? m.sharing_opens_chosen() : m.sharing_opens_named({ names: formatList(names) });
 }

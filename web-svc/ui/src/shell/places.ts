@@ -1,6 +1,6 @@
 /** The links of the sidebar, the tab bar and the account menu. */
 
-import { CirclePlus, Film, History, House, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
+import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
 import type { Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { m } from '../paraglide/messages';
@@ -20,9 +20,20 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
   const main: Place[] = [
     { page: 'home', path: '/', name: m.shell_home(), icon: House, hasTab: true },
     { page: 'videos', path: '/videos', name: m.shell_videos(), icon: Film, hasTab: true },
+    { page: 'collections', path: '/collections', name: m.shell_collections(), icon: Layers, hasTab: true },
   ];
-  if (isKnown) main.push({ page: 'history', path: '/history', name: m.shell_history(), icon: History, hasTab: true });
-  if (session.mayUpload) main.push({ page: 'trash', path: '/trash', name: m.shell_trash(), icon: Trash2, hasTab: false });
+  if (isKnown) {
+    main.push(
+      { page: 'saved', path: '/saved', name: m.collections_saved(), icon: Bookmark, hasTab: !session.mayUpload },
+      { page: 'history', path: '/history', name: m.shell_history(), icon: History, hasTab: !session.mayUpload },
+    );
+  }
+  if (session.mayUpload) {
+    main.push(
+      { page: 'studio', path: '/studio', name: m.shell_studio(), icon: Clapperboard, hasTab: true },
+      { page: 'trash', path: '/trash', name: m.shell_trash(), icon: Trash2, hasTab: false },
+    );
+  }
   const administration: Place[] = [{ page: 'machines', path: '/machines', name: m.machines_title(), icon: Server, hasTab: false }];
   if (session.hasAccount) {
     administration.push(

@@ -5,8 +5,9 @@
   import { splitDescription } from './description-parts';
 
   interface Props {
-    video: Video;
-    onTime(time_s: number): void;
+    video: Pick<Video, 'description' | 'duration_ms'>;
+    /** Only the description of a video has times. */
+    onTime?(time_s: number): void;
   }
   const { video, onTime }: Props = $props();
 
@@ -16,14 +17,14 @@
   function jump(event: MouseEvent, time_s: number): void {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    onTime(time_s);
+    onTime?.(time_s);
   }
 </script>
 
 <div class="prose">
   <Clamp lines={isPhone.current ? 5 : 20}>
     <!-- Line breaks in the markup would appear in the text. -->
-    <p>{#each parts as { text, time_s, url }, i (i)}{#if time_s !== undefined}<a
+    <p>{#each parts as { text, time_s, url }, i (i)}{#if time_s !== undefined && onTime}<a
             class="stamp number"
             href="?t={time_s}"
             onclick={(event) => jump(event, time_s)}>{text}</a

@@ -1,8 +1,9 @@
 <script lang="ts">
-  import { Captions, Download, Ellipsis, Info, Link, Pencil, Share2, Trash2 } from 'lucide';
+  import { Bookmark, BookmarkCheck, Captions, Clock, Download, Ellipsis, Info, Link, Pencil, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import type { Video } from '../api/video';
+  import { dateOf, type Video } from '../api/video';
+  import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
@@ -10,15 +11,18 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDate, formatDuration } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
-  import { editPath, watchPath } from '../lib/route';
+  import { collectionPath, editPath, videosPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
+  import { isWithheld, widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
+  import { whoCanWatch } from '../sharing/who-can-watch';
   import Description from './Description.svelte';
   import FileNotices from './FileNotices.svelte';
   import Progress from './Progress.svelte';
+  import Release from './Release.svelte';
   import TechnicalDetails from './TechnicalDetails.svelte';
   import type { WatchedVideo } from './watched-video.svelte';
 
@@ -30,7 +34,12 @@
   const { video, watched, player }: Props = $props();
 
   const deleting = new Attempt();
-  const audience = $derived(AUDIENCES[video.visibility]);
+  /** The audience then needs a sentence, which gets a line of its own. */
+  const hasReasons = $derived(Boolean(video.home) || isWithheld(video));
+  const audience = $derived({
+    icon: isWithheld(video) ? Clock : AUDIENCES[widestVisibility(video)].icon,
+    name: hasReasons ? whoCanWatch(video) : AUDIENCES[video.visibility].name(),
+  });
   const isGrowing = $derived(video.state === 'processing' && video.playable);
   const second = $derived(Math.floor(player.linkTime_s));
   let detailsOpen = $state(false);
@@ -41,6 +50,7 @@
       icon: Link,
       onSelect: () => void copyLink(video, share, second),
     },
+    ...(session.mayUpload ? [collectEntry(video, (changed) => watched.replace(changed))] : []),
     ...(video.can_manage ? ownerEntries() : []),
   ]);
 
@@ -56,7 +66,12 @@
   }
 
   function share(): void {
-    void shareVideo(video.id, { position_s: player.linkTime_s, onChange: (changed) => watched.replace(changed) });
+    void shareVideo(video.id, { position_s: player.linkTime_s, collection: watched.collection, onChange: (changed) => watched.replace(changed) });
+  }
+
+  async function toggleSaved(): Promise<void> {
+    const saved = !video.saved;
+    if (await (await loadCollecting())?.saveVideo(video, saved)) watched.replace({ ...video, saved });
   }
 
   async function remove(): Promise<void> {
@@ -75,30 +90,47 @@
   }
 </script>
 
+{#snippet badge()}
+  <button class="badge" type="button" aria-label={m.watch_who({ name: audience.name })} onclick={share}>
+    <Icon icon={audience.icon} />{audience.name}
+  </button>
+{/snippet}
+
 <article>
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
   <div class="about">
     <div class="facts">
       {#if video.owner && !session.open}<strong>{video.owner}</strong>{/if}
-      <time datetime={video.created_at} title={formatDate(video.created_at)}>{formatAgo(video.created_at)}</time>
-      {#if video.can_manage}
-        <button class="badge" type="button" aria-label={m.watch_who({ name: audience.name() })} onclick={share}>
-          <Icon icon={audience.icon} />{audience.name()}
-        </button>
-      {/if}
+      {#if video.collection && video.home?.title}<a class="home" href={collectionPath(video.collection)}>{video.home.title}</a>{/if}
+      <time datetime={dateOf(video)} title={formatDate(dateOf(video))}>
+        {video.recorded_at ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
+      </time>
+      {#if video.can_manage && !hasReasons}{@render badge()}{/if}
       {#if isGrowing}<Progress {video} />{/if}
     </div>
     <div class="actions">
       <button class="button" type="button" onclick={share}><Icon icon={Share2} />{m.watch_share()}</button>
+      {#if session.user}
+        <button class="button" type="button" aria-pressed={video.saved ?? false} onclick={() => void toggleSaved()}>
+          <Icon icon={video.saved ? BookmarkCheck : Bookmark} />{video.saved ? m.collections_saved() : m.collections_save()}
+        </button>
+      {/if}
       {#if video.download}
         <a class="button" href={video.download} download><Icon icon={Download} />{m.watch_download()}</a>
       {/if}
       <Menu label={m.watch_more()} class="button" {entries}><Icon icon={Ellipsis} />{m.watch_more()}</Menu>
     </div>
   </div>
+  {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
+  {#if video.hand_in}<Release id={video.id} handIn={video.hand_in} onChange={(changed) => watched.replace(changed)} />{/if}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
+  {#if video.tags.length > 0}
+    <ul class="chips" aria-label={m.watch_tags()}>
+      {#each video.tags as tag (tag)}<li><a class="chip" href={videosPath({ tag })}><span>{tag}</span></a></li>{/each}
+    </ul>
+  {/if}
 </article>
 
 {#if video.can_manage}<TechnicalDetails {video} bind:open={detailsOpen} />{/if}
@@ -129,9 +161,41 @@
     font-weight: 600;
   }
 
+  .reasons {
+    margin-top: var(--space-3);
+  }
+
+  .home {
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+
+  /* The reason why people can watch may need a second line. */
   .badge {
     position: relative;
+    max-width: 100%;
+    height: auto;
+    min-height: 1.5rem;
+    padding-block: 0.125rem;
     border: 0;
+    text-align: start;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+
+  .chips {
+    margin-top: var(--space-4);
+  }
+
+  .chips > li,
+  .chip {
+    max-width: 100%;
+    text-decoration: none;
+  }
+
+  .chip > span {
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
 
   .badge:hover {

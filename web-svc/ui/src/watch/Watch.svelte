@@ -27,15 +27,16 @@
     id: string;
     start_s: number;
     q?: string;
+    collection?: string;
   }
-  const { id, start_s, q }: Props = $props();
+  const { id, start_s, q, collection }: Props = $props();
 
   const THEATRE = 'theatre';
   const TAB = 'watch-tab';
 
   // App.svelte creates the page anew for each video.
   const prepared = untrack(() => takePrepared(id));
-  const watched = new WatchedVideo(untrack(() => id), prepared?.tagged);
+  const watched = new WatchedVideo(untrack(() => id), prepared?.tagged, untrack(() => collection));
   const player = new PlayerState();
   const video = $derived(watched.video);
   const isPortrait = $derived((video?.height ?? 0) > (video?.width ?? 0));
@@ -148,7 +149,7 @@
       {#if video && panel}
         {#await panel then loaded}
           {#if loaded}
-            <loaded.default {video} {player} {q} {start_s} {tab} onTab={choose} onChange={(changed) => watched.replace(changed)} />
+            <loaded.default {video} {player} {collection} {q} {start_s} {tab} onTab={choose} onChange={(changed) => watched.replace(changed)} />
           {/if}
         {/await}
       {/if}

@@ -1,7 +1,7 @@
 /** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../api/client';
-import { editPath, parseRoute } from '../lib/route';
+import { editPath, parseRoute, type Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import type { PreparedPlayer } from '../player/engine';
 import { resumeAt_s } from './resume';
@@ -43,8 +43,8 @@ export function prepareVideo(event: Event): void {
   if (location.pathname === editPath(route.id)) return;
   void loadCode();
   // A press also moves the focus, which must not delay anything.
-  if (event.type === 'pointerdown' || event.type === 'click') prepare(route.id, route.start_s);
-  else timer = setTimeout(() => prepare(route.id, route.start_s), HOVER_MS);
+  if (event.type === 'pointerdown' || event.type === 'click') prepare(route);
+  else timer = setTimeout(() => prepare(route), HOVER_MS);
 }
 
 /** Returns the prepared beginning of a video, if there is one. The caller must destroy its player. */
@@ -63,10 +63,10 @@ export function dropPrepared(id: string): void {
 
 whenVideoChanges((video) => dropPrepared(video.id));
 
-function prepare(id: string, start_s: number): void {
+function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>): void {
   if (prepared?.id === id && prepared.start_s === start_s && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
-  const tagged = getVideo(id);
+  const tagged = getVideo(id, undefined, collection);
   const player = loadBeginning(tagged, start_s).catch(() => null);
   const current = { id, start_s, tagged, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;

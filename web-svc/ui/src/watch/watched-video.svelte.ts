@@ -31,13 +31,16 @@ export class WatchedVideo {
   /** The address names no video, or none any more. */
   gone: boolean = $state(false);
 
+  /** The collection through which the person came. */
+  readonly collection: string | undefined;
   readonly #id: string;
   readonly #abort = new AbortController();
   #unfollow: (() => void) | null = null;
   #first: Promise<TaggedVideo> | null;
 
   /** `first` is the answer of a request that has begun earlier. */
-  constructor(id: string, first: Promise<TaggedVideo> | null = null) {
+  constructor(id: string, first: Promise<TaggedVideo> | null = null, collection?: string) {
+    this.collection = collection;
     this.#id = id;
     this.#first = first;
     current = this;
@@ -58,7 +61,7 @@ export class WatchedVideo {
   async latest(): Promise<TaggedVideo> {
     const first = this.#first;
     this.#first = null;
-    const tagged = await (first ?? getVideo(this.#id, this.#abort.signal));
+    const tagged = await (first ?? getVideo(this.#id, this.#abort.signal, this.collection));
     this.#set(tagged.video);
     return tagged;
   }
@@ -127,7 +130,8 @@ export class WatchedVideo {
     // An answer can arrive after the page has gone.
     if (this.#abort.signal.aborted) return;
     if (!this.video) this.resume_s = resumeAt_s(video, session.user === null);
-    this.video = video;
+    // Only the answer to a GET says whether the video is saved.
+    this.video = { ...video, saved: video.saved ?? this.video?.saved ?? null };
     this.gone = Boolean(video.deleted_at);
     if (!isActive(video)) return this.#stopFollowing();
     this.#unfollow ??= followVideo(this.#id, {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { activityPath, editPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
+import { activityPath, collectionPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
 
 describe('an address', () => {
   it('names its page', () => {
@@ -39,6 +39,19 @@ describe('an address', () => {
     const q = 'a&b=c #1';
     expect(parseRoute('/search', searchPath(q).slice('/search'.length))).toEqual({ page: 'search', q });
   });
+});
+
+it('the addresses of a collection survive a round trip', () => {
+  const id = 'a/b ?#%';
+  const parse = (path: string) => parseRoute(path.split('?')[0] ?? '', new URL(path, 'http://here.invalid').search);
+  expect(parse(collectionPath(id, 'a&b'))).toEqual({ page: 'collection', id, q: 'a&b' });
+  expect(parse(`${collectionPath(id)}?share`)).toEqual({ page: 'collection', id, share: true });
+  expect(parse(watchPath('v', 0, undefined, id))).toEqual({ page: 'watch', id: 'v', start_s: 0, collection: id });
+  expect(parse(uploadPath(id))).toEqual({ page: 'upload', collection: id });
+  expect(parse(guestCollectionPath('t', id))).toEqual({ page: 'guest-collection', token: 't', video: id });
+  expect(parse(embedCollectionPath(id))).toEqual({ page: 'embed-collection', id, autoplay: false });
+  expect(parse(embedCollectionPath(id, 't'))).toEqual({ page: 'embed-collection-link', token: 't', autoplay: false });
+  expect(parse(videosPath({ sort: 'recorded', tag: id }))).toEqual({ page: 'videos', sort: 'recorded', tag: id });
 });
 
 describe('the page after signing in', () => {

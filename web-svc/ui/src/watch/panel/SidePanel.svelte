@@ -14,6 +14,8 @@
   interface Props {
     video: Video;
     player: PlayerState;
+    /** The collection through which the person came. */
+    collection: string | undefined;
     /** Words to mark in the transcript. */
     q: string | undefined;
     start_s: number;
@@ -23,7 +25,7 @@
     /** Gets the video after its captions have changed. */
     onChange(video: Video): void;
   }
-  const { video, player, q, start_s, tab, onTab, onChange }: Props = $props();
+  const { video, player, collection, q, start_s, tab, onTab, onChange }: Props = $props();
 
   const tabs = $derived([
     { value: 'next', name: m.watch_next() },
@@ -39,13 +41,13 @@
     <Tabs.List class="segments" aria-label={m.watch_side()}>
       {#each tabs as { value, name } (value)}<Tabs.Trigger {value}>{name}</Tabs.Trigger>{/each}
     </Tabs.List>
-    <Tabs.Content class="tab" value="next" tabindex={-1}><UpNext {video} {player} isShown={shown === 'next'} /></Tabs.Content>
+    <Tabs.Content class="tab" value="next" tabindex={-1}><UpNext {video} {player} {collection} isShown={shown === 'next'} /></Tabs.Content>
     <Tabs.Content class="tab" value="chapters" tabindex={-1}>{#if shown === 'chapters'}<ChapterList {video} {player} />{/if}</Tabs.Content>
     <Tabs.Content class="tab" value="transcript" tabindex={-1}>{#if shown === 'transcript'}<Transcript {video} {player} {q} {start_s} {onChange} />{/if}</Tabs.Content>
   </Tabs.Root>
 {:else}
   <h2>{m.watch_next()}</h2>
-  <div class="tab"><UpNext {video} {player} isShown /></div>
+  <div class="tab"><UpNext {video} {player} {collection} isShown /></div>
 {/if}
 
 <style>

@@ -1,35 +1,38 @@
 <script lang="ts">
   import type { Video } from '../../api/video';
   import Thumbnail from '../../cards/Thumbnail.svelte';
-  import { formatAgo } from '../../lib/format';
+  import { formatVideoDate } from '../../lib/format';
   import { focusedField, navigation } from '../../lib/navigation.svelte';
-  import { watchPath } from '../../lib/route';
+  import { collectionPath, savedPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
-  import { readChoice, saveChoice } from '../../lib/storage';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../player/player-state.svelte';
-  import { nextVideos } from './next-videos';
+  import { readAutoplay, saveAutoplay } from './autoplay';
+  import { nextVideos, type NextVideos } from './next-videos';
 
   interface Props {
     video: Video;
     player: PlayerState;
+    /** The collection through which the person came. Without it, the video's home decides what follows. */
+    collection: string | undefined;
     /** The next video also follows while another tab is open. */
     isShown: boolean;
   }
-  const { video, player, isShown }: Props = $props();
+  const { video, player, collection, isShown }: Props = $props();
 
-  const AUTOPLAY = 'autoplay';
-
-  let videos: Video[] | null = $state.raw(null);
-  let autoplay = $state(readChoice(AUTOPLAY) === 'on');
+  let following: NextVideos | null = $state.raw(null);
+  const videos = $derived.by(() => following?.videos);
+  const from = $derived.by(() => following?.from ?? null);
+  let autoplay = $derived(readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
+  const source = $derived(collection ?? video.collection);
 
   $effect(() => {
     if (!session.settled) return;
     const abort = new AbortController();
-    nextVideos(id, created_at, abort.signal).then(
-      (found) => (videos = found),
+    nextVideos(id, created_at, source, abort.signal).then(
+      (found) => (following = found),
       // The page is complete without it.
       () => undefined,
     );
@@ -40,17 +43,28 @@
     const [next] = videos ?? [];
     // Do not leave the page while somebody is typing, such as a correction of the captions.
     const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
-    if (player.ended && autoplay && next && !isBusy) navigation.go(watchPath(next.id));
+    if (player.ended && autoplay && next && !isBusy) navigation.go(pathOf(next));
   });
 
+  function pathOf(next: Video): string {
+    return watchPath(next.id, 0, undefined, from?.id);
+  }
+
   function choose(): void {
-    saveChoice(AUTOPLAY, autoplay ? 'on' : null);
+    saveAutoplay(from !== null, autoplay);
   }
 </script>
 
 {#if isShown && videos}
   <div class="tab-head">
-    <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
+    {#if from}
+      <span>
+        <a href={from.is_saved ? savedPath() : collectionPath(from.id)}>{m.collections_from({ title: from.is_saved ? m.collections_saved() : from.title })}</a>
+        {#if videos.length === 0}<br />{m.collections_last()}{/if}
+      </span>
+    {:else}
+      <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
+    {/if}
     {#if videos.length > 0}
       <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
     {/if}
@@ -58,11 +72,11 @@
   <ul class="tab-list">
     {#each videos as next (next.id)}
       <li data-video={next.id}>
-        <a class="video-line" href={watchPath(next.id)}>
-          <Thumbnail video={next} />
+        <a class="video-line" href={pathOf(next)}>
+          <Thumbnail video={next} position_ms={next.position_ms} />
           <span>
             <span class="title">{next.title || m.shell_untitled()}</span>
-            <span class="muted">{#if next.owner && !session.open}{next.owner} ·{' '}{/if}{formatAgo(next.created_at)}</span>
+            <span class="muted">{#if next.owner && !session.open}{next.owner} ·{' '}{/if}{formatVideoDate(next)}</span>
           </span>
         </a>
       </li>
@@ -73,6 +87,8 @@
 <style>
   .tab-head > :first-child {
     flex: 1;
+    min-width: 0;
+    overflow-wrap: anywhere;
   }
 
   /* These pictures are too small for words. */

@@ -1,29 +1,27 @@
-/** The video behind a guest link: unlocked, followed while it is being processed, and gone when the link ends. */
+/** The content behind a guest link: unlocked, followed while videos are being processed, and gone when the link ends. */
 
 import { isAborted } from '../api/client';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
-import { openShareLink, type SharedVideo } from '../api/share-urls';
-import { isActive } from '../api/video';
 
 /** Guests get no live events, so the page asks again. */
 const POLL_MS = 4_000;
 
-export class GuestVideo {
-  video: SharedVideo | null = $state.raw(null);
+export abstract class GuestLink<Content> {
+  content: Content | null = $state.raw(null);
   /** The link needs a password. */
   locked: boolean = $state(false);
   /** The link has expired, was ended, or never existed. */
   ended: boolean = $state(false);
   error: Explanation | null = $state.raw(null);
 
-  readonly #token: string;
   readonly #abort = new AbortController();
   #password: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(token: string) {
-    this.#token = token;
-  }
+  protected abstract request(password: string | null, signal: AbortSignal): Promise<Content>;
+
+  /** Returns true if the content will change by itself. */
+  protected abstract isChanging(content: Content): boolean;
 
   async load(): Promise<void> {
     this.error = null;
@@ -61,7 +59,7 @@ export class GuestVideo {
   }
 
   async #open(password: string | null): Promise<void> {
-    this.video = await openShareLink(this.#token, password, this.#abort.signal);
+    this.content = await this.request(password, this.#abort.signal);
     this.#password = password;
     this.locked = false;
     this.#pollLater();
@@ -69,13 +67,13 @@ export class GuestVideo {
 
   #pollLater(): void {
     clearTimeout(this.#timer);
-    if (!this.#abort.signal.aborted && this.video && isActive(this.video)) {
+    if (!this.#abort.signal.aborted && this.content && this.isChanging(this.content)) {
       this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
     }
   }
 
   async #poll(): Promise<void> {
-    // After a success, `#open` has planned the next round. Without an answer, the video stays and the page asks again.
+    // After a success, `#open` has planned the next round. Without an answer, the content stays and the page asks again.
     if (document.hidden || !(await this.renew())) this.#pollLater();
   }
 
@@ -83,7 +81,7 @@ export class GuestVideo {
   #understand(error: unknown): boolean {
     const status = statusOf(error);
     if (status !== 401 && status !== 404) return false;
-    this.video = null;
+    this.content = null;
     this.locked = status === 401;
     this.ended = status === 404;
     return true;

@@ -1,0 +1,89 @@
+/** Collections, the videos in them, and their hand-in links. */
+
+import { announce } from './client';
+import { api, bodyOf } from './operations';
+import type { components, paths } from './schema';
+import type { VideoPage, VideoPatch } from './video';
+
+type Schemas = components['schemas'];
+
+export type Collection = Schemas['Collection'];
+export type CollectionOrder = Schemas['CollectionOrder'];
+export type CollectionPage = Schemas['Page_Collection'];
+export type CollectionPatch = Schemas['CollectionPatch'];
+export type NewCollection = Schemas['NewCollection'];
+export type ChangedVideos = Schemas['ChangedVideos'];
+export type HandInLink = Schemas['HandInLink'];
+export type NewHandInLink = Schemas['NewHandInLink'];
+export type CollectionQuery = NonNullable<paths['/api/v1/collections']['get']['parameters']['query']>;
+export type EntryQuery = NonNullable<paths['/api/v1/collections/{id}/videos']['get']['parameters']['query']>;
+
+/** The server's limit for the videos of one change. */
+export const SELECTION_MAX = 1_000;
+
+/** The address of the small preview image. Null if no video of the collection plays. */
+export function coverUrl({ poster }: Collection): string | null {
+  return poster ? `${poster}&small=true` : null;
+}
+
+export function listCollections(query: CollectionQuery, signal?: AbortSignal): Promise<CollectionPage> {
+  return bodyOf(api.GET('/api/v1/collections', { params: { query }, signal }));
+}
+
+export function getCollection(id: string, signal?: AbortSignal): Promise<Collection> {
+  return bodyOf(api.GET('/api/v1/collections/{id}', { params: { path: { id } }, signal }));
+}
+
+/** The collection with the person's saved videos. */
+export function getSaved(signal?: AbortSignal): Promise<Collection> {
+  return bodyOf(api.GET('/api/v1/saved', { signal }));
+}
+
+export function createCollection(collection: NewCollection): Promise<Collection> {
+  return bodyOf(api.POST('/api/v1/collections', { body: collection }));
+}
+
+export function changeCollection(id: string, changes: CollectionPatch): Promise<Collection> {
+  return bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, body: changes }));
+}
+
+export async function deleteCollection(id: string): Promise<void> {
+  await api.DELETE('/api/v1/collections/{id}', { params: { path: { id } } });
+}
+
+export async function pinCollection(id: string, isPinned: boolean): Promise<void> {
+  const options = { params: { path: { id } } };
+  await (isPinned ? api.PUT('/api/v1/collections/{id}/pin', options) : api.DELETE('/api/v1/collections/{id}/pin', options));
+}
+
+export function listCollectionVideos(id: string, query: EntryQuery = {}, signal?: AbortSignal): Promise<VideoPage> {
+  return bodyOf(api.GET('/api/v1/collections/{id}/videos', { params: { path: { id }, query }, signal }));
+}
+
+/** Puts videos before another one, or at the end. Videos that are not in the collection yet become shortcuts. */
+export function placeVideos(id: string, ids: string[], before?: string): Promise<Schemas['Placed']> {
+  return bodyOf(api.POST('/api/v1/collections/{id}/videos', { params: { path: { id } }, body: { ids, before } }));
+}
+
+export async function removeShortcut(id: string, videoId: string): Promise<void> {
+  await api.DELETE('/api/v1/collections/{id}/videos/{video_id}', { params: { path: { id, video_id: videoId } } });
+}
+
+/** Makes the same change to at most `SELECTION_MAX` videos. A dry run only checks it. */
+export async function changeVideos(ids: string[], set: VideoPatch, dry_run = false): Promise<ChangedVideos> {
+  const changed = await bodyOf(api.PATCH('/api/v1/videos', { body: { ids, set, dry_run } }));
+  changed.items.forEach(announce);
+  return changed;
+}
+
+export async function listHandInLinks(id: string): Promise<HandInLink[]> {
+  return (await bodyOf(api.GET('/api/v1/collections/{id}/hand-in-links', { params: { path: { id } } }))).items;
+}
+
+export function addHandInLink(id: string, link: NewHandInLink): Promise<HandInLink> {
+  return bodyOf(api.POST('/api/v1/collections/{id}/hand-in-links', { params: { path: { id } }, body: link }));
+}
+
+export async function endHandInLink(id: string, linkId: string): Promise<void> {
+  await api.DELETE('/api/v1/collections/{id}/hand-in-links/{link_id}', { params: { path: { id, link_id: linkId } } });
+}

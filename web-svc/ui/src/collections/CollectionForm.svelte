@@ -1,0 +1,55 @@
+<script lang="ts">
+  import { changeCollection, createCollection, type Collection } from '../api/collections';
+  import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../api/video';
+  import Dialog from '../components/Dialog.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { Attempt } from '../lib/attempt.svelte';
+  import { m } from '../paraglide/messages';
+
+  interface Props {
+    /** Null creates a new one. */
+    collection: Collection | null;
+    onSave(collection: Collection): void;
+    onClose(): void;
+  }
+  const { collection, onSave, onClose }: Props = $props();
+
+  const formId = $props.id();
+  const attempt = new Attempt();
+  let open = $state(true);
+  // svelte-ignore state_referenced_locally
+  const draft = $state({ title: collection?.title ?? '', description: collection?.description ?? '' });
+
+  $effect(() => {
+    if (!open) onClose();
+  });
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    void attempt.run(async () => {
+      onSave(await (collection ? changeCollection(collection.id, draft) : createCollection(draft)));
+      open = false;
+    });
+  }
+</script>
+
+<Dialog title={collection ? m.collections_edit() : m.collections_new()} bind:open>
+  <form id={formId} class="form" onsubmit={submit}>
+    <label class="field">
+      {m.edit_name()}
+      <input class="input" required pattern=".*\S.*" maxlength={TITLE_CHARS_MAX} bind:value={draft.title} />
+    </label>
+    <label class="field">
+      {m.edit_description()}
+      <textarea class="input" rows="4" maxlength={DESCRIPTION_CHARS_MAX} bind:value={draft.description}></textarea>
+    </label>
+    {#if !collection}<p class="muted">{m.collections_new_hint()}</p>{/if}
+    {#if attempt.error}<Notice error={attempt.error} />{/if}
+  </form>
+  {#snippet footer()}
+    <button class="button" type="button" onclick={() => (open = false)}>{m.shell_cancel()}</button>
+    <button class="button primary" type="submit" form={formId} disabled={attempt.busy}>
+      {collection ? m.shell_save() : m.collections_create()}
+    </button>
+  {/snippet}
+</Dialog>

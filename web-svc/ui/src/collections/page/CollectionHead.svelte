@@ -1,0 +1,211 @@
+<script lang="ts">
+  import { Download, Ellipsis, Inbox, Pencil, Pin, PinOff, Play, Rss, Share2, StepForward, Trash2, Upload } from 'lucide';
+  import { untrack } from 'svelte';
+  import { deleteCollection, getCollection, type Collection } from '../../api/collections';
+  import { explain } from '../../api/problem';
+  import { isPlayable } from '../../api/video';
+  import Dialog from '../../components/Dialog.svelte';
+  import Icon from '../../components/Icon.svelte';
+  import Menu, { type MenuEntry } from '../../components/Menu.svelte';
+  import Notice from '../../components/Notice.svelte';
+  import { Attempt } from '../../lib/attempt.svelte';
+  import { copyText } from '../../lib/clipboard';
+  import { formatList, formatRough } from '../../lib/format';
+  import { loadOrExplain } from '../../lib/load-code';
+  import { navigation } from '../../lib/navigation.svelte';
+  import { collectionPath, uploadPath, watchPath } from '../../lib/route';
+  import { session } from '../../lib/session.svelte';
+  import { toaster } from '../../lib/toast.svelte';
+  import { m } from '../../paraglide/messages';
+  import { namesOf } from '../../sharing/who-can-watch';
+  import Description from '../../watch/Description.svelte';
+  import { saveAutoplay } from '../../watch/panel/autoplay';
+  import CollectionAudience from '../CollectionAudience.svelte';
+  import CollectionForm from '../CollectionForm.svelte';
+  import Cover from '../Cover.svelte';
+  import { pins } from '../pins.svelte';
+  import HandInLinks from '../share/HandInLinks.svelte';
+  import type { OpenCollection } from './open-collection.svelte';
+
+  interface Props {
+    collection: Collection;
+    title: string;
+    page: OpenCollection;
+    /** Opens the share dialog. */
+    share: boolean;
+  }
+  const { collection, title, page, share }: Props = $props();
+
+  const deleting = new Attempt();
+  let dialog: 'edit' | 'hand-in' | null = $state(null);
+  let isAsking = $state(false);
+  // The dialog's library is larger than this page, so it loads when somebody shares.
+  let ShareCollection: (typeof import('../share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
+
+  const { id, is_saved, can_manage } = $derived(collection);
+  const first = $derived(page.videos?.items.find(isPlayable));
+
+  const facts = $derived.by(() => {
+    const { video_count: count, duration_ms, editors, owner } = collection;
+    const length = duration_ms > 0 ? `, ${formatRough(duration_ms)}` : '';
+    const isMine = session.open || owner === session.user?.display_name;
+    const helpers = editors ? namesOf(editors) : [];
+    const parts = [`${m.collections_count({ count })}${length}`];
+    if (is_saved) parts.push(m.collections_saved_hint());
+    else if (helpers.length > 0) {
+      parts.push(m.collections_editors({ names: formatList([isMine ? m.sharing_you() : (owner ?? []), helpers].flat()) }));
+    } else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
+    return parts.join(' · ');
+  });
+
+  const entries: MenuEntry[] = $derived.by(() => {
+    const { pinned, download, feed, can_own } = collection;
+    const found: MenuEntry[] = [];
+    const add = (label: string, icon: typeof Pin, onSelect: () => unknown) => found.push({ label, icon, onSelect });
+    if (session.user && !is_saved) {
+      add(pinned ? m.collections_unpin() : m.collections_pin(), pinned ? PinOff : Pin, () => orExplain(togglePin));
+    }
+    if (download) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
+    if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
+    if (is_saved || !can_manage) return found;
+    add(m.collections_hand_in(), Inbox, () => (dialog = 'hand-in'));
+    add(m.collections_edit(), Pencil, () => (dialog = 'edit'));
+    if (!can_own) return found;
+    return [...found, 'line', { label: m.collections_delete(), icon: Trash2, onSelect: () => (isAsking = true), danger: true }];
+  });
+
+  $effect(() => {
+    if (!share) return;
+    untrack(() => {
+      // Otherwise, a reload or the back button would open the dialog again.
+      navigation.replace(collectionPath(id));
+      void orExplain(openSharing);
+    });
+  });
+
+  async function orExplain(action: () => Promise<void>): Promise<void> {
+    await action().catch((error) => toaster.show(explain(error).what));
+  }
+
+  /** Loads the collection, because each change replaces the whole list of people, and the page may show an old one. */
+  async function openSharing(): Promise<void> {
+    const loading = loadOrExplain(() => import('../share/ShareCollection.svelte'));
+    const [code, current] = await Promise.all([loading, getCollection(id)]);
+    page.show(current);
+    ShareCollection = code?.default ?? null;
+  }
+
+  async function togglePin(): Promise<void> {
+    const pinned = !collection.pinned;
+    await pins.pin(id, pinned);
+    page.show({ ...collection, pinned });
+    if (pinned) toaster.show(m.collections_pinned_now({ title }));
+  }
+
+  async function copyFeed(path: string): Promise<void> {
+    toaster.show((await copyText(location.origin + path)) ? m.sharing_copied() : m.shell_copy_failed());
+  }
+
+  async function remove(): Promise<void> {
+    await deleteCollection(id);
+    void pins.load();
+    toaster.show(m.collections_deleted({ title }));
+    navigation.replace('/collections');
+  }
+</script>
+
+<header>
+  <Cover {collection} />
+  <div>
+    <h1>{title}</h1>
+    <p class="muted">{facts}</p>
+    {#if can_manage && !is_saved}
+      <CollectionAudience {collection} isChanging={ShareCollection !== null} />
+    {/if}
+    <div class="chips">
+      {#if page.resume}
+        {@const label = m.collections_continue_named({ title: page.resume.title })}
+        <a class="button primary" href={watchPath(page.resume.id, 0, undefined, id)} aria-label={label} title={label}>
+          <Icon icon={StepForward} />{m.collections_continue()}
+        </a>
+      {/if}
+      {#if first}
+        <a
+          class={['button', { primary: !page.resume }]}
+          href={watchPath(first.id, 0, undefined, id)}
+          onclick={() => saveAutoplay(true, true)}
+        >
+          <Icon icon={Play} />{m.collections_play_all()}
+        </a>
+      {/if}
+      {#if !is_saved}
+        <button class="button" type="button" onclick={() => void orExplain(openSharing)}>
+          <Icon icon={Share2} />{m.watch_share()}
+        </button>
+        {#if can_manage}
+          <a class={['button', { primary: collection.video_count === 0 }]} href={uploadPath(id)}>
+            <Icon icon={Upload} />{m.collections_upload()}
+          </a>
+        {/if}
+      {/if}
+      {#if entries.length > 0}<Menu label={m.watch_more()} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
+    </div>
+    {#if collection.description}<Description video={{ description: collection.description, duration_ms: null }} />{/if}
+  </div>
+</header>
+
+{#if ShareCollection}
+  <ShareCollection {collection} onChange={page.show.bind(page)} onClose={() => (ShareCollection = null)} />
+{/if}
+{#if dialog === 'edit'}
+  <CollectionForm {collection} onSave={(saved) => page.show(saved)} onClose={() => (dialog = null)} />
+{:else if dialog === 'hand-in'}
+  <HandInLinks {collection} onClose={() => (dialog = null)} />
+{/if}
+{#if isAsking}
+  <Dialog title={m.collections_delete_title({ title })} bind:open={isAsking}>
+    <p>{m.collections_delete_hint()}</p>
+    {#if deleting.error}<Notice error={deleting.error} />{/if}
+    {#snippet footer()}
+      <button class="button" type="button" data-focus onclick={() => (isAsking = false)}>{m.home_keep()}</button>
+      <button class="button danger" type="button" disabled={deleting.busy} onclick={() => void deleting.run(remove)}>
+        {m.collections_delete()}
+      </button>
+    {/snippet}
+  </Dialog>
+{/if}
+
+<style>
+  header {
+    display: grid;
+    grid-template-columns: minmax(0, 17rem) minmax(0, 1fr);
+    align-items: start;
+    gap: var(--space-6);
+    margin-bottom: var(--space-6);
+  }
+
+  header > div {
+    align-self: center;
+    overflow-wrap: anywhere;
+  }
+
+  h1 {
+    font-size: var(--text-3xl);
+  }
+
+  .chips {
+    margin-top: var(--space-4);
+  }
+
+  @container sheet (max-width: 40rem) {
+    header {
+      grid-template-columns: minmax(0, 1fr);
+      gap: var(--space-4);
+    }
+
+    /* Without a picture, it would only push the buttons down. */
+    header > :global(.thumb:has(.soon)) {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,50 @@
+<script lang="ts">
+  import { SearchX } from 'lucide';
+  import { untrack } from 'svelte';
+  import type { Collection } from '../../api/collections';
+  import { searchVideos, type FoundVideo } from '../../api/watching';
+  import { EntryList } from '../../cards/entry-list';
+  import LoadMore from '../../cards/LoadMore.svelte';
+  import type { CardList } from '../../cards/video-actions';
+  import EmptyState from '../../components/EmptyState.svelte';
+  import { m } from '../../paraglide/messages';
+  import Result from '../../search/Result.svelte';
+
+  interface Props {
+    collection: Collection;
+    q: string;
+    /** The list of all videos, which has to follow changes, too. */
+    page: CardList;
+  }
+  const { collection, q, page }: Props = $props();
+
+  const id = $derived(collection.id);
+  const list = $derived.by(() => {
+    const query = { q, collection: id };
+    return new EntryList<FoundVideo>((cursor, signal) => searchVideos({ ...query, cursor }, signal));
+  });
+  const cardList: CardList = $derived({
+    collection,
+    remove(videoId) {
+      const restores = [list.remove(videoId), page.remove(videoId)];
+      return () => restores.forEach((restore) => restore());
+    },
+    replace(video) {
+      list.replace(video);
+      page.replace(video);
+    },
+  });
+
+  $effect(() => {
+    const opened = list;
+    return untrack(() => opened.open());
+  });
+</script>
+
+<div role="status">
+  {#if list.empty}<EmptyState title={m.search_nothing({ q })} icon={SearchX} level={2} />{/if}
+</div>
+<ol aria-busy={list.loading}>
+  {#each list.items as found (found.video.id)}<Result {found} {q} {cardList} />{/each}
+</ol>
+<LoadMore {list} />

@@ -1,0 +1,73 @@
+/** Actions on the videos of a collection, for its editors. */
+
+import { Check, FolderOutput, ListX } from 'lucide';
+import { changeVideos, listCollectionVideos, placeVideos, removeShortcut, SELECTION_MAX } from '../../api/collections';
+import { explain } from '../../api/problem';
+import type { Video } from '../../api/video';
+import { removeWithUndo } from '../../cards/video-actions';
+import type { MenuEntry } from '../../components/Menu.svelte';
+import { toaster } from '../../lib/toast.svelte';
+import { m } from '../../paraglide/messages';
+import { awaitsRelease } from '../../sharing/reach';
+import type { OpenCollection } from './open-collection.svelte';
+
+/** The entries that the menu of a card has only on the page of a collection. */
+export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
+  const { collection } = page;
+  if (!collection) return [];
+  const { id, is_saved, can_manage } = collection;
+  const isShortcut = video.collection !== id;
+  const entries: MenuEntry[] = [];
+  if (awaitsRelease(video)) {
+    const onSelect = () => void release([video.id], page).catch((error) => toaster.show(explain(error).what));
+    entries.push({ label: m.collections_release(), icon: Check, onSelect });
+  }
+  if (isShortcut && (is_saved || can_manage)) {
+    const label = is_saved ? m.collections_unsave() : m.collections_remove_shortcut();
+    entries.push({ label, icon: ListX, onSelect: () => void takeOut(video, id, page) });
+  } else if (!isShortcut && video.can_manage) {
+    entries.push({ label: m.collections_take_out(), icon: FolderOutput, onSelect: () => void takeOut(video, id, page) });
+  }
+  return entries;
+}
+
+/** Releases all handed-in videos of the collection, also those that the page has not loaded. */
+export async function releaseAll(id: string, page: OpenCollection): Promise<void> {
+  const waiting: string[] = [];
+  let cursor: string | undefined;
+  do {
+    const { items, next_cursor } = await listCollectionVideos(id, { cursor });
+    waiting.push(...items.filter((video) => video.collection === id && awaitsRelease(video)).map((video) => video.id));
+    cursor = next_cursor ?? undefined;
+  } while (cursor);
+  await release(waiting, page);
+}
+
+async function release(ids: string[], page: OpenCollection): Promise<void> {
+  const set = async (released: boolean): Promise<void> => {
+    for (let start = 0; start < ids.length; start += SELECTION_MAX) {
+      await changeVideos(ids.slice(start, start + SELECTION_MAX), { released });
+    }
+    await page.load();
+  };
+  await set(true);
+  toaster.show(m.collections_released({ count: ids.length }), () => set(false));
+}
+
+function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> {
+  const { title } = video;
+  const isShortcut = video.collection !== id;
+  const items = page.videos?.items ?? [];
+  const follower = items[items.indexOf(video) + 1]?.id;
+  const remove = async (): Promise<void> => {
+    await (isShortcut ? removeShortcut(id, video.id) : changeVideos([video.id], { collection: null }));
+  };
+  const restore = async (): Promise<void> => {
+    if (!isShortcut) await changeVideos([video.id], { collection: id });
+    await placeVideos(id, [video.id], follower);
+  };
+  // An editor loses the right to manage somebody else's video when it leaves.
+  const canUndo = isShortcut || (video.can_own && page.collection?.can_manage);
+  const text = page.collection?.is_saved ? m.collections_unsaved({ title }) : m.collections_taken_out({ title });
+  return removeWithUndo(text, () => page.remove(video.id), remove, canUndo ? restore : null);
+}

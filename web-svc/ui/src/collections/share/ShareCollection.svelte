@@ -1,0 +1,73 @@
+<script lang="ts">
+  import { changeCollection, type Collection } from '../../api/collections';
+  import { collectionEmbedCode, isOpenToAll, linkRequests } from '../../api/share-urls';
+  import CopyField from '../../components/CopyField.svelte';
+  import Dialog from '../../components/Dialog.svelte';
+  import { collectionPath } from '../../lib/route';
+  import { session } from '../../lib/session.svelte';
+  import { m } from '../../paraglide/messages';
+  import { AudienceChanges } from '../../sharing/audience-changes.svelte';
+  import EmbedCode from '../../sharing/EmbedCode.svelte';
+  import GuestLinks from '../../sharing/GuestLinks.svelte';
+  import { ShareLinks } from '../../sharing/share-links.svelte';
+  import { whoCanOpen } from '../../sharing/share-video';
+  import ShareFoot from '../../sharing/ShareFoot.svelte';
+  import ShareWays from '../../sharing/ShareWays.svelte';
+  import Editors from './Editors.svelte';
+
+  interface Props {
+    collection: Collection;
+    onChange(collection: Collection): void;
+    onClose(): void;
+  }
+  const { collection, onChange, onClose }: Props = $props();
+
+  // The last change is saved after the dialog has gone, and its props with it.
+  // svelte-ignore state_referenced_locally
+  const [id, report] = [collection.id, onChange];
+  // svelte-ignore state_referenced_locally
+  const changes = new AudienceChanges(collection, async (choice) => report(await changeCollection(id, choice)));
+  const links = new ShareLinks(linkRequests('collections', id));
+  let open = $state(true);
+  let tab = $state('people');
+
+  const current = $derived(collection.can_manage ? changes.current : collection);
+  const isOpen = $derived(isOpenToAll(current.visibility));
+
+  $effect(() => {
+    if (!open) onClose();
+  });
+</script>
+
+<Dialog title={m.sharing_title({ title: collection.title })} footer={tab === 'people' ? foot : done} bind:open>
+  {#if collection.can_manage}
+    <ShareWays {changes} owner={collection.owner} {guests} {embed} editors={session.open ? undefined : editors} bind:tab />
+  {:else if isOpen}
+    {@render embed()}
+  {/if}
+</Dialog>
+
+{#snippet guests()}
+  <GuestLinks {links} {changes} allowsDownload openText={m.sharing_links_open_collection()} />
+{/snippet}
+
+{#snippet embed()}
+  <EmbedCode
+    {isOpen}
+    {links}
+    hint={m.sharing_embed_collection_hint()}
+    closedHint={m.sharing_embed_collection_closed()}
+    codeFor={(token) => collectionEmbedCode(location.origin, collection, token)}
+  />
+  {#if collection.feed}<CopyField label={m.sharing_feed()} value={location.origin + collection.feed} />{/if}
+{/snippet}
+
+{#snippet editors()}<Editors {collection} {onChange} />{/snippet}
+
+{#snippet foot()}
+  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(current)} onDone={() => (open = false)} />
+{/snippet}
+
+{#snippet done()}
+  <button class="button primary" type="button" onclick={() => (open = false)}>{m.shell_done()}</button>
+{/snippet}
