@@ -4,11 +4,14 @@
 
 mod activity_list;
 mod callers;
+mod collections;
 mod downloads;
 mod event_streams;
 mod fair_shares;
 mod first_administrator;
+mod groups;
 mod limited_callers;
+mod many_people;
 mod moved_people;
 mod older_services;
 mod permissions;

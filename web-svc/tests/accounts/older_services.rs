@@ -62,6 +62,9 @@ async fn features_wait_until_every_process_knows_them() {
     assert!(refused["detail"].as_str().unwrap().contains("would let viewers download"), "{refused}");
     let warning = warnings().await[0].as_str().unwrap().to_owned();
     assert!(warning.starts_with("Turning downloads off is refused") && warning.contains("0199a000"), "{warning}");
+    let later = json!({"available_from": "2199-01-01T00:00:00Z"});
+    let refused = owner.send(Method::PATCH, &path, later.clone(), 409).await;
+    assert!(refused["detail"].as_str().unwrap().contains("before their time"), "{refused}");
     // It would also publish uploads that name no audience.
     let set_default = async |visibility: &str, status| {
         admin.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": visibility}), status).await
@@ -71,9 +74,13 @@ async fn features_wait_until_every_process_knows_them() {
         assert!(refused["detail"].as_str().unwrap().contains("would publish uploads"), "{refused}");
     }
     set_default("public", 200).await;
+    // And it would end the invitation of a class after the first pupil.
+    admin.send(Method::POST, "/api/v1/invitations", json!({"uses_max": 30}), 409).await;
+    admin.send(Method::POST, "/api/v1/invitations", json!({"uses_max": 1}), 201).await;
     gateway.delete(&endpoint, older).await;
     eventually(crate::READY_DEADLINE, async || !is_known().await).await;
     owner.send(Method::PATCH, &path, json!({"allow_download": false}), 200).await;
+    owner.send(Method::PATCH, &path, later, 200).await;
     set_default("private", 200).await;
     assert!(warnings().await.is_null());
 }

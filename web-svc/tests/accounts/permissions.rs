@@ -17,6 +17,8 @@ enum Access {
     Everybody,
     /// Everybody, but a restricted video does not exist for those who may not watch or manage it.
     OfVideo,
+    /// The same for a collection.
+    OfCollection,
     /// Everybody with the address of the media, which contains a grant. Cookies do not matter.
     Media,
     /// People who may upload videos. An upload of somebody else does not exist.
@@ -42,26 +44,53 @@ fn access(operation: &str) -> Option<Access> {
         | "readyz"
         | "metrics"
         | "openLink"
+        | "openCollectionLink"
+        | "openHandInLink"
+        | "listCollections"
         | "oembed"
         | "showSite"
         | "showLogo"
         | "showInvitation"
         | "acceptInvitation"
+        | "showPasswordLink"
+        | "usePasswordLink"
         | "beginProviderSignIn"
         | "finishProviderSignIn" => Access::Everybody,
         "showVideo" | "editVideo" | "deleteVideo" | "retryVideo" | "followVideo" | "listCaptions" | "putCaption"
         | "postCaption" | "deleteCaption" | "downloadOriginal" | "restoreVideo" | "listLinks" | "createLink"
-        | "deleteLink" | "restoreLink" | "putPosition" | "putPoster" | "deletePoster" => Access::OfVideo,
+        | "deleteLink" | "restoreLink" | "putPosition" | "putPoster" | "deletePoster" | "listDuplicates"
+        | "downloadVideos" => Access::OfVideo,
+        "showCollection"
+        | "editCollection"
+        | "deleteCollection"
+        | "pinCollection"
+        | "listCollectionVideos"
+        | "placeVideos"
+        | "removeShortcut"
+        | "showFeed"
+        | "downloadCollection"
+        | "listCollectionLinks"
+        | "createCollectionLink"
+        | "deleteCollectionLink"
+        | "restoreCollectionLink"
+        | "listHandInLinks"
+        | "createHandInLink"
+        | "deleteHandInLink" => Access::OfCollection,
         "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile" => {
             Access::Media
         }
         // Creators search for people and groups to share a video with.
         "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
-        | "deleteUpload" => Access::Uploaders,
+        | "deleteUpload" | "createCollection" | "findFile" => Access::Uploaders,
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
-        | "listSessions" | "deleteSession" => Access::SignedIn,
+        | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection" => {
+            Access::SignedIn
+        }
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
         | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" => Access::Admins,
+        "editUsers" | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" => {
+            Access::Admins
+        }
         _ => return None,
     })
 }
@@ -74,8 +103,8 @@ fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
     match access {
         Access::Everybody => None,
         // The program has to notice that its token has ended.
-        Access::OfVideo if is_revoked => sign_in,
-        Access::OfVideo | Access::Media => Some(StatusCode::NOT_FOUND),
+        Access::OfVideo | Access::OfCollection if is_revoked => sign_in,
+        Access::OfVideo | Access::OfCollection | Access::Media => Some(StatusCode::NOT_FOUND),
         Access::SignedIn => sign_in,
         Access::Uploaders | Access::Admins => {
             let is_allowed = access == Access::Uploaders && caller.name == "creator";
@@ -90,6 +119,9 @@ async fn every_operation_refuses_callers_without_permission() {
     let web = WebService::start(&["--transcode-slots", "0"]).await;
     let People { anonymous, admin, owner, creator, viewer } = People::of(&web).await;
     let id = owner.upload(&clips::clip(dir.path(), "clip.mp4", 1, "160x90"), "private").await;
+    let collection = owner.send(Method::POST, "/api/v1/collections", json!({"title": "clips"}), 201).await;
+    let collection = collection["id"].as_str().unwrap().to_owned();
+    owner.send(Method::PATCH, &format!("/api/v1/videos/{id}"), json!({"collection": collection}), 200).await;
     let signed_out = anonymous.sign_in("viewer").await;
     assert_eq!(signed_out.status(Method::DELETE, "/api/v1/session").await, 204);
     let signed_out = signed_out.named("expired session");
@@ -109,10 +141,15 @@ async fn every_operation_refuses_callers_without_permission() {
     let document: Value = serde_json::from_str(&web.text("/openapi.json").await).unwrap();
     let (mut checked, mut crawled) = (0, 0);
     for (path, operations) in document["paths"].as_object().unwrap() {
-        let subject = if path.starts_with("/api/v1/uploads") { &upload } else { &id };
+        let subject = match path.split('/').nth(3) {
+            Some("uploads") => &upload,
+            Some("collections") => &collection,
+            _ => &id,
+        };
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
-        let target = target.replace("{link_id}", &id).replace("{token}", &id);
+        let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
+        let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };
         for (method, operation) in operations.as_object().unwrap() {
             let name = operation["operationId"].as_str().unwrap();
             let is_of_cluster = operation["tags"][0] == "cluster";
@@ -127,7 +164,10 @@ async fn every_operation_refuses_callers_without_permission() {
                 let (status, answer) = anonymous.get(&format!("{target}?{query}")).await;
                 if status.is_success() {
                     let answer = String::from_utf8_lossy(&answer);
-                    assert!(!answer.contains(&id) && !answer.contains(&internal), "{name} shows a video: {answer}");
+                    assert!(
+                        [&id, &internal, &collection].iter().all(|id| !answer.contains(*id)),
+                        "{name} shows it: {answer}"
+                    );
                     crawled += 1;
                 }
             }

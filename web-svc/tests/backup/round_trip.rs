@@ -127,6 +127,12 @@ impl Library {
         }
         admin.send(Method::PATCH, "/api/v1/site", json!({"name": "Riverside School"}), 200).await;
         viewer.send(Method::PUT, &format!("{video}/position"), json!({"position_ms": 500}), 204).await;
+        let course = json!({"title": "Biology", "shared_with": {"users": ["viewer"]}});
+        let course = owner.send(Method::POST, "/api/v1/collections", course, 201).await["id"].clone();
+        owner.send(Method::PATCH, &video, json!({"collection": course, "tags": ["cells"]}), 200).await;
+        viewer
+            .send(Method::PUT, &format!("/api/v1/collections/{}/pin", course.as_str().unwrap()), Value::Null, 204)
+            .await;
         let link = owner.send(Method::POST, &format!("{video}/links"), json!({"password": "open sesame"}), 201).await;
         Self { lesson: (id, clip), link: link["url"].as_str().unwrap().rsplit('/').next().unwrap().to_owned() }
     }
@@ -139,8 +145,11 @@ impl Library {
             let person = anonymous.sign_in(name).await;
             let shown = person.send(Method::GET, &video, Value::Null, status).await;
             seen.extend(
-                ["title", "visibility", "shared_with", "position_ms", "owner"].map(|field| shown[field].clone()),
+                ["title", "visibility", "shared_with", "position_ms", "owner", "collection", "home", "tags"]
+                    .map(|field| shown[field].clone()),
             );
+            let collections = person.json("/api/v1/collections").await;
+            seen.extend(["id", "video_count", "pinned"].map(|field| collections["items"][0][field].clone()));
             seen.push(json!(person.json("/api/v1/history").await["items"].as_array().unwrap().len()));
         }
         assert_eq!(anonymous.status(Method::GET, &video).await, 404);
