@@ -40,7 +40,7 @@ const fn ratio(id: &'static str, what: &'static str, bound: Bound) -> Goal {
 use Bound::{AtLeast, AtMost};
 
 /// All topics in the order of the report.
-pub(crate) const TOPICS: &[Topic] = &[TRANSCODING, SEARCH, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
+pub(crate) const TOPICS: &[Topic] = &[TRANSCODING, SEARCH, LIBRARY, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
 
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
@@ -87,8 +87,34 @@ const SEARCH: Topic = Topic {
         figure("search-p99", "p99 of 1,000 searches for two words", AtMost(50.0), "ms"),
         figure("list-p99", "p99 of 100 lists of the newest videos", AtMost(50.0), "ms"),
     ],
-    remarks: &["Lists and searches of people in many groups cost more if there are many private videos. These \
-                figures do not cover that."],
+    remarks: &[],
+};
+
+const LIBRARY: Topic = Topic {
+    title: "A large library",
+    method: "The installation has 100,000 videos without captions. 80,000 are private and at home in 2,000 collections, \
+             15,000 are shared with a group, and 5,000 are public. Each collection and each share names one of 1,000 \
+             groups. A creator in 200 of them finds a quarter of the videos, and sends 300 requests of each kind, one \
+             after the other. The ZIP file has two originals of 5 GB, and Python's `zipfile` verifies it.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("library-list", "p99 of the slowest list: newest, by recording, by tag, own videos", AtMost(50.0), "ms"),
+        figure("library-title", "p99 of the list by title", AtMost(50.0), "ms"),
+        figure(
+            "library-collections",
+            "p99 of the slower one: the list of collections, the videos of one",
+            AtMost(50.0),
+            "ms",
+        ),
+        figure("library-search", "p99 of searches for two words of a title", AtMost(50.0), "ms"),
+        figure(
+            "zip-memory",
+            "growth of the resident memory of web-svc during a ZIP file of 10 GB",
+            AtMost(50.0),
+            "MiB",
+        ),
+    ],
+    remarks: &[],
 };
 
 const SERVING: Topic = Topic {

@@ -4,6 +4,7 @@ mod backup_speed;
 mod durable_put;
 mod followed_video;
 mod ladder_cost;
+mod large_library;
 mod layout_time;
 mod node_get;
 mod population;
@@ -72,6 +73,12 @@ pub(crate) const CASES: &[Case] = &[
         what: "searches in 10,000 videos with 1,000,000 spoken lines",
         run: search_speed::million_lines,
     },
+    Case {
+        name: "library",
+        what: "lists and searches in 100,000 videos and 2,000 collections",
+        run: large_library::lists,
+    },
+    Case { name: "zip", what: "memory of the download of a collection of 10 GB", run: large_library::zip },
     Case { name: "backup", what: "a backup of 2 GB, and a plain copy", run: backup_speed::two_gigabytes },
     Case { name: "put-memory", what: "memory of a node under 16 PUTs of 64 MiB", run: durable_put::memory },
 ];

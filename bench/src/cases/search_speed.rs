@@ -77,7 +77,7 @@ async fn measure(origin: &str, library: Library) -> anyhow::Result<Outcome> {
 }
 
 /// Prints the distribution, and returns the 99th percentile in milliseconds.
-fn percentiles(what: &str, mut times: Vec<Duration>) -> f64 {
+pub(super) fn percentiles(what: &str, mut times: Vec<Duration>) -> f64 {
     times.sort_unstable();
     let at = |percent: usize| times[(times.len() * percent / 100).min(times.len() - 1)].as_secs_f64() * 1e3;
     println!("{} {what}: p50 {:.1} ms, p99 {:.1} ms, longest {:.1} ms", times.len(), at(50), at(99), at(100));
