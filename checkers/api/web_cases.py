@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
 
+import collection_cases
 import requests
 import schemathesis
 from cases import FACTS, Api, is_valid, with_whole_numbers
@@ -48,7 +49,7 @@ for picture in ("image/jpeg", "image/png", "image/webp"):
 def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
-        known = existing(operation)
+        known = collection_cases.existing(operation, case.operation.path, VIDEO) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
         complete(operation, case, kwargs)
@@ -72,7 +73,12 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": VIDEO, "language": "en", "file": "en.vtt"}
         case "deleteVideo":
             return {"id": upload()}
+        case "retryFailedVideos":
+            # Otherwise, no failed video would be left for `retryVideo`.
+            api.send("DELETE", f"/api/v1/videos/{FACTS['failed_video']}")
+            return {}
         case "retryVideo":
+            api.send("POST", f"/api/v1/videos/{FACTS['failed_video']}/restore")
             return {"id": FACTS["failed_video"]}
         case "deleteLink" | "restoreLink" | "openLink":
             link = share_link()
@@ -110,8 +116,9 @@ def complete(operation: str, case, kwargs: dict):
     """Replaces values that depend on each other or on the installation."""
     if case.media_type == "application/json" and isinstance(case.body, dict):
         case.body = with_whole_numbers(case.body)
-        if operation in ("createUser", "editUser", "createInvitation", "acceptInvitation", "editVideo"):
-            use_plain_names(case.body.get("shared_with") or case.body)
+        if operation in ("createUser", "editUser", "createInvitation", "acceptInvitation"):
+            use_plain_names(case.body)
+    collection_cases.complete(operation, case, VIDEO, use_plain_names)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)
     if "if-match" in case.headers:
@@ -134,8 +141,6 @@ def complete(operation: str, case, kwargs: dict):
                 case.body["legal_url"] = "https://example.org/imprint"
         case "showLogo":
             api.send("PUT", "/api/v1/site/logo", data=api.send("GET", f"/media/{FACTS['video']}/poster.jpg").content)
-        case "editVideo" if case.body.get("shared_with"):
-            case.body["shared_with"]["users"] = ["admin"]
         case "createUpload":
             # The length has to fit the body and the server, and the others depend on it.
             case.headers["Upload-Length"] = LENGTH
