@@ -8,17 +8,18 @@ use reqwest::Url;
 
 use crate::backup::BackupArguments;
 use crate::commands::{
-    cluster_command::ClusterCommand, job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand,
-    rebalance_command::RebalanceCommand, token_command::TokenCommand, user_command::UserCommand,
-    video_command::VideoCommand,
+    cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
+    job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
+    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
 };
+use crate::import::ImportArguments;
 
 const EXIT_CODES: &str = "\
 Exit codes:
   0  done
   1  the operation failed, or found a problem; standard error says why
   2  the command line is wrong
-  3  the video, node, person or backup does not exist
+  3  the video, collection, node, person or backup does not exist
   4  the server does not answer";
 
 /// Operate a TritonTube installation: storage nodes, rebalancing, videos, jobs
@@ -53,9 +54,14 @@ pub(crate) enum Command {
     /// Move content between nodes: plan, apply, losses, status, pause, resume, abort
     #[command(subcommand)]
     Rebalance(RebalanceCommand),
-    /// Manage videos: list, show, upload, share, retry, captions, poster, delete, restore
+    /// Manage videos: list, show, upload, edit, download, share, retry, captions, poster, delete, restore
     #[command(subcommand)]
     Video(VideoCommand),
+    /// Manage collections: list, show, create, edit, add, remove, order, share, hand-in, download, delete
+    #[command(subcommand)]
+    Collection(CollectionCommand),
+    /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams
+    Import(ImportArguments),
     /// Show transcoding jobs
     #[command(subcommand)]
     Job(JobCommand),
@@ -69,9 +75,12 @@ pub(crate) enum Command {
     /// Export all metadata to a file, or import it into another installation
     #[command(subcommand)]
     Metadata(MetadataCommand),
-    /// Manage people: list, add, invite, set, remove
+    /// Manage people: list, add, invite, import, set, role, password-link, remove
     #[command(subcommand)]
     User(UserCommand),
+    /// Manage groups: list, add, rename, join, leave, remove
+    #[command(subcommand)]
+    Group(GroupCommand),
     /// Manage your API tokens: list, create, revoke
     #[command(subcommand)]
     Token(TokenCommand),
@@ -146,6 +155,11 @@ mod tests {
             "video delete AZqxJ2QkcYuS5T3mVb0aXw --now",
             "video restore AZqxJ2QkcYuS5T3mVb0aXw",
             "video list --deleted",
+            "video edit AZqxJ2QkcYuS5T3mVb0aXw AZqxJ2QkcYuS5T3mVb0aXw --share-with group:7b --tag a --release",
+            "video download AZqxJ2QkcYuS5T3mVb0aXw --zip -o -",
+            "collection create Biology --editor ben --order date",
+            "collection hand-in AZqxJ2QkcYuS5T3mVb0aXw --quota 5G --expires 7d",
+            "import a.zip b.zip --dry-run --visibility internal --language de",
             "video share AZqxJ2QkcYuS5T3mVb0aXw --expires 7d --password-file x --download",
             "user invite --role creator --group staff",
             "user set ben --quota 20G",
@@ -169,6 +183,13 @@ mod tests {
             "user set ben --role creator --group staff",
             "user set ben --disable",
             "user remove ben",
+            "user invite --group 7b --uses 30",
+            "user import class.csv --dry-run",
+            "user import class.csv --links links.csv",
+            "user password-link ben",
+            "user role creator anna ben",
+            "group rename 7b 8b",
+            "group join choir anna ben",
             "token list",
             "token create backup --scope read,upload --expires 30d",
             "token revoke AZqxJ2QkcYuS5T3mVb0aXw",
@@ -199,6 +220,9 @@ mod tests {
             "video upload",
             "video upload a.mp4 --visibility secret",
             "video show x",
+            "video edit AZqxJ2QkcYuS5T3mVb0aXw --release --withhold",
+            "collection hand-in AZqxJ2QkcYuS5T3mVb0aXw --quota none",
+            "import",
             "video list --limit 0",
             "video list --limit 101",
             "rebalance apply --epoch x",

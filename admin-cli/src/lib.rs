@@ -7,6 +7,7 @@ mod completions;
 mod connection;
 mod failure;
 mod follow_migration;
+mod import;
 mod node_ref;
 mod output;
 mod password_input;

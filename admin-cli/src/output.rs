@@ -17,6 +17,10 @@ impl Output {
         Self { json }
     }
 
+    pub(crate) fn is_json(self) -> bool {
+        self.json
+    }
+
     /// Prints the result of a command: the API's JSON for programs, or the text from `render` for people.
     pub(crate) fn show<T: Serialize>(self, value: &T, render: impl FnOnce(&T) -> String) -> Result<(), Failure> {
         let text = if self.json {

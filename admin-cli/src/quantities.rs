@@ -1,6 +1,10 @@
 //! Formats quantities for people.
 
-use jiff::SignedDuration;
+use jiff::{
+    SignedDuration, Timestamp,
+    civil::{DateTime, Time},
+    tz::TimeZone,
+};
 use triton_api::id::ParseIdError;
 
 const UNITS: [&str; 6] = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
@@ -41,6 +45,31 @@ pub(crate) fn remaining(seconds: u64) -> String {
 /// Formats a fraction between 0 and 1, such as `37%`.
 pub(crate) fn percent(fraction: f32) -> String {
     format!("{:.0}%", f64::from(fraction) * 100.0)
+}
+
+/// `1 video`, `2 videos`.
+pub(crate) fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Parses a time. A date stands for noon, which is the same day in most time zones.
+pub(crate) fn recording_time(text: &str) -> Result<Timestamp, String> {
+    time(text, Time::constant(12, 0, 0, 0))
+}
+
+/// Parses a time. A date stands for the beginning of its day.
+pub(crate) fn start_time(text: &str) -> Result<Timestamp, String> {
+    time(text, Time::midnight())
+}
+
+/// A time without an offset is in the time zone of this computer.
+fn time(text: &str, without_clock: Time) -> Result<Timestamp, String> {
+    let local = || {
+        let time: DateTime = text.parse()?;
+        TimeZone::system().to_timestamp(if text.contains(':') { time } else { time.date().to_datetime(without_clock) })
+    };
+    let wrong = |_| format!("`{text}` is not a time such as 2026-07-12, \"2026-07-12 14:30\" or 2026-07-12T14:30:00Z");
+    text.parse().or_else(|_| local()).map_err(wrong)
 }
 
 /// Parses an id. Clap's own error message would only say "invalid value".

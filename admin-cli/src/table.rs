@@ -27,11 +27,12 @@ pub(crate) fn with_headings(headings: &[&str]) -> Table {
 
 /// Adds a row. Replaces control characters, because uploaders choose titles and could otherwise manipulate the
 /// terminal.
-pub(crate) fn add<const N: usize>(table: &mut Table, cells: [String; N]) {
-    table.add_row(cells.map(|cell| plain(&cell)));
+pub(crate) fn add(table: &mut Table, cells: impl IntoIterator<Item = String>) {
+    table.add_row(cells.into_iter().map(|cell| plain(&cell)));
 }
 
-fn plain(text: &str) -> String {
+/// The text without control characters.
+pub(crate) fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c }).collect()
 }
 

@@ -2,32 +2,41 @@
 
 mod account_command;
 mod activity_command;
+mod audience_flags;
 mod captions_command;
 pub(crate) mod cluster_command;
+pub(crate) mod collection;
 mod doctor_command;
+mod download_command;
+pub(crate) mod group_command;
 pub(crate) mod job_command;
 pub(crate) mod metadata;
 pub(crate) mod node_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod token_command;
-mod upload_command;
+pub(crate) mod upload_command;
 pub(crate) mod user_command;
+mod user_import;
 pub(crate) mod video_command;
+mod video_edit_command;
 
-use crate::{args::Command, backup, completions, connection::Session, failure::Failure};
+use crate::{args::Command, backup, completions, connection::Session, failure::Failure, import};
 
 pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failure> {
     match command {
         Command::Node(command) => node_command::run(session, command).await,
         Command::Rebalance(command) => rebalance_command::run(session, command).await,
         Command::Video(command) => video_command::run(session, command).await,
+        Command::Collection(command) => collection::run(session, command).await,
+        Command::Import(arguments) => import::run(session, arguments).await,
         Command::Job(command) => job_command::run(session, command).await,
         Command::Cluster(command) => cluster_command::run(session, command).await,
         Command::Backup(arguments) => backup::run(session, arguments).await,
         Command::Doctor => doctor_command::run(session).await,
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
+        Command::Group(command) => group_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,
         Command::Activity { all } => activity_command::run(session, all).await,
         Command::Login { name, password_file } => account_command::login(session, name, password_file.as_deref()).await,

@@ -2,39 +2,67 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use jiff::Timestamp;
 use reqwest::{Body, multipart::Part};
 use tokio::fs::File;
 use tokio_util::io::ReaderStream;
 use triton_api::{
-    ProblemType,
-    client::ClientError,
+    CollectionId, ProblemType,
+    client::{ClientError, UploadDetails},
     rest::video::{Video, VideoState, Visibility},
 };
 
-use super::video_command;
-use crate::{connection::Session, failure::Failure, processing};
+use super::video_command::{self, VisibilityName};
+use crate::{connection::Session, failure::Failure, processing, quantities, table::plain};
 
 /// Number of bytes that are read and sent at a time.
 const CHUNK_BYTES: usize = 256 * 1024;
 
+#[derive(Debug, Args)]
+pub(crate) struct UploadCommand {
+    /// Files to upload
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Title of a single file [default: the file's name]
+    #[arg(long)]
+    title: Option<String>,
+    /// The people who can watch the videos [default: private in a collection; as in the site's settings, or else public]
+    #[arg(long, value_enum)]
+    visibility: Option<VisibilityName>,
+    /// Upload into this collection, whose audience can then watch the videos
+    #[arg(long, value_name = "ID", value_parser = quantities::id::<CollectionId>)]
+    collection: Option<CollectionId>,
+    /// A tag. Repeat it for more
+    #[arg(long)]
+    tag: Vec<String>,
+    /// The time of the recording, such as 2026-07-12 [default: from the file or its name]
+    #[arg(long, value_name = "TIME", value_parser = quantities::recording_time)]
+    recorded_at: Option<Timestamp>,
+    /// Keep the videos from their audience until this time, such as "2026-07-12 08:00"
+    #[arg(long, value_name = "TIME", value_parser = quantities::start_time)]
+    available_from: Option<Timestamp>,
+    /// Return as soon as the upload is complete
+    #[arg(long)]
+    no_wait: bool,
+}
+
 /// Uploads one file after the other. Continues after a file that is not a video or cannot be processed, and stops at
 /// any other error.
-pub(crate) async fn run(
-    session: &Session,
-    files: &[PathBuf],
-    title: Option<&str>,
-    visibility: Option<Visibility>,
-    wait: bool,
-) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(), Failure> {
+    let UploadCommand { files, title, visibility, collection, tag: tags, recorded_at, available_from, no_wait } =
+        command;
     if title.is_some() && files.len() > 1 {
         return Err(Failure::Usage(
             "--title works with a single file. Without it, each video gets its file's name.".to_owned(),
         ));
     }
+    let visibility = visibility.map(Visibility::from);
+    let details = UploadDetails { title, description: None, visibility, collection, tags, recorded_at, available_from };
     let mut failed = Vec::new();
-    for path in files {
-        match upload(session, path, title, visibility, wait).await {
+    for path in &files {
+        match upload(session, path, &details, !no_wait).await {
             Ok(None) => {}
             Ok(Some(reason)) => failed.push(format!("{}: {reason}", path.display())),
             Err(error) => {
@@ -53,19 +81,24 @@ pub(crate) async fn run(
 async fn upload(
     session: &Session,
     path: &Path,
-    title: Option<&str>,
-    visibility: Option<Visibility>,
+    details: &UploadDetails,
     wait: bool,
 ) -> Result<Option<String>, Failure> {
-    let mut video = match send(session, path, title, visibility).await? {
+    let mut video = match send(session, path, details).await? {
         Err(ClientError::Problem(problem)) if problem.problem_type() == Some(ProblemType::NotAVideo) => {
             return Ok(Some(problem.detail));
         }
         sent => sent?,
     };
+    if let Some(other) = video.duplicate_of {
+        let (file, id) = (path.display(), video.id);
+        session
+            .output
+            .note(&format!("{file} is already there as {other}. `tritonctl video delete {id}` removes the new copy."));
+    }
     if wait {
         if let Some(followed) = processing::follow(session, video.clone()).await? {
-            video = followed;
+            video = Video { duplicate_of: video.duplicate_of, ..followed };
         } else {
             session.output.note(&format!(
                 "{} is uploaded, but tritonctl cannot see the video. An API token needs the scope `read` for that.",
@@ -79,12 +112,7 @@ async fn upload(
 }
 
 /// Sends a file. The inner result is that of the request.
-async fn send(
-    session: &Session,
-    path: &Path,
-    title: Option<&str>,
-    visibility: Option<Visibility>,
-) -> Result<Result<Video, ClientError>, Failure> {
+async fn send(session: &Session, path: &Path, details: &UploadDetails) -> Result<Result<Video, ClientError>, Failure> {
     let unreadable = |error: std::io::Error| Failure::Failed(format!("Cannot read {}: {error}.", path.display()));
     let file = File::open(path).await.map_err(unreadable)?;
     let metadata = file.metadata().await.map_err(unreadable)?;
@@ -95,15 +123,15 @@ async fn send(
     let bar = bar(metadata.len(), &name);
     let content = Body::wrap_stream(ReaderStream::with_capacity(bar.wrap_async_read(file), CHUNK_BYTES));
     let part = Part::stream_with_length(content, metadata.len()).file_name(name);
-    let sent = session.client.upload(title, visibility, part).await;
+    let sent = session.client.upload_with(details, part).await;
     bar.finish_and_clear();
     Ok(sent)
 }
 
 /// Draws to standard error, and only if that is a terminal.
-fn bar(bytes: u64, name: &str) -> ProgressBar {
+pub(crate) fn bar(bytes: u64, name: &str) -> ProgressBar {
     let bar = ProgressBar::new(bytes);
     let template = "{msg} [{bar:24}] {binary_bytes} of {binary_total_bytes}, {binary_bytes_per_sec}, {eta} left";
     let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
-    bar.with_style(style.progress_chars("=> ")).with_message(name.to_owned())
+    bar.with_style(style.progress_chars("=> ")).with_message(plain(name))
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Subcommand, ValueEnum};
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
-    Page, ProblemType, VideoId,
+    ProblemType, VideoId,
     rest::{
         file_notice::kind,
         share::NewShareLink,
@@ -14,9 +14,12 @@ use triton_api::{
 };
 
 use super::{
+    audience_flags::names,
     captions_command::{self, CaptionsCommand},
+    download_command::{self, DownloadCommand},
     poster_command::{self, PosterCommand},
-    upload_command,
+    upload_command::{self, UploadCommand},
+    video_edit_command::{self, EditCommand},
 };
 use crate::{
     connection::Session,
@@ -30,9 +33,15 @@ use crate::{
 pub(crate) enum VideoCommand {
     /// List the videos
     List {
-        /// Search for these words in titles and descriptions
+        /// Search for these words in titles, descriptions and tags
         #[arg(short, long, value_name = "WORDS")]
         query: Option<String>,
+        /// List only videos with this tag
+        #[arg(long)]
+        tag: Option<String>,
+        /// List only your own videos
+        #[arg(long)]
+        mine: bool,
         /// Sort order
         #[arg(long, value_enum, default_value_t)]
         sort: Sort,
@@ -53,20 +62,11 @@ pub(crate) enum VideoCommand {
         id: VideoId,
     },
     /// Upload files and wait until they can be played in every quality
-    Upload {
-        /// Files to upload
-        #[arg(required = true, value_name = "FILE")]
-        files: Vec<PathBuf>,
-        /// Title of a single file [default: the file's name]
-        #[arg(long)]
-        title: Option<String>,
-        /// The people who can watch the videos [default: as in the site's settings, or else public]
-        #[arg(long, value_enum)]
-        visibility: Option<VisibilityName>,
-        /// Return as soon as the upload is complete
-        #[arg(long)]
-        no_wait: bool,
-    },
+    Upload(UploadCommand),
+    /// Change the audience, collection, tags, owner, title or dates of one video or of many
+    Edit(Box<EditCommand>),
+    /// Download the original files
+    Download(DownloadCommand),
     /// Process a failed video again
     Retry {
         /// The video
@@ -128,6 +128,9 @@ pub(crate) enum Sort {
     Newest,
     Oldest,
     Title,
+    /// The latest recording first
+    Recorded,
+    Largest,
 }
 
 impl From<Sort> for VideoSort {
@@ -136,6 +139,8 @@ impl From<Sort> for VideoSort {
             Sort::Newest => Self::Newest,
             Sort::Oldest => Self::Oldest,
             Sort::Title => Self::Title,
+            Sort::Recorded => Self::Recorded,
+            Sort::Largest => Self::Largest,
         }
     }
 }
@@ -165,19 +170,27 @@ impl From<VisibilityName> for Visibility {
 
 pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), Failure> {
     match command {
-        VideoCommand::List { query, sort, limit, all, deleted } => {
+        VideoCommand::List { query, tag, mine, sort, limit, all, deleted } => {
             let sort = Some(sort.into());
-            let query = VideoQuery { q: query, limit: Some(limit), sort, all: true, deleted, ..VideoQuery::default() };
+            let query = VideoQuery {
+                q: query,
+                tag,
+                mine,
+                limit: Some(limit),
+                sort,
+                all: true,
+                deleted,
+                ..VideoQuery::default()
+            };
             list(session, query, all).await
         }
         VideoCommand::Show { id } => {
             let video = session.client.video(id).await?;
             session.output.show(&video, |video| render(session, video))
         }
-        VideoCommand::Upload { files, title, visibility, no_wait } => {
-            let visibility = visibility.map(Visibility::from);
-            upload_command::run(session, &files, title.as_deref(), visibility, !no_wait).await
-        }
+        VideoCommand::Upload(command) => upload_command::run(session, command).await,
+        VideoCommand::Edit(command) => video_edit_command::run(session, *command).await,
+        VideoCommand::Download(command) => download_command::run(session, command).await,
         VideoCommand::Retry { id } => {
             let video = session.client.retry(id).await?;
             session.output.show(&video, |video| render(session, video))
@@ -235,29 +248,57 @@ async fn list(session: &Session, mut query: VideoQuery, all: bool) -> Result<(),
         query.cursor = Some(cursor);
         session.client.videos(&query).await
     };
-    session.output.show_pages(first, all, next, render_page).await
+    session.output.show_pages(first, all, next, |page| render_list(&page.items)).await
 }
 
-fn render_page(page: &Page<Video>) -> String {
-    let mut rows = table::with_headings(&["ID", "~TITLE", "STATE", ">LENGTH", ">SIZE", "QUALITY", "CREATED"]);
-    for video in &page.items {
-        table::add(
-            &mut rows,
-            [
-                video.id.to_string(),
-                video.title.clone(),
-                state(video),
-                video.duration_ms.map(clock).unwrap_or_default(),
-                bytes(video.original_bytes),
-                video.renditions.first().map(|rendition| rendition.name.clone()).unwrap_or_default(),
-                video.created_at.strftime("%F %R").to_string(),
-            ],
-        );
+/// A heading, and the cell of a video below it.
+type Column = (&'static str, fn(&Video) -> String);
+
+/// Columns that only appear if a video has a value for them.
+const OPTIONAL_COLUMNS: [Column; 3] = [
+    ("RECORDED", |video| video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default()),
+    ("~COLLECTION", |video| video.home.as_ref().and_then(|home| home.title.clone()).unwrap_or_default()),
+    ("~TAGS", |video| video.tags.join(", ")),
+];
+
+pub(crate) fn render_list(videos: &[Video]) -> String {
+    let is_used = |(_, cell): &&Column| videos.iter().any(|video| !cell(video).is_empty());
+    let optional: Vec<&Column> = OPTIONAL_COLUMNS.iter().filter(is_used).collect();
+    let mut headings = vec!["ID", "~TITLE", "STATE", ">LENGTH", ">SIZE", "QUALITY", "CREATED"];
+    headings.extend(optional.iter().map(|(heading, _)| heading));
+    let mut rows = table::with_headings(&headings);
+    for video in videos {
+        let cells = [
+            video.id.to_string(),
+            video.title.clone(),
+            state(video),
+            video.duration_ms.map(clock).unwrap_or_default(),
+            bytes(video.original_bytes),
+            video.renditions.first().map(|rendition| rendition.name.clone()).unwrap_or_default(),
+            video.created_at.strftime("%F %R").to_string(),
+        ];
+        table::add(&mut rows, cells.into_iter().chain(optional.iter().map(|(_, cell)| cell(video))));
     }
     table::render(&rows, "No videos.")
 }
 
-fn state(video: &Video) -> String {
+/// The sender of a handed-in video, and its release.
+pub(crate) fn hand_in(video: &Video) -> String {
+    let Some(hand_in) = &video.hand_in else { return String::new() };
+    let sender = hand_in.from.as_deref().unwrap_or("somebody");
+    format!("by {sender}, {}", if hand_in.released { "released" } else { "not released" })
+}
+
+/// The home of a video, and its audience.
+fn home(video: &Video) -> String {
+    let Some(home) = &video.home else { return String::new() };
+    let name = home.title.as_ref().zip(video.collection).map(|(title, id)| format!("{title} ({id})"));
+    let links = (home.has_links == Some(true)).then(|| "guest links".to_owned());
+    let parts = [name, Some(enum_name(&home.visibility)), Some(names(home.shared_with.as_ref())), links];
+    parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
+}
+
+pub(crate) fn state(video: &Video) -> String {
     let done = video.progress > 0.0 && video.progress < 1.0;
     if done { format!("{} {}", enum_name(&video.state), percent(video.progress)) } else { enum_name(&video.state) }
 }
@@ -275,6 +316,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         .collect();
     // Only the original has the location.
     let notices = video.notices.iter().filter(|notice| video.allow_download || notice.kind != kind::LOCATION);
+    let time = |time: Option<Timestamp>| time.map(|time| time.strftime("%F %R UTC").to_string()).unwrap_or_default();
     fields(&[
         ("Id", video.id.to_string()),
         ("Title", video.title.clone()),
@@ -286,10 +328,16 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Original", bytes(video.original_bytes)),
         ("Qualities", renditions.join(", ")),
         ("Visibility", enum_name(&video.visibility)),
+        ("Shared with", names(video.shared_with.as_ref())),
+        ("Collection", home(video)),
+        ("Available", time(video.available_from)),
+        ("Handed in", hand_in(video)),
+        ("Tags", video.tags.join(", ")),
         ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),
         ("Notices", notices.map(|notice| notice.message.as_str()).collect::<Vec<_>>().join(" ")),
         ("Owner", video.owner.clone().unwrap_or_default()),
-        ("Created", video.created_at.strftime("%F %R UTC").to_string()),
+        ("Recorded", time(video.recorded_at)),
+        ("Created", time(Some(video.created_at))),
         ("DASH", playback(|playback| &playback.dash)),
         ("HLS", playback(|playback| &playback.hls)),
     ])

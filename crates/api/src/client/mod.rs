@@ -4,9 +4,11 @@ mod account_client;
 mod backup_client;
 mod cluster_client;
 mod event_stream;
+mod library_client;
 mod node_secrets;
 mod receivers;
 mod storage_client;
+mod upload_client;
 mod web_client;
 
 use std::{pin::pin, time::Duration};
@@ -23,7 +25,9 @@ use serde::de::DeserializeOwned;
 use thiserror::Error;
 
 pub use event_stream::VideoEvents;
+pub use library_client::Download;
 pub use storage_client::{BlobRead, NodeClient};
+pub use upload_client::UploadDetails;
 pub use web_client::{Tagged, WebClient};
 
 use self::{node_secrets::NodeSecrets, receivers::Receivers};

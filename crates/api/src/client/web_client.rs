@@ -1,5 +1,5 @@
-//! A typed client of the web service. The calls for accounts are in `account_client.rs`, and those for storage nodes
-//! and jobs in `cluster_client.rs`.
+//! A typed client of the web service. The other files of this folder add the calls for uploads, collections, accounts,
+//! backups, storage nodes and jobs.
 
 use std::time::Duration;
 
@@ -10,7 +10,6 @@ use http::{
     header::{self, ETAG, IF_MATCH},
 };
 use serde::{Serialize, de::DeserializeOwned};
-use serde_json::json;
 
 use super::{Caller, ClientError, VideoEvents};
 use crate::{
@@ -20,7 +19,7 @@ use crate::{
         caption::{self, Caption, CaptionQuery},
         share::{self, NewShareLink, ShareLink},
         storage::HASH_HEADER,
-        video::{self, PosterTime, Video, VideoPatch, VideoQuery, Visibility},
+        video::{self, PosterTime, Video, VideoPatch, VideoQuery},
     },
 };
 
@@ -128,27 +127,6 @@ impl WebClient {
         let request = self.caller.request(Method::GET, &url).header(http::header::ACCEPT, "text/event-stream");
         let response = self.caller.send(&url, request).await?;
         Ok(VideoEvents::new(url, response))
-    }
-
-    /// Uploads a video. The file's name becomes the title unless `title` is given. Without `visibility`, the video is
-    /// public.
-    pub async fn upload(
-        &self,
-        title: Option<&str>,
-        visibility: Option<Visibility>,
-        file: reqwest::multipart::Part,
-    ) -> Result<Video, ClientError> {
-        let url = format!("{}{}", self.origin, video::route::VIDEOS);
-        let mut form = reqwest::multipart::Form::new();
-        for (name, value) in [("title", json!(title)), ("visibility", json!(visibility))] {
-            if let Some(text) = value.as_str() {
-                form = form.text(name, text.to_owned());
-            }
-        }
-        // There is no total time limit, because a large file can take hours. The server drops a sender that stops
-        // sending.
-        let request = self.caller.request(Method::POST, &url).multipart(form.part("file", file));
-        self.caller.json(&url, request).await
     }
 
     /// Processes a failed video again.

@@ -1,0 +1,128 @@
+//! The commands for the guest links and hand-in links of a collection.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use jiff::{SignedDuration, Timestamp};
+use serde::Serialize;
+use triton_api::{
+    LinkId,
+    rest::{
+        hand_in::{HandInLink, NewHandInLink},
+        share::{NewShareLink, ShareLink},
+    },
+};
+
+use super::Chosen;
+use crate::{
+    connection::Session,
+    failure::Failure,
+    password_input,
+    quantities::{self, bytes},
+    table,
+};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum LinkCommand {
+    /// Create a link with which people without an account can watch the collection
+    Share {
+        #[command(flatten)]
+        collection: Chosen,
+        /// A name for the link, such as the person who gets it
+        #[arg(long)]
+        name: Option<String>,
+        /// Time until the link expires, such as 12h or 7d [default: never]
+        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
+        expires: Option<SignedDuration>,
+        /// File with a password for the link [default: no password]
+        #[arg(long, value_name = "FILE")]
+        password_file: Option<PathBuf>,
+        /// Let people download the originals
+        #[arg(long)]
+        download: bool,
+    },
+    /// Create a link through which people upload into the collection, with or without an account
+    HandIn {
+        #[command(flatten)]
+        collection: Chosen,
+        /// A name that everybody with the link sees, such as the assignment
+        #[arg(long)]
+        name: Option<String>,
+        /// Time until the link ends, such as 12h or 7d [default: 14d]
+        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
+        expires: Option<SignedDuration>,
+        /// The maximum size of all files, such as 500M or 50G [default: 20 GB]
+        #[arg(long, value_name = "SIZE", value_parser = quota)]
+        quota: Option<u64>,
+    },
+    /// List the guest links and the hand-in links
+    Links(Chosen),
+    /// End a guest link or a hand-in link
+    EndLink {
+        #[command(flatten)]
+        collection: Chosen,
+        /// The id of the link
+        #[arg(value_parser = quantities::id::<LinkId>)]
+        link: LinkId,
+    },
+}
+
+fn quota(text: &str) -> Result<u64, String> {
+    quantities::size(text).ok().flatten().ok_or_else(|| format!("`{text}` is not a size such as 500M or 50G"))
+}
+
+#[derive(Debug, Serialize)]
+struct Links {
+    guest_links: Vec<ShareLink>,
+    hand_in_links: Vec<HandInLink>,
+}
+
+pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), Failure> {
+    let client = &session.client;
+    let end = |expires: Option<SignedDuration>| expires.map(|time| Timestamp::now() + time);
+    match command {
+        LinkCommand::Share { collection, name, expires, password_file, download } => {
+            let password = password_file.map(|file| password_input::read(Some(&file), "")).transpose()?;
+            let new = NewShareLink { name, expires_at: end(expires), password, download };
+            session.output.show(&client.share_collection(collection.id, &new).await?, |link| link.url.clone())
+        }
+        LinkCommand::HandIn { collection, name, expires, quota } => {
+            let new = NewHandInLink { name, expires_at: end(expires), quota_bytes: quota };
+            session.output.show(&client.create_hand_in_link(collection.id, &new).await?, |link| link.url.clone())
+        }
+        LinkCommand::Links(Chosen { id }) => {
+            let (guests, hand_ins) = (client.collection_links(id).await?, client.hand_in_links(id).await?);
+            session.output.show(&Links { guest_links: guests.items, hand_in_links: hand_ins.items }, render)
+        }
+        LinkCommand::EndLink { collection: Chosen { id }, link } => {
+            if client.hand_in_links(id).await?.items.iter().any(|hand_in| hand_in.id == link) {
+                client.end_hand_in_link(id, link).await?;
+            } else {
+                client.end_collection_link(id, link).await?;
+            }
+            session.output.note(&format!("Ended the link {link}."));
+            Ok(())
+        }
+    }
+}
+
+fn render(links: &Links) -> String {
+    let mut rows = table::with_headings(&["ID", "KIND", "~NAME", "ENDS", "NOTE", "ADDRESS"]);
+    let mut add = |id: LinkId, kind: &str, name: Option<&str>, end: Option<Timestamp>, note: String, url: &str| {
+        let end = end.map_or_else(|| "never".to_owned(), |time| time.strftime("%F %R").to_string());
+        table::add(
+            &mut rows,
+            [id.to_string(), kind.to_owned(), name.unwrap_or_default().to_owned(), end, note, url.to_owned()],
+        );
+    };
+    for link in &links.guest_links {
+        let notes = [link.has_password.then_some("password"), link.download.then_some("download")];
+        let note = notes.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        add(link.id, "guest", link.name.as_deref(), link.expires_at, note, &link.url);
+    }
+    for link in &links.hand_in_links {
+        let note = format!("{} of {}", bytes(link.used_bytes), bytes(link.quota_bytes));
+        add(link.id, "hand-in", link.name.as_deref(), Some(link.expires_at), note, &link.url);
+    }
+    table::render(&rows, "No links.")
+}

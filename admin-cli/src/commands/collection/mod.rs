@@ -1,0 +1,250 @@
+//! `tritonctl collection`.
+
+mod collection_links;
+mod collection_text;
+
+use clap::{Args, Subcommand, ValueEnum};
+use serde::Serialize;
+use triton_api::{
+    CollectionId, ProblemType, VideoId,
+    rest::{
+        collection::{Collection, CollectionOrder, CollectionPatch, CollectionQuery, NewCollection, NewPlaces},
+        library::SELECTION_MAX,
+        video::Video,
+    },
+};
+
+use self::collection_links::LinkCommand;
+use super::{
+    audience_flags::{AudienceFlags, people},
+    download_command::Target,
+};
+use crate::{
+    connection::Session,
+    failure::Failure,
+    quantities::{self, counted},
+};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CollectionCommand {
+    /// List the collections
+    List {
+        /// Search for these words in titles
+        #[arg(short, long, value_name = "WORDS")]
+        query: Option<String>,
+        /// List only collections that you own or edit
+        #[arg(long)]
+        mine: bool,
+        /// Show all pages instead of only the first
+        #[arg(long)]
+        all: bool,
+    },
+    /// Show a collection and its videos
+    Show(Chosen),
+    /// Create a collection. It is private unless you say otherwise
+    Create {
+        /// The title
+        title: String,
+        #[command(flatten)]
+        details: Details,
+    },
+    /// Change a collection, its audience or its editors
+    Edit {
+        #[command(flatten)]
+        collection: Chosen,
+        /// The title
+        #[arg(long)]
+        title: Option<String>,
+        #[command(flatten)]
+        details: Details,
+        /// The user name of the new owner. The videos keep their owners
+        #[arg(long, value_name = "NAME")]
+        owner: Option<String>,
+    },
+    /// Delete a collection and end its links. Its videos stay, with only their own audience
+    Delete(Chosen),
+    /// Add shortcuts, which grant nothing. To move videos in, use `video edit --collection`
+    Add {
+        #[command(flatten)]
+        selection: Selection,
+        /// Put them before this video [default: at the end]
+        #[arg(long, value_name = "VIDEO", value_parser = quantities::id::<VideoId>)]
+        before: Option<VideoId>,
+    },
+    /// Remove shortcuts. To take videos out of their home, use `video edit --no-collection`
+    Remove(Selection),
+    /// Put videos of the collection in this order
+    Order {
+        #[command(flatten)]
+        selection: Selection,
+        /// Put them before this video [default: at the beginning]
+        #[arg(long, value_name = "VIDEO", value_parser = quantities::id::<VideoId>)]
+        before: Option<VideoId>,
+    },
+    #[command(flatten)]
+    Link(LinkCommand),
+    /// Download the originals as a ZIP file
+    Download {
+        #[command(flatten)]
+        collection: Chosen,
+        #[command(flatten)]
+        target: Target,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Chosen {
+    /// The collection
+    #[arg(value_parser = quantities::id::<CollectionId>)]
+    id: CollectionId,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Selection {
+    #[command(flatten)]
+    collection: Chosen,
+    /// The videos
+    #[arg(required = true, num_args = 1..=SELECTION_MAX, value_name = "VIDEO", value_parser = quantities::id::<VideoId>)]
+    videos: Vec<VideoId>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Details {
+    /// The description
+    #[arg(long)]
+    description: Option<String>,
+    #[command(flatten)]
+    audience: AudienceFlags,
+    /// A user name or `group:NAME` that can manage it and its videos. Repeat it for more. Replaces the earlier list
+    #[arg(long, value_name = "NAME")]
+    editor: Vec<String>,
+    /// Empty the list of editors
+    #[arg(long, conflicts_with = "editor")]
+    no_editors: bool,
+    /// The order of the videos
+    #[arg(long, value_enum)]
+    order: Option<OrderName>,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum OrderName {
+    /// As you arrange them
+    Manual,
+    /// By title
+    Title,
+    /// The earliest recording first
+    Date,
+}
+
+impl From<Details> for CollectionPatch {
+    fn from(details: Details) -> Self {
+        let order = details.order.map(|order| match order {
+            OrderName::Manual => CollectionOrder::Manual,
+            OrderName::Title => CollectionOrder::Title,
+            OrderName::Date => CollectionOrder::Date,
+        });
+        Self {
+            description: details.description,
+            visibility: details.audience.visibility(),
+            shared_with: details.audience.shared_with(),
+            editors: people(&details.editor, details.no_editors),
+            order,
+            ..Self::default()
+        }
+    }
+}
+
+#[derive(Debug, Serialize)]
+struct WithVideos {
+    #[serde(flatten)]
+    collection: Collection,
+    videos: Vec<Video>,
+}
+
+pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result<(), Failure> {
+    let client = &session.client;
+    let show =
+        |collection: Collection| session.output.show(&collection, |shown| collection_text::details(session, shown));
+    match command {
+        CollectionCommand::List { query, mine, all } => {
+            list(session, CollectionQuery { q: query, mine, all: true, ..CollectionQuery::default() }, all).await
+        }
+        CollectionCommand::Show(Chosen { id }) => show_with_videos(session, id).await,
+        CollectionCommand::Create { title, details } => {
+            let CollectionPatch { description, visibility, shared_with, editors, order, .. } = details.into();
+            let new = NewCollection { title, description, visibility, shared_with, editors, order };
+            show(client.create_collection(&new).await?)
+        }
+        CollectionCommand::Edit { collection, title, details, owner } => {
+            let patch = CollectionPatch { title, owner, ..details.into() };
+            if patch == CollectionPatch::default() {
+                return Err(Failure::Usage("Name a change. `tritonctl collection edit --help` lists them.".to_owned()));
+            }
+            show(client.edit_collection(collection.id, &patch).await?)
+        }
+        CollectionCommand::Delete(Chosen { id }) => {
+            client.delete_collection(id).await?;
+            session.output.note(&format!("Deleted {id}. Its videos stay, with only their own audience."));
+            Ok(())
+        }
+        CollectionCommand::Add { selection: Selection { collection, videos }, before } => {
+            let hidden = client.place(collection.id, &NewPlaces { ids: videos, before }).await?.hidden;
+            if !hidden.is_empty() {
+                let count = counted(hidden.len(), "shortcut");
+                session
+                    .output
+                    .note(&format!("You will not see {count}, because unlisted videos only appear in their home."));
+            }
+            show_with_videos(session, collection.id).await
+        }
+        CollectionCommand::Remove(Selection { collection, videos }) => {
+            for video in videos {
+                client.remove_shortcut(collection.id, video).await?;
+            }
+            show_with_videos(session, collection.id).await
+        }
+        CollectionCommand::Order { selection, before } => order(session, selection, before).await,
+        CollectionCommand::Link(command) => collection_links::run(session, command).await,
+        CollectionCommand::Download { collection, target } => {
+            target.save(session, client.download_collection(collection.id).await?).await
+        }
+    }
+}
+
+async fn list(session: &Session, mut query: CollectionQuery, all: bool) -> Result<(), Failure> {
+    let first = match session.client.collections(&query).await {
+        Err(error) if matches!(error.problem_type(), Some(ProblemType::Unauthorized | ProblemType::Forbidden)) => {
+            query.all = false;
+            session.client.collections(&query).await?
+        }
+        page => page?,
+    };
+    let next = async |cursor| {
+        query.cursor = Some(cursor);
+        session.client.collections(&query).await
+    };
+    session.output.show_pages(first, all, next, collection_text::list).await
+}
+
+async fn show_with_videos(session: &Session, id: CollectionId) -> Result<(), Failure> {
+    let (collection, videos) = (session.client.collection(id).await?, session.client.collection_videos(id).await?);
+    session.output.show(&WithVideos { collection, videos }, |WithVideos { collection, videos }| {
+        format!("{}\n\n{}", collection_text::details(session, collection), collection_text::videos(id, videos))
+    })
+}
+
+async fn order(session: &Session, selection: Selection, before: Option<VideoId>) -> Result<(), Failure> {
+    let (id, ids) = (selection.collection.id, selection.videos);
+    if session.client.collection(id).await?.order != CollectionOrder::Manual {
+        let hint = format!("This collection sorts itself. Run `tritonctl collection edit {id} --order manual` first.");
+        return Err(Failure::Failed(hint));
+    }
+    let members: Vec<VideoId> = session.client.collection_videos(id).await?.iter().map(|video| video.id).collect();
+    // The server would add it as a shortcut.
+    if let Some(stranger) = ids.iter().find(|video| !members.contains(video)) {
+        return Err(Failure::NotFound(format!("The video {stranger} is not in this collection.")));
+    }
+    let before = before.or_else(|| members.into_iter().find(|video| !ids.contains(video)));
+    session.client.place(id, &NewPlaces { ids, before }).await?;
+    show_with_videos(session, id).await
+}

@@ -1,0 +1,90 @@
+//! Lists the files of a ZIP archive. Nothing is unpacked to disk.
+
+use std::{
+    fs::File,
+    io::{self, Read, Seek, SeekFrom},
+    os::unix::fs::FileExt as _,
+    path::Path,
+    sync::Arc,
+};
+
+use zip::ZipArchive;
+
+use super::{SourceFile, name_of, resolve_inside, walk::is_hidden};
+use crate::import::plan::Remarks;
+
+/// Videos hardly shrink in an archive, and tables to about a twentieth.
+const RATIO_MAX: u64 = 200;
+/// A file may have this size, however well it is compressed.
+const SMALL_FILE_BYTES: u64 = 1024 * 1024;
+/// The same for all files of an archive.
+const SMALL_ARCHIVE_BYTES: u64 = 16 * SMALL_FILE_BYTES;
+
+pub(super) type Archive = ZipArchive<SharedFile>;
+
+pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceFile>> {
+    let file = File::open(path)?;
+    let len_bytes = file.metadata()?.len();
+    let mut archive = ZipArchive::new(SharedFile { file: Arc::new(file), len_bytes, position: 0 })?;
+    if archive.has_overlapping_files()? {
+        return Err(io::Error::other("its files overlap, so it could unpack without end"));
+    }
+    let root: Arc<Path> = path.into();
+    let mut files = Vec::new();
+    for index in 0..archive.len() {
+        let entry = archive.by_index_data(index)?;
+        // Many programs write UTF-8 without saying so.
+        let name = str::from_utf8(entry.name_raw()).map(Into::into).or_else(|_| entry.name())?;
+        let source = format!("{}/{name}", name_of(path));
+        let Some(inner) = resolve_inside(path, &name) else {
+            remarks.error(source, "Its path leaves the archive.");
+            continue;
+        };
+        if entry.is_dir() || name.split(['/', '\\']).any(is_hidden) {
+            continue;
+        }
+        if entry.is_symlink() {
+            remarks.error(source, "It is a link, which could leave the archive.");
+        } else if entry.encrypted() {
+            remarks.error(source, "It has a password. Unpack the archive first.");
+        } else if entry.size() > entry.compressed_size().saturating_mul(RATIO_MAX).max(SMALL_FILE_BYTES) {
+            remarks.error(source, format!("It would unpack to more than {RATIO_MAX} times its size."));
+        } else {
+            let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
+            files.push(SourceFile { entry: Some((archive.clone(), index)), ..file });
+        }
+    }
+    let unpacked_bytes = files.iter().fold(0_u64, |sum, file| sum.saturating_add(file.len_bytes));
+    if unpacked_bytes > len_bytes.saturating_mul(RATIO_MAX).max(SMALL_ARCHIVE_BYTES) {
+        return Err(io::Error::other(format!("it would unpack to more than {RATIO_MAX} times its size")));
+    }
+    Ok(files)
+}
+
+/// An open file whose clones have their own positions. So all files of an archive share its table of contents.
+#[derive(Debug, Clone)]
+pub(super) struct SharedFile {
+    file: Arc<File>,
+    len_bytes: u64,
+    position: u64,
+}
+
+impl Read for SharedFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.file.read_at(buffer, self.position)?;
+        self.position += count as u64;
+        Ok(count)
+    }
+}
+
+impl Seek for SharedFile {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        let position = match to {
+            SeekFrom::Start(position) => Some(position),
+            SeekFrom::End(offset) => self.len_bytes.checked_add_signed(offset),
+            SeekFrom::Current(offset) => self.position.checked_add_signed(offset),
+        };
+        self.position = position.ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(self.position)
+    }
+}

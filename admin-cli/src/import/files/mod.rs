@@ -1,0 +1,183 @@
+//! The files in folders and ZIP archives, behind one type.
+
+mod archive;
+mod walk;
+
+use std::{
+    fmt,
+    fs::File,
+    io::{self, Read},
+    path::{Component, Path, PathBuf},
+    sync::Arc,
+};
+
+use encoding_rs::{Encoding, WINDOWS_1252};
+use serde_json::Value;
+use unicode_normalization::UnicodeNormalization as _;
+
+use self::archive::Archive;
+pub(super) use self::walk::list;
+use crate::quantities::bytes;
+
+/// Maximum size of a table, a JSON file or a description.
+const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
+const VIDEO_EXTENSIONS: &str = "3g2 3gp asf avi divx dv f4v flv m2p m2t m2ts m4v mkv mod mov mp4 mpe mpeg mpg mts mxf \
+                                ogm ogv qt tod ts vob webm wmv";
+const AUDIO_EXTENSIONS: &str = "aac aif aiff amr caf flac m4a m4b mka mp2 mp3 oga ogg opus wav wma";
+
+#[derive(Debug, Clone)]
+pub(super) struct SourceFile {
+    /// The absolute path. The path of a file in an archive begins with that of the archive.
+    pub(super) path: PathBuf,
+    /// The last part of the path, with composed accents.
+    pub(super) name: String,
+    pub(super) len_bytes: u64,
+    /// The folder or archive in which the search began. `None` for a file that was named on the command line.
+    pub(super) root: Option<Arc<Path>>,
+    /// The archive, and the index of the file in it.
+    entry: Option<(Archive, usize)>,
+}
+
+impl SourceFile {
+    pub(super) fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
+        Self { name: name_of(&path), path, len_bytes, root, entry: None }
+    }
+
+    pub(super) fn folder(&self) -> &Path {
+        self.path.parent().unwrap_or(&self.path)
+    }
+
+    /// The name without its extension.
+    pub(super) fn stem(&self) -> &str {
+        self.name.rsplit_once('.').map_or(&self.name, |(stem, _)| stem)
+    }
+
+    /// Returns true if the extension is one of these, which are separated by spaces.
+    pub(super) fn has_extension(&self, extensions: &str) -> bool {
+        let own = self.name.rsplit_once('.').map_or("", |(_, extension)| extension);
+        extensions.split(' ').any(|extension| extension.eq_ignore_ascii_case(own))
+    }
+
+    pub(super) fn is_audio(&self) -> bool {
+        self.has_extension(AUDIO_EXTENSIONS)
+    }
+
+    pub(super) fn is_media(&self) -> bool {
+        self.has_extension(VIDEO_EXTENSIONS) || self.is_audio()
+    }
+
+    /// Lets `consume` read the content. The reader fails if the content is not exactly `len_bytes` long.
+    pub(super) fn read<T>(&self, consume: impl FnOnce(&mut dyn Read) -> io::Result<T>) -> io::Result<T> {
+        let checked = |content: &mut dyn Read| consume(&mut ExactLength { content, left_bytes: self.len_bytes });
+        match &self.entry {
+            Some((archive, index)) => checked(&mut archive.clone().by_index(*index)?),
+            None => checked(&mut File::open(&self.path)?),
+        }
+    }
+
+    pub(super) fn content(&self, bytes_max: usize) -> io::Result<Vec<u8>> {
+        if self.len_bytes > bytes_max as u64 {
+            return Err(io::Error::other(format!("it is larger than {}", bytes(bytes_max as u64))));
+        }
+        let mut content = Vec::new();
+        self.read(|reader| reader.read_to_end(&mut content))?;
+        Ok(content)
+    }
+
+    /// The content as text: in the encoding of its byte order mark, in UTF-8, or else in Windows-1252.
+    pub(super) fn text(&self) -> io::Result<String> {
+        let content = self.content(TEXT_BYTES_MAX)?;
+        let text = match (Encoding::for_bom(&content), str::from_utf8(&content)) {
+            (Some((encoding, _)), _) => encoding.decode(&content).0,
+            (None, Ok(text)) => text.into(),
+            (None, Err(_)) => WINDOWS_1252.decode(&content).0,
+        };
+        Ok(text.replace("\r\n", "\n").nfc().collect())
+    }
+
+    /// Errors name a line, but never a value, because exports contain passwords.
+    pub(super) fn json(&self) -> io::Result<Value> {
+        serde_json::from_str(&self.text()?).map_err(|error| io::Error::other(format!("it is not JSON ({error})")))
+    }
+}
+
+impl fmt::Display for SourceFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let above_root = self.root.as_deref().and_then(Path::parent).unwrap_or_else(|| self.folder());
+        self.path.strip_prefix(above_root).unwrap_or(&self.path).display().fmt(f)
+    }
+}
+
+/// The last part of a path, with composed accents.
+pub(super) fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().nfc().collect()
+}
+
+/// Resolves a path below `root` without asking the file system. Returns `None` if it leaves the root at any point.
+pub(super) fn resolve_inside(root: &Path, relative: &str) -> Option<PathBuf> {
+    let relative = relative.replace('\\', "/");
+    if matches!(relative.as_bytes(), [_, b':', b'/', ..]) || relative.contains('\0') {
+        return None;
+    }
+    let mut inside = PathBuf::new();
+    for component in Path::new(&relative).components() {
+        match component {
+            Component::Normal(name) => inside.push(name),
+            Component::CurDir => {}
+            Component::ParentDir if inside.pop() => {}
+            _ => return None,
+        }
+    }
+    Some(root.join(inside))
+}
+
+/// The limits rely on the sizes that an archive declares, so the content must keep to them.
+struct ExactLength<'a> {
+    content: &'a mut dyn Read,
+    left_bytes: u64,
+}
+
+impl Read for ExactLength<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.content.read(buffer)?;
+        let ends_early = count == 0 && !buffer.is_empty() && self.left_bytes > 0;
+        let left_bytes = self.left_bytes.checked_sub(count as u64).filter(|_| !ends_early);
+        self.left_bytes = left_bytes.ok_or_else(|| io::Error::other("its content differs from its declared size"))?;
+        Ok(count)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{prelude::*, test_runner::RngSeed};
+
+    use super::*;
+
+    #[test]
+    fn paths_that_leave_the_root_are_refused() {
+        let root = Path::new("/in/a.zip");
+        assert_eq!(resolve_inside(root, "peertube/../files\\a.mp4").unwrap(), root.join("files/a.mp4"));
+        for bad in ["../a.mp4", "x/../../a.zip/a.mp4", "/a.mp4", "..\\a.mp4", "C:\\a.mp4", "a\0.mp4"] {
+            assert_eq!(resolve_inside(root, bad), None, "{bad}");
+        }
+    }
+
+    #[test]
+    fn content_must_have_its_declared_size() {
+        let read = |left_bytes| io::read_to_string(ExactLength { content: &mut &b"abc"[..], left_bytes });
+        assert_eq!(read(3).unwrap(), "abc");
+        assert!(read(2).is_err() && read(4).is_err());
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn resolved_path_stays_below_the_root(relative in r"(\.\.|\.|/|\\|a|C:){0,12}") {
+            if let Some(path) = resolve_inside(Path::new("/in/a.zip"), &relative) {
+                prop_assert!(path.starts_with("/in/a.zip"));
+                prop_assert!(path.components().all(|part| part != Component::ParentDir));
+            }
+        }
+    }
+}

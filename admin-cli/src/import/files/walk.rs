@@ -1,0 +1,123 @@
+//! Finds all files below the paths of the command line.
+
+use std::{
+    collections::HashSet,
+    fs, io,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use icu_collator::{
+    CollatorBorrowed, CollatorPreferences, options::CollatorOptions, preferences::CollationNumericOrdering,
+};
+
+use super::{SourceFile, archive, name_of};
+use crate::{failure::Failure, import::plan::Remarks};
+
+/// Maximum number of files in one import.
+const FILES_MAX: usize = 200_000;
+
+/// All files in natural order: `2.mp4` comes before `10.mp4`.
+pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
+    let mut walk = Walk { files: Vec::new(), seen: HashSet::new(), remarks };
+    for path in paths {
+        let unreadable = |error| Failure::Usage(format!("Cannot read {}: {error}.", path.display()));
+        walk.add_argument(&path.canonicalize().map_err(unreadable)?).map_err(unreadable)?;
+        if walk.files.len() > FILES_MAX {
+            return Err(Failure::Usage(format!(
+                "There are more than {FILES_MAX} files. Import fewer folders at once."
+            )));
+        }
+    }
+    let mut preferences = CollatorPreferences::default();
+    preferences.numeric_ordering = Some(CollationNumericOrdering::True);
+    let collator = CollatorBorrowed::try_new(preferences, CollatorOptions::default())
+        .map_err(|error| Failure::Failed(format!("Cannot sort the files: {error}.")))?;
+    let mut files = walk.files;
+    files.sort_by(|a, b| {
+        let by_folder = collator.compare(&a.folder().to_string_lossy(), &b.folder().to_string_lossy());
+        by_folder.then_with(|| collator.compare(a.stem(), b.stem())).then_with(|| a.path.cmp(&b.path))
+    });
+    Ok(files)
+}
+
+/// Returns true for the notes and previews that systems keep beside files.
+pub(super) fn is_hidden(name: &str) -> bool {
+    let is_dot_file = name.starts_with('.') && !name.starts_with("..") && name != ".";
+    is_dot_file || ["__MACOSX", "@eaDir", "Thumbs.db", "desktop.ini"].contains(&name)
+}
+
+struct Walk<'a> {
+    files: Vec<SourceFile>,
+    /// The arguments can overlap.
+    seen: HashSet<PathBuf>,
+    remarks: &'a mut Remarks,
+}
+
+impl Walk<'_> {
+    fn add_argument(&mut self, path: &Path) -> io::Result<()> {
+        let metadata = fs::metadata(path)?;
+        if metadata.is_dir() {
+            self.add_folder(&path.into());
+            return Ok(());
+        }
+        if !metadata.is_file() {
+            return Err(io::Error::other("it is neither a file nor a folder"));
+        }
+        let file = SourceFile::new(path.to_owned(), metadata.len(), None);
+        if file.is_media() {
+            // Its captions and details lie beside it.
+            let prefix = format!("{}.", file.stem());
+            for entry in fs::read_dir(file.folder()).into_iter().flatten().flatten() {
+                let metadata = entry.metadata().ok().filter(fs::Metadata::is_file);
+                let beside = metadata.map(|metadata| SourceFile::new(entry.path(), metadata.len(), None));
+                let is_wanted = |other: &SourceFile| !other.is_media() && !other.has_extension("zip");
+                if let Some(beside) = beside.filter(|other| other.name.starts_with(&prefix) && is_wanted(other)) {
+                    self.add_file(beside);
+                }
+            }
+        }
+        self.add_file(file);
+        Ok(())
+    }
+
+    fn add_folder(&mut self, root: &Arc<Path>) {
+        let mut folders = vec![root.to_path_buf()];
+        while let Some(folder) = folders.pop().filter(|_| self.files.len() <= FILES_MAX) {
+            if let Err(error) = self.add_entries(&folder, root, &mut folders) {
+                self.remarks.unreadable(folder.display(), error);
+            }
+        }
+    }
+
+    fn add_entries(&mut self, folder: &Path, root: &Arc<Path>, folders: &mut Vec<PathBuf>) -> io::Result<()> {
+        for entry in fs::read_dir(folder)? {
+            let entry = entry?;
+            let (path, metadata) = (entry.path(), entry.metadata()?);
+            if is_hidden(&name_of(&path)) {
+                continue;
+            }
+            if metadata.is_dir() {
+                folders.push(path);
+            } else if metadata.is_file() {
+                self.add_file(SourceFile::new(path, metadata.len(), Some(Arc::clone(root))));
+            } else {
+                self.remarks.note(path.display(), "It is a link or a device. To follow a link, name it as a PATH.");
+            }
+        }
+        Ok(())
+    }
+
+    fn add_file(&mut self, file: SourceFile) {
+        if !self.seen.insert(file.path.clone()) {
+            return;
+        }
+        if !file.has_extension("zip") {
+            return self.files.push(file);
+        }
+        match archive::list(&file.path, self.remarks) {
+            Ok(files) => self.files.extend(files),
+            Err(error) => self.remarks.unreadable(file, error),
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! Recognises the recordings of Zoom and Teams by their names.
+
+use std::{cmp::Reverse, collections::HashMap};
+
+use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+
+use crate::import::{files::SourceFile, plan::Remarks};
+
+/// The length of `20260131-090012`.
+const TIME_BYTES: usize = 15;
+/// Zoom's marks for recordings that show only the speaker, the gallery or the screen.
+const PARTIAL_VIEWS: [&str; 4] = ["_avo_", "_as_", "_gallery_", "_gvo_"];
+
+#[derive(Debug, PartialEq)]
+pub(super) struct Meeting<'a> {
+    /// The beginning of the name, which all files of the meeting share.
+    pub(super) id: &'a str,
+    /// Zoom's names have none.
+    pub(super) subject: Option<&'a str>,
+    pub(super) began_at: Timestamp,
+}
+
+impl<'a> Meeting<'a> {
+    /// Reads `GMT20260131-090012_Recording` and `SUBJECT-20260131_090012-Meeting Recording`.
+    pub(super) fn of(stem: &'a str) -> Option<Self> {
+        let time_at = |start: usize, format| {
+            let time = DateTime::strptime(format, stem.get(start..start + TIME_BYTES)?).ok()?;
+            let began_at = TimeZone::UTC.to_timestamp(time).ok().filter(|_| (2000..2200).contains(&time.year()))?;
+            Some((stem.get(..start + TIME_BYTES)?, began_at))
+        };
+        if stem.starts_with("GMT")
+            && let Some((id, began_at)) = time_at("GMT".len(), "%Y%m%d-%H%M%S")
+        {
+            return Some(Self { id, subject: None, began_at });
+        }
+        stem.rmatch_indices('-').find_map(|(dash, _)| {
+            let (id, began_at) = time_at(dash + 1, "%Y%m%d_%H%M%S")?;
+            let has_suffix = stem[id.len()..].trim_start_matches("UTC").starts_with('-');
+            has_suffix.then(|| Self { id, subject: Some(&stem[..dash]), began_at })
+        })
+    }
+
+    pub(super) fn title(&self) -> String {
+        self.subject.map_or_else(|| self.began_at.strftime("Zoom %F %R UTC").to_string(), str::to_owned)
+    }
+}
+
+/// Keeps one file of each Zoom meeting: the largest video with the complete view.
+pub(super) fn without_other_views(files: Vec<SourceFile>, remarks: &mut Remarks) -> Vec<SourceFile> {
+    let key = |file: &SourceFile| {
+        let meeting = Meeting::of(file.stem()).filter(|meeting| meeting.subject.is_none())?;
+        Some(file.folder().join(meeting.id))
+    };
+    let mut ranked: Vec<&SourceFile> = files.iter().collect();
+    ranked.sort_by_key(|file| {
+        (file.is_audio(), PARTIAL_VIEWS.iter().any(|view| file.name.contains(view)), Reverse(file.len_bytes))
+    });
+    let best: HashMap<_, _> =
+        ranked.into_iter().rev().filter_map(|file| Some((key(file)?, file.path.clone()))).collect();
+    let (kept, others): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|file| key(file).is_none_or(|key| best.get(&key) == Some(&file.path)));
+    for file in others {
+        remarks.note(file, "It is another view of a meeting, or only its audio.");
+    }
+    kept
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{prelude::*, test_runner::RngSeed};
+
+    use super::*;
+
+    #[test]
+    fn other_names_with_a_time_are_no_meetings() {
+        for name in
+            ["VID-20260712-WA0003", "PXL_20260712_141213123", "cam-20260131_090012", "GMT", "a-20261331_090012-b"]
+        {
+            assert_eq!(Meeting::of(name), None, "{name}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn teams_subject_is_found_whatever_the_language(subject in ".{1,20}", suffix in "\\PN{0,20}") {
+            let name = format!("{subject}-20260131_090012-{suffix}");
+            let meeting = Meeting::of(&name).unwrap();
+            prop_assert_eq!((meeting.title(), meeting.began_at.to_string()), (subject, "2026-01-31T09:00:12Z".to_owned()));
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! Turns files into a plan. Each format takes the files that it knows, and leaves the others to the next one.
+
+mod caption_files;
+mod folders;
+mod meetings;
+mod nfo;
+mod peertube;
+mod takeout;
+mod yt_dlp;
+
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
+
+use jiff::{
+    Timestamp,
+    civil::{Date, DateTime},
+    tz::TimeZone,
+};
+use serde_json::Value;
+use triton_api::{
+    Language,
+    rest::video::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, Visibility},
+};
+use unicode_normalization::UnicodeNormalization as _;
+
+use super::{
+    files::SourceFile,
+    plan::{Plan, Remarks, cut},
+};
+
+/// The values for files that have none of their own.
+#[derive(Debug)]
+pub(super) struct Defaults {
+    pub(super) visibility: Visibility,
+    pub(super) language: Language,
+}
+
+pub(super) fn plan(files: Vec<SourceFile>, defaults: &Defaults, remarks: &mut Remarks) -> Plan {
+    let (mut pool, mut plan) = (Pool::new(files), Plan::default());
+    peertube::read(&mut pool, &mut plan, remarks);
+    takeout::read(&mut pool, &mut plan, remarks);
+    folders::read(&mut pool, &mut plan, defaults, remarks);
+    caption_files::attach(&mut pool, &mut plan, &defaults.language, remarks);
+    for file in pool.take_all(|_| true) {
+        let is_archive = file.has_extension("zip tgz tar gz 7z rar");
+        let reason = if is_archive {
+            "Only ZIP archives are read, and none inside of another. Unpack it first."
+        } else {
+            "It is not a video, and has no details of one."
+        };
+        remarks.note(file, reason);
+    }
+    for video in &mut plan.videos {
+        video.fit_limits(remarks);
+    }
+    for playlist in &mut plan.playlists {
+        if playlist.title.trim().is_empty() {
+            "Untitled".clone_into(&mut playlist.title);
+        }
+        if cut(&mut playlist.title, TITLE_CHARS_MAX) | cut(&mut playlist.description, DESCRIPTION_CHARS_MAX) {
+            remarks.note(&playlist.title, "The title or the description was too long, and was shortened.");
+        }
+    }
+    plan
+}
+
+/// The files that no format has taken yet.
+struct Pool {
+    files: Vec<Option<SourceFile>>,
+    by_path: BTreeMap<PathBuf, usize>,
+}
+
+impl Pool {
+    fn new(files: Vec<SourceFile>) -> Self {
+        let by_path = files.iter().enumerate().map(|(index, file)| (Self::key(&file.path), index)).collect();
+        Self { files: files.into_iter().map(Some).collect(), by_path }
+    }
+
+    fn key(path: &Path) -> PathBuf {
+        path.to_string_lossy().nfc().collect::<String>().into()
+    }
+
+    fn iter(&self) -> impl Iterator<Item = &SourceFile> {
+        self.files.iter().flatten()
+    }
+
+    fn take(&mut self, path: &Path) -> Option<SourceFile> {
+        self.files.get_mut(*self.by_path.get(&Self::key(path))?)?.take()
+    }
+
+    /// Takes the file with the same stem and this ending.
+    fn take_beside(&mut self, file: &SourceFile, ending: &str) -> Option<SourceFile> {
+        self.take(&file.folder().join(format!("{}.{ending}", file.stem())))
+    }
+
+    /// The result is in natural order.
+    fn take_all(&mut self, is_wanted: impl Fn(&SourceFile) -> bool) -> Vec<SourceFile> {
+        self.files.iter_mut().filter_map(|file| file.take_if(|file| is_wanted(file))).collect()
+    }
+}
+
+/// Reads an ISO 8601 time or date. Times without a zone count as UTC. A date stands for noon, which is the same day in
+/// nearly all zones. The first days of 1904 and 1970 mean "unknown".
+fn time_of(text: &str) -> Option<Timestamp> {
+    let text = text.trim().trim_end_matches(" UTC");
+    let civil = || {
+        if text.contains(':') {
+            text.parse::<DateTime>().ok()
+        } else {
+            Some(text.parse::<Date>().ok()?.at(12, 0, 0, 0))
+        }
+    };
+    let time = text.parse().ok().or_else(|| TimeZone::UTC.to_timestamp(civil()?).ok())?;
+    let date = TimeZone::UTC.to_datetime(time).date();
+    let is_unknown = matches!(date.year(), 1904 | 1970) && date.day_of_year() == 1;
+    ((1800..2200).contains(&date.year()) && !is_unknown).then_some(time)
+}
+
+/// A text, or a number as text. Everything else is empty.
+fn text_of(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.trim().to_owned(),
+        Value::Number(number) => number.to_string(),
+        _ => String::new(),
+    }
+}
+
+fn items_of(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+/// Reads chapters whose field `start` has seconds.
+fn chapters_of(value: &Value, start: &str) -> Vec<(u64, String)> {
+    let chapter = |chapter: &Value| {
+        let start = std::time::Duration::try_from_secs_f64(text_of(&chapter[start]).parse().ok()?).ok()?;
+        Some((u64::try_from(start.as_millis()).ok()?, text_of(&chapter["title"])))
+    };
+    items_of(value).filter_map(chapter).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_read_in_the_forms_of_all_exports() {
+        for (text, time) in [
+            ("2024-03-01T09:30:00.123456789+01:00", Some("2024-03-01T08:30:00.123456789Z")),
+            ("2020-01-02 03:04:05 UTC", Some("2020-01-02T03:04:05Z")),
+            ("20240301", Some("2024-03-01T12:00:00Z")),
+            ("1965-07-12", Some("1965-07-12T12:00:00Z")),
+            ("1970-01-01T00:00:00+00:00", None),
+            ("0001-01-01", None),
+            ("01/02/2024", None),
+        ] {
+            assert_eq!(time_of(text).map(|time| time.to_string()).as_deref(), time, "{text}");
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! The videos and playlists that an import has found, whatever their format.
+
+use std::fmt::Display;
+
+use jiff::Timestamp;
+use serde::Serialize;
+use triton_api::{
+    Language,
+    rest::{
+        caption::CaptionQuery,
+        library::{TAG_CHARS_MAX, TAGS_MAX},
+        video::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, Visibility},
+    },
+};
+
+use super::files::SourceFile;
+use crate::quantities::{clock, counted};
+
+#[derive(Debug, Default)]
+pub(super) struct Plan {
+    pub(super) videos: Vec<PlannedVideo>,
+    pub(super) playlists: Vec<Playlist>,
+}
+
+impl Plan {
+    /// Adds a video, and returns its index.
+    pub(super) fn add(&mut self, video: PlannedVideo) -> usize {
+        self.videos.push(video);
+        self.videos.len() - 1
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct PlannedVideo {
+    pub(super) file: SourceFile,
+    pub(super) title: String,
+    pub(super) description: String,
+    pub(super) visibility: Visibility,
+    /// Without it, the server takes the time from the file or its name.
+    pub(super) recorded_at: Option<Timestamp>,
+    pub(super) tags: Vec<String>,
+    pub(super) captions: Vec<PlannedCaption>,
+}
+
+impl PlannedVideo {
+    /// A private video that is named after its file.
+    pub(super) fn of(file: SourceFile) -> Self {
+        Self {
+            title: file.stem().to_owned(),
+            file,
+            description: String::new(),
+            visibility: Visibility::Private,
+            recorded_at: None,
+            tags: Vec::new(),
+            captions: Vec::new(),
+        }
+    }
+
+    /// An empty title leaves the present one.
+    pub(super) fn set_title(&mut self, title: &str) {
+        if !title.trim().is_empty() {
+            title.clone_into(&mut self.title);
+        }
+    }
+
+    /// Lists chapters in the description, where the server looks for them. Each has its start in milliseconds.
+    pub(super) fn add_chapters(&mut self, chapters: &[(u64, String)]) {
+        let is_listed = chapters.iter().all(|(_, title)| self.description.contains(title.as_str()));
+        if chapters.is_empty() || (is_listed && self.description.contains("0:00")) {
+            return;
+        }
+        // The server only recognises a list that begins at 0:00.
+        let start = chapters.first().filter(|(start_ms, _)| *start_ms >= 500).map(|_| format!("0:00 {}", self.title));
+        let lines = chapters.iter().map(|(start_ms, title)| format!("{} {title}", clock(*start_ms)));
+        let lines: Vec<String> = start.into_iter().chain(lines).collect();
+        self.description = format!("{}\n\n{}", self.description, lines.join("\n")).trim().to_owned();
+    }
+
+    /// Shortens everything that the server would refuse.
+    pub(super) fn fit_limits(&mut self, remarks: &mut Remarks) {
+        let is_cut = [
+            cut(&mut self.title, TITLE_CHARS_MAX),
+            cut(&mut self.description, DESCRIPTION_CHARS_MAX),
+            self.tags.len() > TAGS_MAX,
+            self.tags.iter().any(|tag| tag.chars().count() > TAG_CHARS_MAX),
+        ];
+        self.tags.retain(|tag| !tag.trim().is_empty() && tag.chars().count() <= TAG_CHARS_MAX);
+        self.tags.truncate(TAGS_MAX);
+        if is_cut.contains(&true) {
+            remarks.note(&self.file, "The title, the description or the tags were too long, and were shortened.");
+        }
+    }
+}
+
+/// Shortens a text. Returns true if it was too long.
+pub(super) fn cut(text: &mut String, chars_max: usize) -> bool {
+    let end = text.char_indices().nth(chars_max).map(|(end, _)| end);
+    text.truncate(end.unwrap_or(text.len()));
+    end.is_some()
+}
+
+#[derive(Debug)]
+pub(super) struct PlannedCaption {
+    pub(super) file: SourceFile,
+    pub(super) language: Language,
+    pub(super) query: CaptionQuery,
+}
+
+/// A playlist or a folder, which becomes a collection.
+#[derive(Debug, Clone)]
+pub(super) struct Playlist {
+    /// Identifies it in later runs.
+    pub(super) key: String,
+    pub(super) title: String,
+    pub(super) description: String,
+    pub(super) visibility: Visibility,
+    /// Indexes of the plan's videos, in order.
+    pub(super) videos: Vec<usize>,
+}
+
+impl Playlist {
+    pub(super) fn private(key: String, title: String) -> Self {
+        Self { key, title, description: String::new(), visibility: Visibility::Private, videos: Vec::new() }
+    }
+}
+
+/// Everything that an import has not taken as it was.
+#[derive(Debug, Default, Serialize)]
+#[serde(transparent)]
+pub(super) struct Remarks(pub(super) Vec<Remark>);
+
+#[derive(Debug, Serialize)]
+pub(super) struct Remark {
+    /// A file, or the title of a video or playlist.
+    pub(super) source: String,
+    pub(super) reason: String,
+    /// True if it was refused or has failed, and so fails the command.
+    pub(super) is_error: bool,
+}
+
+impl Remarks {
+    pub(super) fn note(&mut self, source: impl Display, reason: impl Display) {
+        self.0.push(Remark { source: source.to_string(), reason: reason.to_string(), is_error: false });
+    }
+
+    pub(super) fn error(&mut self, source: impl Display, reason: impl Display) {
+        self.0.push(Remark { source: source.to_string(), reason: reason.to_string(), is_error: true });
+    }
+
+    pub(super) fn unreadable(&mut self, source: impl Display, cause: impl Display) {
+        self.error(source, format!("Cannot read it: {cause}."));
+    }
+
+    /// The privacy that a source states. If it is not known, the video is private.
+    pub(super) fn privacy(&mut self, source: impl Display, stated: Option<Visibility>) -> Visibility {
+        if stated.is_none() {
+            self.note(source, "Its privacy is not known, so it is private.");
+        }
+        stated.unwrap_or(Visibility::Private)
+    }
+
+    pub(super) fn missing_in_playlist(&mut self, title: &str, count: usize) {
+        if count > 0 {
+            let source = format!("{title}: {}", counted(count, "video"));
+            self.note(source, "The playlist lists videos that the export does not contain, such as other people's.");
+        }
+    }
+
+    pub(super) fn error_count(&self) -> usize {
+        self.0.iter().filter(|remark| remark.is_error).count()
+    }
+}

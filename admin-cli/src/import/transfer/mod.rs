@@ -1,0 +1,141 @@
+//! Carries out a plan. Every step first looks if it is needed, so that a run can be repeated at any point.
+
+mod collections;
+mod history;
+mod videos;
+
+use std::time::Duration;
+
+use indicatif::ProgressBar;
+use triton_api::{ProblemType, client::ClientError, rest::account::User};
+
+use self::history::History;
+use super::{
+    plan::Plan,
+    report::{Outcome, Report},
+};
+use crate::{commands::upload_command, connection::Session, failure::Failure, retry_budget::RetryBudget, table::plain};
+
+const PAUSE_MIN: Duration = Duration::from_secs(1);
+const PAUSE_MAX: Duration = Duration::from_secs(15);
+
+struct Transfer<'a> {
+    session: &'a Session,
+    /// `None` without accounts, and with the cluster secret.
+    user: Option<User>,
+    history: History,
+    report: &'a mut Report,
+    bar: ProgressBar,
+}
+
+pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> Result<(), Failure> {
+    let user = session.client.session().await?.user;
+    let history = History::open(session, user.as_ref(), report.dry_run);
+    let bar = upload_command::bar(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
+    let mut transfer = Transfer { session, user, history, report, bar };
+    let result = transfer.run(plan).await;
+    transfer.bar.finish_and_clear();
+    result
+}
+
+impl Transfer<'_> {
+    async fn run(&mut self, plan: &Plan) -> Result<(), Failure> {
+        let (mut arrivals, mut done_bytes) = (Vec::new(), 0);
+        for (index, video) in plan.videos.iter().enumerate() {
+            let count = format!("{} of {}", index + 1, plan.videos.len());
+            self.bar.set_message(count.clone());
+            let arrival = self.import_video(video).await?;
+            done_bytes += video.file.len_bytes;
+            self.bar.set_position(done_bytes);
+            let outcome = match arrival.as_ref().map(|arrival| arrival.outcome) {
+                Some(Outcome::New) => "uploaded",
+                Some(Outcome::Present) => "already there",
+                None => "left out",
+            };
+            if !self.report.dry_run {
+                self.note(&format!("{count} {outcome}: {}", plain(&video.title)));
+            }
+            arrivals.push(arrival);
+        }
+        self.import_playlists(plan, &arrivals).await
+    }
+
+    fn note(&self, text: &str) {
+        self.bar.suspend(|| self.session.output.note(text));
+    }
+
+    /// Repeats a request during a short outage, and for as long as the server asks to wait.
+    async fn patiently<T>(&self, mut request: impl AsyncFnMut() -> Result<T, ClientError>) -> Result<T, StepError> {
+        let (mut retries, mut pause) = (RetryBudget::default(), PAUSE_MIN);
+        loop {
+            match request().await {
+                Ok(answer) => return Ok(answer),
+                Err(error) if error.problem_type() == Some(ProblemType::TooManyRequests) => {
+                    if pause == PAUSE_MIN {
+                        self.note(&format!("{error} The import waits, and continues by itself."));
+                    }
+                    retries.reset();
+                }
+                Err(ClientError::Problem(problem)) if concerns_one_step(problem.status) => {
+                    return Err(StepError::Refused(problem.detail));
+                }
+                // Proxies have their own limits, and their own pages.
+                Err(ClientError::Unexpected { status, .. }) if status.as_u16() == 413 => {
+                    return Err(StepError::Refused("It is too large for the proxy in front of the server.".to_owned()));
+                }
+                Err(error) => retries.spend(error)?,
+            }
+            tokio::time::sleep(pause).await;
+            pause = PAUSE_MAX.min(2 * pause);
+        }
+    }
+
+    /// Notes a refusal, after which the import continues.
+    fn unless_refused<T>(
+        &mut self,
+        source: impl std::fmt::Display,
+        result: Result<T, StepError>,
+    ) -> Result<Option<T>, Failure> {
+        match result {
+            Ok(value) => Ok(Some(value)),
+            Err(StepError::Refused(reason)) => {
+                self.report.remarks.error(source, reason);
+                Ok(None)
+            }
+            Err(StepError::Fatal(failure)) => Err(failure),
+        }
+    }
+}
+
+/// Returns true if other files may still succeed after this status.
+fn concerns_one_step(status: u16) -> bool {
+    matches!(status, 400 | 404 | 409 | 410 | 413 | 415 | 422 | 507)
+}
+
+#[derive(Debug)]
+enum StepError {
+    /// This file or playlist cannot be imported, for this reason.
+    Refused(String),
+    /// The import cannot continue.
+    Fatal(Failure),
+}
+
+impl From<Failure> for StepError {
+    fn from(failure: Failure) -> Self {
+        Self::Fatal(failure)
+    }
+}
+
+impl From<std::io::Error> for StepError {
+    fn from(error: std::io::Error) -> Self {
+        Self::Refused(format!("Cannot read it: {error}."))
+    }
+}
+
+/// Turns "not found" into `None`.
+fn if_found<T>(result: Result<T, ClientError>) -> Result<Option<T>, ClientError> {
+    match result {
+        Err(error) if error.is_not_found() => Ok(None),
+        result => result.map(Some),
+    }
+}

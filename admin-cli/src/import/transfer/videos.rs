@@ -1,0 +1,197 @@
+//! Uploads the videos that the server does not have yet, and their captions.
+
+use std::{
+    io::{self, Read},
+    sync::{Arc, OnceLock},
+};
+
+use bytes::Bytes;
+use indicatif::ProgressBar;
+use reqwest::{Body, multipart::Part};
+use tokio::sync::mpsc;
+use triton_api::{
+    BlobHash, VideoId,
+    client::{ClientError, UploadDetails},
+    rest::{
+        caption::{CAPTION_BYTES_MAX, CaptionOrigin},
+        library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
+        video::{Video, VideoState},
+    },
+};
+
+use super::{StepError, Transfer, history::Step, if_found};
+use crate::{
+    failure::Failure,
+    import::{
+        files::SourceFile,
+        plan::{PlannedCaption, PlannedVideo},
+        report::{Outcome, VideoLine},
+    },
+};
+
+/// Number of bytes that are read and sent at a time.
+const CHUNK_BYTES: u64 = 256 * 1024;
+/// Number of chunks that are read ahead.
+const CHUNKS_AHEAD: usize = 4;
+
+/// A video that is on the server, or that a dry run would upload.
+#[derive(Debug)]
+pub(super) struct Arrival {
+    pub(super) outcome: Outcome,
+    /// `None` if a dry run would upload it.
+    pub(super) video: Option<Video>,
+}
+
+impl Transfer<'_> {
+    /// Returns `None` if the video is left out.
+    pub(super) async fn import_video(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, Failure> {
+        let result = self.find_or_upload(planned).await;
+        let Some(arrival) = self.unless_refused(&planned.file, result)?.flatten() else { return Ok(None) };
+        let id = arrival.video.as_ref().map(|video| video.id);
+        self.report.videos.push(VideoLine::new(planned, arrival.outcome, id));
+        let Some(video) = &arrival.video else { return Ok(Some(arrival)) };
+        if video.state == VideoState::Failed {
+            let reason = video.reason.as_deref().unwrap_or_default();
+            self.report
+                .remarks
+                .error(&planned.file, format!("It is uploaded, but its processing has failed. {reason}"));
+        } else if video.can_manage && !self.report.dry_run {
+            for caption in &planned.captions {
+                let result = self.add_captions(video, caption).await;
+                self.unless_refused(&caption.file, result)?;
+            }
+        }
+        Ok(Some(arrival))
+    }
+
+    async fn find_or_upload(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, StepError> {
+        let file = &planned.file;
+        let start = part_hashes(file, 1)?.pop().ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))?;
+        let step = Step::Upload(file.len_bytes, start);
+        let earlier: Option<VideoId> = self.history.result(step);
+        let (outcome, video) = match self.find(file, start, earlier).await? {
+            Some(video) => (Outcome::Present, video),
+            None if self.is_deleted(earlier).await? => {
+                self.report.remarks.note(file, "Its video was deleted after an earlier import, and can be restored.");
+                return Ok(None);
+            }
+            None if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
+            None => (Outcome::New, self.upload(planned, start).await?),
+        };
+        self.history.add(step, video.id)?;
+        Ok(Some(Arrival { outcome, video: Some(video) }))
+    }
+
+    /// The caller's video with this file. The whole file is only read if a video has its size and its first part.
+    async fn find(
+        &self,
+        file: &SourceFile,
+        start: BlobHash,
+        earlier: Option<VideoId>,
+    ) -> Result<Option<Video>, StepError> {
+        let mut identity = FileIdentity { len_bytes: file.len_bytes, part_hashes: vec![start] };
+        loop {
+            let mut videos = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
+            videos.retain(|video| Some(video.id) == earlier || self.is_own(video.can_own, video.owner.as_deref()));
+            if videos.is_empty() || identity.part_hashes.len() > 1 || file.len_bytes <= HASHED_PART_BYTES {
+                return Ok(videos.into_iter().max_by_key(|video| Some(video.id) == earlier));
+            }
+            identity.part_hashes = part_hashes(file, PART_HASHES_MAX)?;
+        }
+    }
+
+    /// Administrators may act as the owner of everything, but an import must not change other people's videos.
+    pub(super) fn is_own(&self, can_own: bool, owner: Option<&str>) -> bool {
+        let names = self.user.as_ref().zip(owner);
+        can_own && names.is_none_or(|(user, owner)| owner == user.display_name || owner == user.name)
+    }
+
+    async fn is_deleted(&self, id: Option<VideoId>) -> Result<bool, StepError> {
+        let Some(id) = id else { return Ok(false) };
+        let video = self.patiently(async || if_found(self.session.client.video(id).await)).await?;
+        Ok(video.is_some_and(|video| video.deleted_at.is_some()))
+    }
+
+    async fn upload(&self, planned: &PlannedVideo, start: BlobHash) -> Result<Video, StepError> {
+        let details = UploadDetails {
+            title: Some(planned.title.clone()),
+            description: Some(planned.description.clone()),
+            visibility: Some(planned.visibility),
+            tags: planned.tags.clone(),
+            recorded_at: planned.recorded_at,
+            ..UploadDetails::default()
+        };
+        let (client, position) = (&self.session.client, self.bar.position());
+        let mut is_repeated = false;
+        let attempt = async || -> Result<Result<Video, StepError>, ClientError> {
+            if std::mem::replace(&mut is_repeated, true) {
+                client.check_upload().await?;
+                // The server may have got the whole file before the connection broke.
+                if let Some(found) = self.find(&planned.file, start, None).await.transpose() {
+                    return Ok(found);
+                }
+            }
+            self.bar.set_position(position);
+            let (part, read_error) = stream(&planned.file, &self.bar);
+            let sent = client.upload_with(&details, part).await;
+            match read_error.get() {
+                Some(error) => Ok(Err(io::Error::other(error.clone()).into())),
+                None => sent.map(Ok),
+            }
+        };
+        self.patiently(attempt).await?
+    }
+
+    async fn add_captions(&mut self, video: &Video, caption: &PlannedCaption) -> Result<(), StepError> {
+        let PlannedCaption { file, language, query } = caption;
+        let step = Step::Captions(video.id, language);
+        let is_there =
+            video.captions.iter().any(|own| own.language == *language && own.origin == CaptionOrigin::Uploaded);
+        if !is_there && !self.history.has(step) {
+            let content = Bytes::from(file.content(CAPTION_BYTES_MAX)?);
+            let put = async || self.session.client.put_captions(video.id, language, query, content.clone()).await;
+            for warning in self.patiently(put).await?.warnings {
+                self.report.remarks.note(file, warning);
+            }
+        }
+        Ok(self.history.add(step, video.id)?)
+    }
+}
+
+/// The hashes of the first parts of a file.
+fn part_hashes(file: &SourceFile, count_max: usize) -> io::Result<Vec<BlobHash>> {
+    file.read(|content| {
+        let (mut hashes, mut part) = (Vec::new(), Vec::new());
+        while hashes.len() < count_max && content.take(HASHED_PART_BYTES).read_to_end(&mut part)? > 0 {
+            hashes.push(BlobHash::of(&part));
+            part.clear();
+        }
+        Ok(hashes)
+    })
+}
+
+/// The file as a field of a form. A read error breaks the request off, and is stored in the second value.
+fn stream(file: &SourceFile, bar: &ProgressBar) -> (Part, Arc<OnceLock<String>>) {
+    let (sender, mut receiver) = mpsc::channel(CHUNKS_AHEAD);
+    let read_error = Arc::new(OnceLock::new());
+    let (source, bar, error_slot) = (file.clone(), bar.clone(), Arc::clone(&read_error));
+    tokio::task::spawn_blocking(move || {
+        let read = source.read(|content| {
+            loop {
+                let mut chunk = Vec::new();
+                let count = content.take(CHUNK_BYTES).read_to_end(&mut chunk)?;
+                // The receiver is gone if the request has failed.
+                if count == 0 || sender.blocking_send(Ok(chunk)).is_err() {
+                    return Ok(());
+                }
+                bar.inc(count as u64);
+            }
+        });
+        if let Err(error) = read {
+            error_slot.get_or_init(|| error.to_string());
+            drop(sender.blocking_send(Err(error)));
+        }
+    });
+    let body = Body::wrap_stream(futures_util::stream::poll_fn(move |context| receiver.poll_recv(context)));
+    (Part::stream_with_length(body, file.len_bytes).file_name(file.name.clone()), read_error)
+}

@@ -1,0 +1,168 @@
+//! The calls of the web service for collections, and for many videos at once.
+
+use bytes::Bytes;
+use http::{Method, header::CONTENT_DISPOSITION};
+use percent_encoding::percent_decode_str;
+use reqwest::Response;
+
+use super::{
+    ClientError, WebClient,
+    web_client::{ANSWER_TIMEOUT, query_string},
+};
+use crate::{
+    CollectionId, LinkId, Page, VideoId,
+    rest::{
+        collection::{
+            Collection, CollectionPatch, CollectionQuery, EntryQuery, NewCollection, NewPlaces, Placed, route,
+        },
+        hand_in::{self, HandInLink, NewHandInLink},
+        library::{self, ChangedVideos, FileIdentity, SelectionPatch},
+        share::{NewShareLink, ShareLink},
+        video::{self, Video},
+    },
+};
+
+impl WebClient {
+    /// One page of the list of collections.
+    pub async fn collections(&self, query: &CollectionQuery) -> Result<Page<Collection>, ClientError> {
+        self.get(&format!("{}?{}", route::COLLECTIONS, query_string(query))).await
+    }
+
+    /// One collection.
+    pub async fn collection(&self, id: CollectionId) -> Result<Collection, ClientError> {
+        self.get(&path(route::COLLECTION, id)).await
+    }
+
+    /// Creates a collection.
+    pub async fn create_collection(&self, new: &NewCollection) -> Result<Collection, ClientError> {
+        self.call(Method::POST, route::COLLECTIONS, Some(new)).await
+    }
+
+    /// Changes a collection.
+    pub async fn edit_collection(&self, id: CollectionId, patch: &CollectionPatch) -> Result<Collection, ClientError> {
+        self.call(Method::PATCH, &path(route::COLLECTION, id), Some(patch)).await
+    }
+
+    /// Deletes a collection, but none of its videos.
+    pub async fn delete_collection(&self, id: CollectionId) -> Result<(), ClientError> {
+        self.send_delete(&path(route::COLLECTION, id)).await
+    }
+
+    /// All videos and shortcuts of a collection, in order.
+    pub async fn collection_videos(&self, id: CollectionId) -> Result<Vec<Video>, ClientError> {
+        let (mut videos, mut query) = (Vec::new(), EntryQuery::default());
+        loop {
+            let page: Page<Video> = self.get(&format!("{}?{}", path(route::VIDEOS, id), query_string(&query))).await?;
+            videos.extend(page.items);
+            query.cursor = page.next_cursor;
+            if query.cursor.is_none() {
+                return Ok(videos);
+            }
+        }
+    }
+
+    /// Adds shortcuts, or changes the order.
+    pub async fn place(&self, id: CollectionId, places: &NewPlaces) -> Result<Placed, ClientError> {
+        self.call(Method::POST, &path(route::VIDEOS, id), Some(places)).await
+    }
+
+    /// Removes a shortcut.
+    pub async fn remove_shortcut(&self, id: CollectionId, video: VideoId) -> Result<(), ClientError> {
+        self.send_delete(&path(route::SHORTCUT, id).replace("{video_id}", &video.to_string())).await
+    }
+
+    /// The guest links of a collection.
+    pub async fn collection_links(&self, id: CollectionId) -> Result<Page<ShareLink>, ClientError> {
+        self.get(&path(route::LINKS, id)).await
+    }
+
+    /// Creates a guest link.
+    pub async fn share_collection(&self, id: CollectionId, new: &NewShareLink) -> Result<ShareLink, ClientError> {
+        self.call(Method::POST, &path(route::LINKS, id), Some(new)).await
+    }
+
+    /// Ends a guest link.
+    pub async fn end_collection_link(&self, id: CollectionId, link: LinkId) -> Result<(), ClientError> {
+        self.send_delete(&path(route::LINK, id).replace("{link_id}", &link.to_string())).await
+    }
+
+    /// The hand-in links of a collection.
+    pub async fn hand_in_links(&self, id: CollectionId) -> Result<Page<HandInLink>, ClientError> {
+        self.get(&path(hand_in::route::LINKS, id)).await
+    }
+
+    /// Creates a hand-in link.
+    pub async fn create_hand_in_link(&self, id: CollectionId, new: &NewHandInLink) -> Result<HandInLink, ClientError> {
+        self.call(Method::POST, &path(hand_in::route::LINKS, id), Some(new)).await
+    }
+
+    /// Ends a hand-in link.
+    pub async fn end_hand_in_link(&self, id: CollectionId, link: LinkId) -> Result<(), ClientError> {
+        self.send_delete(&path(hand_in::route::LINK, id).replace("{link_id}", &link.to_string())).await
+    }
+
+    /// Changes several videos. If one of them cannot be changed, none is.
+    pub async fn edit_videos(&self, patch: &SelectionPatch) -> Result<ChangedVideos, ClientError> {
+        self.call(Method::PATCH, video::route::VIDEOS, Some(patch)).await
+    }
+
+    /// The videos with a file.
+    pub async fn find_file(&self, file: &FileIdentity) -> Result<Page<Video>, ClientError> {
+        self.call(Method::POST, library::route::FIND_FILE, Some(file)).await
+    }
+
+    /// Downloads the original of a video.
+    pub async fn download_video(&self, id: VideoId) -> Result<Download, ClientError> {
+        self.download(&video::route::DOWNLOAD.replace("{id}", &id.to_string())).await
+    }
+
+    /// Downloads several originals as a ZIP file.
+    pub async fn download_videos(&self, ids: &[VideoId]) -> Result<Download, ClientError> {
+        let ids: Vec<String> = ids.iter().map(VideoId::to_string).collect();
+        self.download(&format!("{}?ids={}", library::route::DOWNLOAD, ids.join(","))).await
+    }
+
+    /// Downloads the originals of a collection as a ZIP file.
+    pub async fn download_collection(&self, id: CollectionId) -> Result<Download, ClientError> {
+        self.download(&path(route::DOWNLOAD, id)).await
+    }
+
+    async fn download(&self, path: &str) -> Result<Download, ClientError> {
+        let url = format!("{}{path}", self.origin);
+        let sent = tokio::time::timeout(ANSWER_TIMEOUT, self.caller.send(&url, self.caller.request(Method::GET, &url)));
+        let response = sent.await.map_err(|_| ClientError::Timeout { url: url.clone() })??;
+        Ok(Download { url, response })
+    }
+}
+
+/// A file that is arriving. Only the time without data is limited.
+#[derive(Debug)]
+pub struct Download {
+    url: String,
+    response: Response,
+}
+
+impl Download {
+    /// The name that the server suggests. It is unchecked input.
+    pub fn file_name(&self) -> Option<String> {
+        let disposition = self.response.headers().get(CONTENT_DISPOSITION)?.to_str().ok()?;
+        let (_, encoded) = disposition.rsplit_once("filename*=UTF-8''")?;
+        Some(percent_decode_str(encoded).decode_utf8_lossy().into_owned())
+    }
+
+    /// The size, if the server knows it. Ask before the first chunk.
+    pub fn len_bytes(&self) -> Option<u64> {
+        self.response.content_length()
+    }
+
+    /// The next bytes, or `None` at the end.
+    pub async fn chunk(&mut self) -> Result<Option<Bytes>, ClientError> {
+        let chunk = tokio::time::timeout(ANSWER_TIMEOUT, self.response.chunk()).await;
+        let chunk = chunk.map_err(|_| ClientError::Timeout { url: self.url.clone() })?;
+        chunk.map_err(|error| ClientError::transport(&self.url, &error))
+    }
+}
+
+fn path(route: &str, id: CollectionId) -> String {
+    route.replace("{id}", &id.to_string())
+}
