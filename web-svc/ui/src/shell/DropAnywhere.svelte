@@ -3,6 +3,7 @@
   import Icon from '../components/Icon.svelte';
   import { loadOrExplain } from '../lib/load-code';
   import { navigation } from '../lib/navigation.svelte';
+  import { uploadPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { takeDropped } from '../upload/dropped-files';
 
@@ -38,9 +39,10 @@
     const readFiles = takeDropped(event.dataTransfer);
     const code = await loadOrExplain(() => import('../upload/upload-queue.svelte'));
     if (!code) return;
-    navigation.go('/upload');
-    const { files, unreadable } = await readFiles();
-    await code.uploadQueue.add(files, unreadable);
+    const collection = navigation.route.page === 'upload' ? navigation.route.collection : undefined;
+    navigation.go(uploadPath(collection));
+    const { files, paths, unreadable } = await readFiles();
+    await code.uploadQueue.add(files, unreadable, { paths, collection });
   }
 </script>
 

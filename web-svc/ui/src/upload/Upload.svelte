@@ -1,8 +1,10 @@
 <script lang="ts">
-  import { Check, FolderOpen, ListChecks, Pause, Pencil, Play, Plus, Upload, X } from 'lucide';
-  import { tick } from 'svelte';
+  import { Check, ListChecks, Pause, Pencil, Play, X } from 'lucide';
+  import { tick, untrack } from 'svelte';
+  import { RequestFailed } from '../api/problem';
   import { isPlayable } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
+  import EmptyState from '../components/EmptyState.svelte';
   import Icon from '../components/Icon.svelte';
   import ProgressBar from '../components/ProgressBar.svelte';
   import { formatAbout, formatBytes } from '../lib/format';
@@ -11,12 +13,22 @@
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
-  import { VIDEO_TYPES } from './dropped-files';
+  import CollectOffer from './collect/CollectOffer.svelte';
+  import Destination from './collect/Destination.svelte';
+  import { destinations, loadDestination } from './collect/destinations.svelte';
+  import DropZone from './DropZone.svelte';
+  import { CAPTION_TYPES, VIDEO_TYPES } from './dropped-files';
   import { timeLeft } from './transfer';
   import UploadDetails from './UploadDetails.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
   import UploadRow from './UploadRow.svelte';
+
+  interface Props {
+    /** The collection into which new files go. */
+    collection?: string;
+  }
+  const { collection }: Props = $props();
 
   /** The details stand beside the list from this width on. Below it, they open over the list. */
   const WIDE_PX = 880;
@@ -49,6 +61,13 @@
   const next = $derived(items.find((item) => item.stage === 'waiting'));
   const settled = $derived(items.filter((item) => item.isRefused || ['ready', 'failed'].includes(item.video?.state ?? '')));
 
+  /** The collections of this page, as one text, so that it only changes when they do. */
+  const homeIds = $derived([...new Set([collection, ...items.map((item) => item.collection)])].filter(Boolean).join());
+  const homes = $derived(homeIds.split(',').flatMap((id) => destinations.get(id) ?? []));
+  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection));
+  let missing: string[] = $state.raw([]);
+  const isForbidden = $derived(collection !== undefined && (missing.includes(collection) || destinations.get(collection)?.can_manage === false));
+
   const failed = $derived(items.filter((item) => item.video?.state === 'failed').length);
   const received = $derived(items.filter((item) => item.stage === 'received').length - failed);
 
@@ -76,6 +95,19 @@
     if (session.mayUpload) void queue.restore();
   });
 
+  // Their audience may have changed on another page.
+  $effect(() => {
+    if (session.mayUpload && homeIds) for (const id of homeIds.split(',')) untrack(() => void refreshHome(id));
+  });
+
+  async function refreshHome(id: string): Promise<void> {
+    try {
+      await loadDestination(id);
+    } catch (error) {
+      if (error instanceof RequestFailed && [400, 403, 404].includes(error.problem.status)) missing = [...missing, id];
+    }
+  }
+
   function browse(item: UploadItem | null = null): void {
     resumed = item;
     input?.click();
@@ -85,7 +117,7 @@
     const files = [...(input?.files ?? [])];
     // The same file can be picked again only after the field has forgotten it.
     if (input) input.value = '';
-    void (resumed ? queue.resume(resumed, files) : queue.add(files));
+    void (resumed ? queue.resume(resumed, files) : queue.add(files, 0, { collection }));
     resumed = null;
   }
 
@@ -132,18 +164,21 @@
       bind:this={input}
       class="visually-hidden"
       type="file"
-      accept={VIDEO_TYPES}
+      accept="{VIDEO_TYPES},{CAPTION_TYPES}"
       multiple
       tabindex="-1"
       aria-label={m.upload_files()}
       onchange={take}
     />
-    {#if items.length === 0}
-      <div class="drop large">
-        <Icon icon={Upload} size_px={44} />
-        <h1><span class="with-mouse">{m.upload_drop()}</span><span class="with-touch">{m.upload_choose_title()}</span></h1>
-        <p>{m.upload_drop_hint()}</p>
-        <button class="button primary" type="button" onclick={() => browse()}><Icon icon={FolderOpen} />{m.upload_choose()}</button>
+    {#if isForbidden}
+      <EmptyState title={m.collect_forbidden()}>
+        <p>{m.collect_forbidden_hint()}</p>
+        <a class="button" href="/upload">{m.collect_without()}</a>
+      </EmptyState>
+    {:else if items.length === 0}
+      <div>
+        {#each homes as home (home.id)}<Destination collection={home} hasUploads={false} />{/each}
+        <DropZone isLarge {collection} onBrowse={() => browse()} />
       </div>
     {:else}
       <section aria-label={m.upload_list()}>
@@ -167,6 +202,10 @@
           {/if}
           <div class={['total-progress', { away: unfinished.length === 0 }]}><ProgressBar label={heading} share={queue.share} /></div>
         </div>
+        {#each homes as home (home.id)}
+          <Destination collection={home} hasUploads={items.some((item) => item.collection === home.id)} />
+        {/each}
+        {#if homeless.length > 1}<CollectOffer items={homeless} />{/if}
         <ul class={{ several: selected.length > 1 }} bind:this={list}>
           {#each items as item (item.key)}
             <UploadRow
@@ -182,9 +221,7 @@
             />
           {/each}
         </ul>
-        <button class="drop" type="button" onclick={() => browse()}>
-          <Icon icon={Plus} /><span class="with-mouse">{m.upload_more()}</span><span class="with-touch">{m.upload_choose()}</span>
-        </button>
+        <DropZone {collection} onBrowse={() => browse()} />
       </section>
       {#if isWide && edited.length > 0}
         <aside class={['details', { beside: items.length > SHORT_LIST }]} aria-label={m.upload_details()}>
@@ -308,57 +345,6 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 2px;
-  }
-
-  .drop {
-    display: flex;
-    align-items: center;
-    justify-content: center;
-    gap: 0.625rem;
-    width: 100%;
-    min-height: 4.5rem;
-    margin-top: var(--space-3);
-    border: 1.5px dashed var(--line-strong);
-    border-radius: var(--radius-l);
-    background: none;
-    color: var(--text-muted);
-  }
-
-  .large {
-    flex-direction: column;
-    gap: var(--space-2);
-    min-height: min(28rem, 60dvh);
-    padding: var(--space-6);
-    text-align: center;
-  }
-
-  .large h1 {
-    color: var(--text);
-  }
-
-  .large > :global(.icon) {
-    margin-bottom: var(--space-2);
-    color: var(--accent);
-    stroke-width: 1.25;
-  }
-
-  .large .button {
-    margin: var(--space-3) 0;
-  }
-
-  .with-touch {
-    display: none;
-  }
-
-  /* Nothing can be dropped there. */
-  @media (hover: none) {
-    .with-mouse {
-      display: none;
-    }
-
-    .with-touch {
-      display: inline;
-    }
   }
 
   @media (max-width: 39.99rem) {

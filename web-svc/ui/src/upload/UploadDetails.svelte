@@ -7,6 +7,7 @@
   import Audience from '../sharing/Audience.svelte';
   import { whoCanOpen } from '../sharing/share-video';
   import FileNotices from '../watch/FileNotices.svelte';
+  import { homeOf } from './collect/destinations.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import type { Details } from './video-draft.svelte';
 
@@ -18,6 +19,7 @@
 
   const drafts = $derived(items.map((item) => item.draft));
   const single = $derived(items.length === 1 ? items[0] : null);
+  const home = $derived(items.map(homeOf).find(Boolean));
   const error = $derived(drafts.find((draft) => draft.error)?.error ?? null);
   const link = $derived(single?.id ? new URL(watchPath(single.id), location.origin).href : '');
   const description = $derived(common('description'));
@@ -55,6 +57,7 @@
     </label>
   {/if}
   {#if single?.video}<FileNotices video={single.video} />{/if}
+  {#if home}<p class="hint">{m.collect_decides({ title: home.title ?? '' })}</p>{/if}
   <Audience value={audience} onChange={changeAudience} />
   <label class="field">
     {m.upload_description()}
@@ -71,7 +74,7 @@
   {#if single}
     <div>
       <CopyField label={m.upload_link()} value={link} />
-      <p class="hint">{whoCanOpen(single.draft.details)}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>
+      <p class="hint">{whoCanOpen({ home, ...single.draft.details })}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>
     </div>
   {/if}
 </div>

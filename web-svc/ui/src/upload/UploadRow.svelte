@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { CircleAlert, CircleCheck, FileX, Film, Link, Pause, Play, Share2, TriangleAlert, WifiOff, X, type IconNode } from 'lucide';
+  import { CircleAlert, CircleCheck, FileX, Film, Layers, Link, Pause, Play, Share2, TriangleAlert, WifiOff, X, type IconNode } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { explainFailure } from '../api/problem';
   import { isPlayable, thumbnailUrl, type Video } from '../api/video';
@@ -9,8 +9,10 @@
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { copyLink, shareVideo } from '../sharing/share-video';
+  import { homeOf } from './collect/destinations.svelte';
   import { timeLeft } from './transfer';
   import type { UploadItem } from './upload-item.svelte';
+  import UploadNotes from './UploadNotes.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
   import { explainSetback } from './upload-request';
 
@@ -39,7 +41,11 @@
   const title = $derived(item.draft.details.title || item.name);
   const hasFailed = $derived(video?.state === 'failed');
   const canRetry = $derived(hasFailed || (item.stage === 'stopped' && !item.isRefused));
-  const audience = $derived(AUDIENCES[item.draft.details.visibility]);
+  const home = $derived(homeOf(item));
+  const audience = $derived.by(() => {
+    const { visibility } = item.draft.details;
+    return home && visibility === 'private' ? { name: () => home.title ?? '', icon: Layers } : AUDIENCES[visibility];
+  });
   const poster = $derived(thumbnailUrl(video?.playback));
 
   const status: Status = $derived.by(() => {
@@ -134,6 +140,7 @@
     {:else if video && !hasFailed && video.state !== 'ready'}
       <ProgressBar label={title} share={video.progress} />
     {/if}
+    <UploadNotes {item} />
   </div>
   <div class="actions">
     {#if item.stage === 'paused'}
@@ -163,7 +170,7 @@
         type="button"
         aria-label={m.upload_of({ action: m.upload_copy_link(), title })}
         onclick={() => {
-          void copyLink({ id, ...draft.details }, () => void share(id));
+          void copyLink({ id, home, ...draft.details }, () => void share(id));
           onCopied();
         }}
       >

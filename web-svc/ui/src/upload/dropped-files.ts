@@ -2,6 +2,8 @@
 
 export interface Dropped {
   files: File[];
+  /** The paths of the files in folders, such as `Biology/1 Cells.mp4`. */
+  paths: Map<File, string>;
   /** The number of files and folders that the browser could not read. */
   unreadable: number;
 }
@@ -11,10 +13,10 @@ export function takeDropped(data: DataTransfer | null): () => Promise<Dropped> {
   const items = [...(data?.items ?? [])].filter((item) => item.kind === 'file');
   const found = items.map((item) => item.webkitGetAsEntry?.() ?? item.getAsFile());
   return async () => {
-    const dropped: Dropped = { files: [], unreadable: 0 };
+    const dropped: Dropped = { files: [], paths: new Map(), unreadable: 0 };
     for (const one of found) {
       if (one instanceof File) dropped.files.push(one);
-      else if (one) await collect(one, dropped, false);
+      else if (one) await collect(one, dropped, '');
     }
     return dropped;
   };
@@ -23,13 +25,19 @@ export function takeDropped(data: DataTransfer | null): () => Promise<Dropped> {
 /** Far more than the list of uploads holds. */
 const FILES_MAX = 1_000;
 
-async function collect(entry: FileSystemEntry, dropped: Dropped, isInFolder: boolean): Promise<void> {
+/** `folder` is empty, or ends with a slash. */
+async function collect(entry: FileSystemEntry, dropped: Dropped, folder: string): Promise<void> {
   if (dropped.files.length >= FILES_MAX) return;
   // Folders also contain documents and the notes of cameras and file managers.
-  if (entry.isFile && isInFolder && !mayBeVideo(entry.name)) return;
+  if (entry.isFile && folder && !mayBeVideo(entry.name) && !isCaptionFile(entry.name)) return;
   try {
-    if (entry.isFile) dropped.files.push(await readFile(entry as FileSystemFileEntry));
-    else for await (const child of readFolder(entry as FileSystemDirectoryEntry)) await collect(child, dropped, true);
+    if (entry.isFile) {
+      const file = await readFile(entry as FileSystemFileEntry);
+      dropped.files.push(file);
+      dropped.paths.set(file, folder + entry.name);
+    } else {
+      for await (const child of readFolder(entry as FileSystemDirectoryEntry)) await collect(child, dropped, `${folder}${entry.name}/`);
+    }
   } catch {
     dropped.unreadable += 1;
   }
@@ -59,4 +67,10 @@ const EXTENSIONS =
 export function mayBeVideo(name: string): boolean {
   // macOS stores notes about `clip.mp4` in `._clip.mp4`.
   return !name.startsWith('.') && EXTENSIONS.test(name);
+}
+
+export const CAPTION_TYPES = '.srt,.vtt,.ass,.ssa,.sbv,.ttml,.dfxp,.lrc';
+
+export function isCaptionFile(name: string): boolean {
+  return !name.startsWith('.') && CAPTION_TYPES.split(',').some((extension) => name.toLowerCase().endsWith(extension));
 }

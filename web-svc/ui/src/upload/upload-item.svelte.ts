@@ -1,11 +1,12 @@
 /** One file on its way to the server, and then the video that it has become. */
 
-import { deleteUpload, getVideo, retryVideo } from '../api/client';
+import { deleteUpload, getVideo, retryVideo, type NewCaption } from '../api/client';
 import { followVideo } from '../api/live';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
 import { isActive, type Video } from '../api/video';
 import { titleFromFileName } from '../lib/format';
 import { session } from '../lib/session.svelte';
+import { findDuplicate, sendCaptions } from './after-upload';
 import { frameOf } from './file-frame';
 import { addSample, rateOf, type Sample } from './transfer';
 import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from './unfinished-uploads';
@@ -21,6 +22,8 @@ export type Interruption = 'closed' | 'unreadable' | 'expired';
 const RETRY_MS = 5_000;
 
 let lastKey = 0;
+/** Uploads are created one after the other, because that is their order in a collection. */
+let lastCreation: Promise<unknown> = Promise.resolve();
 
 export class UploadItem {
   /** Names the row on the page; crypto.randomUUID is missing where the page comes over plain HTTP. */
@@ -45,6 +48,13 @@ export class UploadItem {
   processing_ms: number | null = $state(null);
   /** From the file, until the server has a poster. */
   picture: ImageBitmap | null = $state.raw(null);
+  /** The id of the video's home. */
+  collection: string | null = $state(null);
+  /** They are sent after the video. */
+  captions: NewCaption[] = [];
+  captionProblems: string[] = $state.raw([]);
+  /** The id of another video with the same file. */
+  duplicateOf: string | null = $state(null);
 
   #file: File | null = null;
   readonly #startHash: Promise<number | null | undefined>;
@@ -78,6 +88,7 @@ export class UploadItem {
     item.id = upload.id;
     item.#creation = Promise.resolve(upload.id);
     item.sent_bytes = sent_bytes;
+    item.collection = video.collection ?? null;
     item.draft.load(video);
     if (video.state === 'uploading' && sent_bytes < upload.size_bytes) item.stage = 'interrupted';
     else item.#receive(video);
@@ -121,6 +132,12 @@ export class UploadItem {
     if (!this.picture && file.size > 0) void frameOf(file).then((picture) => (this.picture = picture));
   }
 
+  /** Call it before the upload is created, or after its video has been moved. */
+  enter(collection: string): void {
+    this.collection = collection;
+    this.draft.becomePrivate();
+  }
+
   /** Tells the server about the file, which gives the video its address. */
   async create(): Promise<void> {
     try {
@@ -153,7 +170,10 @@ export class UploadItem {
       });
       if (!isCurrent()) return;
       const { video } = await this.#untilAnswered(() => getVideo(id));
-      if (isCurrent()) this.#receive(video);
+      if (!isCurrent()) return;
+      this.#receive(video);
+      this.captionProblems = await sendCaptions(id, this.captions);
+      this.duplicateOf = await findDuplicate(id);
     } catch (error) {
       await this.#stop(error);
     }
@@ -196,11 +216,10 @@ export class UploadItem {
   }
 
   #create(): Promise<string> {
-    this.#creation ??= this.#createOnce().catch((error: unknown) => {
-      this.#creation = null;
-      throw error;
-    });
-    return this.#creation;
+    if (this.#creation) return this.#creation;
+    const creation = lastCreation.then(() => this.#createOnce());
+    lastCreation = creation.catch(() => (this.#creation = null));
+    return (this.#creation = creation);
   }
 
   async #createOnce(): Promise<string> {
@@ -208,7 +227,7 @@ export class UploadItem {
     if (!file) throw new DOMException('The file is missing.', 'AbortError');
     const { title, visibility } = this.draft.details;
     const details = { title: title.trim() || titleFromFileName(this.name), visibility };
-    const { id, unused_max_ms } = await this.#untilAnswered(() => createUpload(file, details));
+    const { id, unused_max_ms } = await this.#untilAnswered(() => createUpload(file, { ...details, collection: this.collection ?? '' }));
     const { name, size_bytes } = this;
     rememberUpload({ id, name, size_bytes, start_hash: await this.#startHash, person: session.user?.id ?? null });
     this.id = id;

@@ -1,10 +1,12 @@
 /** All files of this visit. Lives as long as the tab, so that uploads continue while people look at other pages. */
 
 import { getVideo } from '../api/client';
-import { RequestFailed } from '../api/problem';
+import { explain, RequestFailed } from '../api/problem';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
+import { createDestination, filesIn } from './collect/destinations.svelte';
+import { groupFiles, type ChosenVideo, type FileGroup } from './collect/file-groups';
 import { keepScreenOn } from './wake-lock';
 import { answerOtherTabs, forgetUpload, idsInOtherTabs, listUploads, type UnfinishedUpload } from './unfinished-uploads';
 import { UploadItem } from './upload-item.svelte';
@@ -14,6 +16,20 @@ import { uploadStatus } from './upload-status.svelte';
 /** More files than this at once are a mistake. */
 export const ITEMS_MAX = 100;
 const SENDING_MAX = 2;
+
+interface Choice {
+  /** The paths of dropped files. */
+  paths?: Map<File, string>;
+  /** The collection for all files. Without one, each folder becomes a collection. */
+  collection?: string;
+}
+
+/** The numbers of files that were not added: they are in the list, are in the collection, or do not fit. */
+interface Skipped {
+  known: number;
+  present: number;
+  leftOut: number;
+}
 
 class UploadQueue {
   items: UploadItem[] = $state.raw([]);
@@ -46,29 +62,66 @@ class UploadQueue {
   }
 
   /** `unreadable` is the number of other files and folders that the browser could not read. */
-  async add(files: Iterable<File>, unreadable = 0): Promise<void> {
+  async add(files: File[], unreadable = 0, { paths, collection }: Choice = {}): Promise<void> {
     // The files may belong to interrupted uploads.
     await this.restore();
-    const added: UploadItem[] = [];
-    let [known, leftOut] = [0, 0];
-    for (const file of files) {
-      const same = await filterLater(this.items, (item) => item.isOf(file));
-      const stopped = same.find(({ stage, isRefused }) => stage === 'interrupted' || (stage === 'stopped' && !isRefused));
-      const uploaded = same.find((item) => item.id !== null && item.name === file.name);
-      if (stopped) this.#continueWith(stopped, file);
-      else if (uploaded && !(await this.#clearIfDeleted(uploaded))) known += 1;
-      else if (this.items.length + added.length >= ITEMS_MAX) leftOut += 1;
-      else added.push(UploadItem.of(file));
+    const { groups, strayCaptions } = groupFiles(files, paths);
+    const skipped: Skipped = { known: 0, present: 0, leftOut: 0 };
+    let failure = '';
+    try {
+      for (const group of groups) await this.#addGroup(group, collection ?? null, skipped);
+    } catch (error) {
+      failure = m.collect_failed({ reason: explain(error).what });
     }
-    this.items = [...this.items, ...added];
-    this.#start(added);
     // The page shows one message at a time.
     const notes = [
-      leftOut > 0 && m.upload_left_out({ count: leftOut, max: ITEMS_MAX }),
-      known > 0 && m.upload_known({ count: known }),
+      failure,
+      skipped.leftOut > 0 && m.upload_left_out({ count: skipped.leftOut, max: ITEMS_MAX }),
+      skipped.known > 0 && m.upload_known({ count: skipped.known }),
+      skipped.present > 0 && m.collect_present({ count: skipped.present }),
+      strayCaptions > 0 && m.collect_stray_captions({ count: strayCaptions }),
       unreadable > 0 && m.upload_not_read({ count: unreadable }),
     ].filter(Boolean);
     if (notes.length > 0) toaster.show(notes.join(' '));
+    else if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
+  }
+
+  async #addGroup({ folder, videos }: FileGroup, chosen: string | null, skipped: Skipped): Promise<void> {
+    let collection = chosen;
+    const unknown: ChosenVideo[] = [];
+    for (const video of videos) {
+      const known = await this.#continueKnown(video, skipped);
+      if (!known) unknown.push(video);
+      // A folder that comes again continues its collection.
+      else if (folder !== null) collection ??= known.collection;
+    }
+    const isPresent = collection && unknown.length > 0 ? await filesIn(collection) : () => false;
+    const fresh = unknown.filter(({ file }) => !isPresent(file));
+    const fitting = fresh.slice(0, Math.max(0, ITEMS_MAX - this.items.length));
+    skipped.present += unknown.length - fresh.length;
+    skipped.leftOut += fresh.length - fitting.length;
+    if (folder !== null && fitting.length > 0) collection ??= await createDestination(folder);
+    const added = fitting.map(({ file, captions }) => Object.assign(UploadItem.of(file), { captions }));
+    if (collection) for (const item of added) item.enter(collection);
+    this.items = [...this.items, ...added];
+    this.#start(added);
+  }
+
+  /** Returns the item that has this file already. If its upload has stopped, it continues. */
+  async #continueKnown({ file, captions }: ChosenVideo, skipped: Skipped): Promise<UploadItem | null> {
+    const same = await filterLater(this.items, (item) => item.isOf(file));
+    // Files can begin alike, and the name then tells them apart.
+    same.sort((a, b) => Number(b.name === file.name) - Number(a.name === file.name));
+    const stopped = same.find(({ stage, isRefused }) => stage === 'interrupted' || (stage === 'stopped' && !isRefused));
+    if (stopped) {
+      if (captions.length > 0) stopped.captions = captions;
+      this.#continueWith(stopped, file);
+      return stopped;
+    }
+    const uploaded = same.find((item) => item.id !== null && item.name === file.name);
+    if (!uploaded || (await this.#clearIfDeleted(uploaded))) return null;
+    skipped.known += 1;
+    return uploaded;
   }
 
   /** Continues an interrupted upload if its file is among these. */
@@ -76,7 +129,8 @@ class UploadQueue {
     const [own] = item.interruption === 'expired' ? files : await filterLater(files, (file) => item.isOf(file));
     if (!own) return toaster.show(m.upload_other_file({ name: item.name }));
     this.#continueWith(item, own);
-    await this.add(files.filter((file) => file !== own));
+    // The other files most likely come from the same folder.
+    await this.add(files.filter((file) => file !== own), 0, { collection: item.collection ?? undefined });
   }
 
   pauseAll(): void {

@@ -17,8 +17,14 @@ const RETRY_DELAYS_MS = [0, 1_000, 2_000, 4_000, 8_000, 15_000, ...Array.from({ 
 /** The server learns these before the first byte, so that nobody finds a private video in the meantime. */
 export interface FirstDetails {
   title: string;
-  visibility: Visibility;
+  visibility?: Visibility;
+  collection?: string;
+  /** The name of somebody who hands a video in. */
+  from?: string;
 }
+
+/** Further headers of each request, such as the token of a hand-in link. */
+type Credentials = Record<string, string>;
 
 interface NewUpload {
   id: string;
@@ -27,17 +33,17 @@ interface NewUpload {
 }
 
 /** Creates an empty upload. The file is sent later. */
-export async function createUpload(file: File, details: FirstDetails): Promise<NewUpload> {
+export async function createUpload(file: File, details: FirstDetails, credentials: Credentials = {}): Promise<NewUpload> {
   const metadata = encodeMetadata({ filename: file.name, filetype: file.type, ...details });
-  const headers = { ...UPLOAD_PROTOCOL, 'upload-length': String(file.size), 'upload-metadata': metadata };
+  const headers = { ...UPLOAD_PROTOCOL, ...credentials, 'upload-length': String(file.size), 'upload-metadata': metadata };
   const { headers: answer } = await request(UPLOADS, { method: 'POST', headers });
   const time_ms = (name: string): number => Date.parse(answer.get(name) ?? '');
   return { id: answer.get('location')?.split('/').pop() ?? '', unused_max_ms: time_ms('upload-expires') - time_ms('date') };
 }
 
 /** The number of bytes that the server has. */
-export async function findOffset(id: string): Promise<number> {
-  const { headers } = await request(uploadUrl(id), { method: 'HEAD', headers: UPLOAD_PROTOCOL });
+export async function findOffset(id: string, credentials: Credentials = {}): Promise<number> {
+  const { headers } = await request(uploadUrl(id), { method: 'HEAD', headers: { ...UPLOAD_PROTOCOL, ...credentials } });
   return Number(headers.get('upload-offset') ?? 0);
 }
 
@@ -56,9 +62,10 @@ export interface Transfer {
 }
 
 /** Sends the bytes that the server does not have yet. */
-export function sendFile(id: string, file: File, events: TransferEvents): Transfer {
+export function sendFile(id: string, file: File, events: TransferEvents, credentials: Credentials = {}): Transfer {
   const upload = new Upload(file, {
     uploadUrl: new URL(uploadUrl(id), location.href).href,
+    headers: credentials,
     chunkSize: CHUNK_BYTES,
     retryDelays: RETRY_DELAYS_MS,
     storeFingerprintForResuming: false,

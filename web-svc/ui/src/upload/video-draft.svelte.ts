@@ -72,6 +72,13 @@ export class VideoDraft {
     saveChoice(lastVisibilityKey(), audience.visibility);
   }
 
+  /** The video has entered a collection, where it starts as private. That is not the person's choice for later uploads. */
+  becomePrivate(): void {
+    const audience = { visibility: EMPTY.visibility, shared_with: EMPTY.shared_with };
+    this.#saved = { ...this.#saved, ...audience };
+    this.details = { ...this.details, ...audience };
+  }
+
   /** The video is gone. Its details stay, for another try. */
   detach(): void {
     this.#id = null;
