@@ -41,6 +41,11 @@ export function isPlayable(video: Video): boolean {
   return video.playable && Boolean(video.playback);
 }
 
+/** The tags of a video. During an upgrade, an older web service may answer, which sends none. */
+export function tagsOf({ tags = [] }: Partial<Video>): string[] {
+  return tags;
+}
+
 /** The notices about a video's file. During an upgrade, an older web service may answer, which sends none. */
 export function noticesOf({ notices = [] }: Partial<Video>): Video['notices'] {
   return notices;

@@ -28,7 +28,7 @@
   const { video, position_ms = null, level = 3, entries = [], urgent = false, collection }: Props = $props();
 
   const title = $derived(video.title || m.shell_untitled());
-  const isAtHome = $derived(collection?.id === video.collection);
+  const isAtHome = $derived(collection !== undefined && collection.id === video.collection);
   // A handed-in video belongs to the collection's owner, but people look for its sender.
   const person = $derived(video.hand_in?.from ?? (session.open || isAtHome ? null : video.owner));
   let hovered = $state(false);

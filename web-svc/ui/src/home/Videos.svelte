@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Tag } from 'lucide';
   import { untrack } from 'svelte';
-  import type { Video } from '../api/video';
+  import { tagsOf, type Video } from '../api/video';
   import ChoiceChip from '../cards/ChoiceChip.svelte';
   import LoadMore from '../cards/LoadMore.svelte';
   import SkeletonCards from '../cards/SkeletonCards.svelte';
@@ -37,7 +37,7 @@
   const months = $derived(sort?.startsWith('recorded') ? groupByMonth(list?.items ?? []) : null);
   /** The tags of the videos that have loaded, by their lower case. The chosen one comes last, so that its spelling wins. */
   const tags = $derived.by(() => {
-    const names = [...(list?.items.flatMap((video) => video.tags) ?? []), ...(tag ? [tag] : [])];
+    const names = [...(list?.items.flatMap(tagsOf) ?? []), ...(tag ? [tag] : [])];
     return Object.values(Object.fromEntries(names.map((name) => [name.toLowerCase(), name]))).sort((a, b) => a.localeCompare(b));
   });
 

@@ -2,7 +2,7 @@
   import { Bookmark, BookmarkCheck, Captions, Clock, Download, Ellipsis, Info, Link, Pencil, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import { dateOf, type Video } from '../api/video';
+  import { dateOf, tagsOf, type Video } from '../api/video';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
   import Icon from '../components/Icon.svelte';
@@ -126,7 +126,7 @@
   {#if video.hand_in}<Release id={video.id} handIn={video.hand_in} onChange={(changed) => watched.replace(changed)} />{/if}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
-  {#if video.tags.length > 0}
+  {#if tagsOf(video).length > 0}
     <ul class="chips" aria-label={m.watch_tags()}>
       {#each video.tags as tag (tag)}<li><a class="chip" href={videosPath({ tag })}><span>{tag}</span></a></li>{/each}
     </ul>

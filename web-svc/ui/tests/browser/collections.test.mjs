@@ -29,7 +29,7 @@ describe('collections', () => {
 
   before(async () => {
     installation = await Installation.create();
-    await installation.startWeb();
+    await installation.startWeb('--node-listen', '127.0.0.1:0');
     [owner, visitor] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
     await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
     await send('POST', '/setup', ADMIN);
