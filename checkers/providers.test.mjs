@@ -212,6 +212,26 @@ test('the service starts with a provider that is down or set up wrongly, and its
   await site.logged(/does not accept this installation.*Check --oidc-client-id and --oidc-client-secret-file/);
 });
 
+test('namesakes share one invitation at the same moment, but never beyond its limit', async (context) => {
+  const site = await newSite(context);
+  await site.start();
+  const { url } = await (await site.admin.post('/api/v1/invitations', { role: 'creator', uses_max: 5 })).json();
+  const pupils = Array.from({ length: 8 }, () => site.browser());
+  await Promise.all(pupils.map((pupil, index) => pupil.signIn(`pupil${index}`, `?invitation=${url.split('/').pop()}`)));
+  const { items } = await site.admin.json('/api/v1/users');
+  assert.equal(items.filter(({ role }) => role === 'creator').length, 5);
+  assert.deepEqual((await site.admin.json('/api/v1/invitations')).items, []);
+});
+
+test('groups of the provider cannot be renamed', async (context) => {
+  const site = await newSite(context);
+  await site.start();
+  await signedIn(site, 'anna');
+  await site.admin.post('/api/v1/groups', { name: 'choir' });
+  const rename = async (name) => (await site.admin.post(`/api/v1/groups?name=${name}`, { name: `new ${name}` }, 'PATCH')).status;
+  assert.deepEqual([await rename('staff'), await rename('choir')], [409, 200]);
+});
+
 test('`tritonctl user link` gives a person their account back after a change of the issuer', async (context) => {
   const site = await newSite(context);
   await site.start();

@@ -26,8 +26,8 @@ pub(crate) async fn run(session: &Session, all: bool) -> Result<(), Failure> {
 }
 
 fn render(page: &ActivityPage) -> String {
-    let others = page.items.iter().cloned().map(|Activity { at, who, kind, subject, detail, .. }| {
-        (at, [who, enum_name(&kind), subject.unwrap_or_default(), detail.unwrap_or_default()])
+    let others = page.items.iter().cloned().map(|Activity { at, who, kind, event, subject, detail, .. }| {
+        (at, [who, event.unwrap_or_else(|| enum_name(&kind)), subject.unwrap_or_default(), detail.unwrap_or_default()])
     });
     let of_site = page.site_changes.iter().cloned().map(|SiteChange { at, who, settings, .. }| {
         (at, [who, "site-changed".to_owned(), String::new(), settings.join(", ")])

@@ -5,9 +5,13 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use triton_api::{
     Page,
-    rest::account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
+    rest::{
+        account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
+        people::{INVITATION_USES_MAX, PeoplePatch},
+    },
 };
 
+use super::user_import::{self, UserImport};
 use crate::{
     connection::Session,
     failure::Failure,
@@ -48,7 +52,25 @@ pub(crate) enum UserCommand {
         #[command(flatten)]
         changes: Changes,
     },
-    /// Print a link with which a person can create an account. It works for seven days
+    /// Give several people the same role
+    Role {
+        /// The role
+        #[arg(value_enum)]
+        role: RoleName,
+        /// The names for signing in
+        #[arg(required = true)]
+        names: Vec<String>,
+    },
+    /// Add the people in a spreadsheet's CSV file, and print a link for each to choose a password
+    ///
+    /// People who already have an account only gain groups. If any row has a problem, nothing changes.
+    Import(UserImport),
+    /// Print a link with which a person chooses a new password. It works once, for 14 days
+    PasswordLink {
+        /// The name for signing in
+        name: String,
+    },
+    /// Print a link with which people can create an account. It works for seven days
     Invite {
         /// The role of the person
         #[arg(long, value_enum, default_value_t)]
@@ -56,6 +78,9 @@ pub(crate) enum UserCommand {
         /// A group of the person; repeat the option for several groups
         #[arg(long = "group", value_name = "NAME")]
         groups: Vec<String>,
+        /// The number of people who can use the link [default: 1]
+        #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=i64::from(INVITATION_USES_MAX)))]
+        uses: Option<u32>,
     },
     /// Give a person their earlier account when they sign in with the identity provider
     ///
@@ -152,8 +177,16 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             };
             session.output.show(&session.client.edit_user(user.id, &patch).await?, render_one)
         }
-        UserCommand::Invite { role, groups } => {
-            let new = NewInvitation { role: role.into(), groups, expires_at: None };
+        UserCommand::Role { role, names } => {
+            edit_people(session, &names, PeoplePatch { role: Some(role.into()), ..PeoplePatch::default() }).await
+        }
+        UserCommand::Import(import) => user_import::run(session, import).await,
+        UserCommand::PasswordLink { name } => {
+            let link = session.client.create_password_link(find(session, &name).await?.id).await?;
+            session.output.show(&link, |link| link.url.clone())
+        }
+        UserCommand::Invite { role, groups, uses } => {
+            let new = NewInvitation { role: role.into(), groups, expires_at: None, uses_max: uses };
             session.output.show(&session.client.invite(&new).await?, |invitation| invitation.url.clone())
         }
         UserCommand::Link { name, from } => {
@@ -170,6 +203,14 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             Ok(())
         }
     }
+}
+
+/// Applies a change to the people with these user names, and prints them.
+pub(super) async fn edit_people(session: &Session, names: &[String], mut patch: PeoplePatch) -> Result<(), Failure> {
+    for name in names {
+        patch.ids.push(find(session, name).await?.id);
+    }
+    session.output.show(&session.client.edit_users(&patch).await?, render)
 }
 
 async fn find(session: &Session, name: &str) -> Result<User, Failure> {

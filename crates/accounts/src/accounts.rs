@@ -82,6 +82,7 @@ struct Keys {
     grants: Grants,
     setup_token: String,
     known_browsers: [u8; 32],
+    password_links: [u8; 32],
 }
 
 impl Accounts {
@@ -258,6 +259,11 @@ impl Accounts {
         Ok(&self.keys().await?.known_browsers)
     }
 
+    /// The key for the secrets of password links.
+    pub(crate) async fn password_link_key(&self) -> Result<&[u8; 32], ApiError> {
+        Ok(&self.keys().await?.password_links)
+    }
+
     async fn keys(&self) -> Result<&Keys, ApiError> {
         let read = || async {
             let stored = self.0.store.get::<KeyRecord>(&RecordKey::access_key()).await?;
@@ -277,7 +283,8 @@ impl Accounts {
             let setup = blake3::derive_key("tritontube 2026-12 first setup", key.as_bytes());
             let setup_token = blake3::Hash::from(setup).to_hex().chars().take(32).collect();
             let known_browsers = blake3::derive_key("tritontube 2026-12 known browsers", key.as_bytes());
-            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers })
+            let password_links = blake3::derive_key("tritontube 2026-12 password links", key.as_bytes());
+            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers, password_links })
         });
         keys.await
     }

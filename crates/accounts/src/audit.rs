@@ -62,6 +62,11 @@ impl NotedChange {
         Self { kind, event: Some(event), video: None, collection: None, person: None, detail: None }
     }
 
+    /// A change of a person or a group.
+    pub(crate) fn of_people(event: &'static str, person: Option<UserId>, detail: Option<AuditDetail>) -> Self {
+        Self { kind: ActivityKind::PersonChanged, person, detail, ..Self::of_access(event) }
+    }
+
     fn into_activity(self, who: &Identity) -> Activity {
         Activity {
             // Later ids are smaller, so the newest change has the first key.

@@ -38,6 +38,9 @@ pub struct UserRecord {
     /// The time of the last sign-in with the identity provider.
     #[serde(default)]
     pub provider_sign_in_at: Option<Timestamp>,
+    /// The link with which the person can choose a password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_link: Option<PasswordLinkRecord>,
     /// The time at which the account was created.
     pub created_at: Timestamp,
     /// Fields of newer versions.
@@ -49,6 +52,26 @@ pub struct UserRecord {
 const TOKENS_AFTER_SIGN_IN: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 impl UserRecord {
+    /// A person without a password. The caller has checked the names.
+    pub(crate) fn new(name: String, display_name: String, role: Role, groups: Vec<String>) -> Self {
+        Self {
+            v: 1,
+            id: UserId::generate(),
+            name,
+            display_name,
+            role,
+            groups,
+            password_hash: None,
+            quota_bytes: None,
+            disabled: false,
+            needs_claim: false,
+            provider_sign_in_at: None,
+            password_link: None,
+            created_at: Timestamp::now(),
+            rest: UnknownFields::new(),
+        }
+    }
+
     /// Returns true if the person's API tokens work. People whom only the identity provider knows have to sign in now
     /// and then, because nobody tells this installation when they leave the organisation.
     pub(crate) fn may_use_tokens(&self, now: Timestamp) -> bool {
@@ -86,6 +109,39 @@ impl UserRecord {
             ..self.view(0)
         }
     }
+}
+
+/// A link with which a person chooses a password. Its secret cannot be derived without the installation's key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PasswordLinkRecord {
+    /// Makes the secret differ from those of earlier links.
+    pub salt: String,
+    /// The administrator who created it.
+    pub created_by: Option<UserId>,
+    /// The time at which it expires.
+    pub expires_at: Timestamp,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    pub rest: UnknownFields,
+}
+
+impl PasswordLinkRecord {
+    const VALID_FOR: SignedDuration = SignedDuration::from_hours(14 * 24);
+
+    pub(crate) fn new(created_by: Option<UserId>) -> Self {
+        let expires_at = Timestamp::now() + Self::VALID_FOR;
+        Self { salt: crate::secrets::generate(), created_by, expires_at, rest: UnknownFields::new() }
+    }
+}
+
+/// Keeps a group while it has no members. Groups without a record exist as long as people or invitations name them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct GroupRecord {
+    pub(crate) v: u32,
+    pub(crate) name: String,
+    /// The new name while the group is being renamed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) renamed_to: Option<String>,
 }
 
 /// Reserves a user name, so that no two people have the same one.
@@ -191,7 +247,7 @@ impl TokenRecord {
     }
 }
 
-/// The record of an invitation. It is deleted when somebody accepts it.
+/// The record of an invitation. It is deleted at its last use.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InvitationRecord {
     /// The version of this shape.
@@ -204,6 +260,12 @@ pub struct InvitationRecord {
     pub role: Role,
     /// The groups of the invited person.
     pub groups: Vec<String>,
+    /// The number of people who can accept it. Invitations of older services work once.
+    #[serde(default)]
+    pub uses_max: Option<u32>,
+    /// The number of people who have accepted it.
+    #[serde(default)]
+    pub uses: u32,
     /// The person who created it.
     #[serde(default)]
     pub created_by: Option<UserId>,

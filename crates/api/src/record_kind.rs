@@ -33,6 +33,8 @@ pub enum RecordKind {
     UserName,
     /// Finds the person with an identity at an identity provider.
     Identity,
+    /// A group that an administrator has created or renamed.
+    Group,
     /// A watch position.
     Position,
     /// An invitation.
@@ -113,6 +115,7 @@ impl RecordKind {
         User = "user",
         UserName = "user-name",
         Identity = "identity",
+        Group = "group",
         Position = "position",
         Invitation = "invitation",
         Token = "token",
@@ -134,7 +137,7 @@ impl RecordKind {
             Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Site | Unknown => {
                 Exported::Always
             }
-            User | UserName | Identity | Saved => Exported::WithPeople,
+            User | UserName | Identity | Group | Saved => Exported::WithPeople,
             Position => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
             | BackupFile => Exported::Never,
@@ -145,8 +148,8 @@ impl RecordKind {
     pub fn is_backed_up(self) -> bool {
         use RecordKind::*;
         match self {
-            Video | Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Position
-            | Invitation | Token | Activity | Site | BackupFile | Unknown => true,
+            Video | Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Group
+            | Position | Invitation | Token | Activity | Site | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
         }
@@ -157,7 +160,7 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             User | UserName | Identity | Invitation | Token | Session => true,
-            Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Saved | Position
+            Video | Group | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Saved | Position
             | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
@@ -169,7 +172,7 @@ impl RecordKind {
         match self {
             Session | Token | Invitation | Signature | WrongPasswords | Activity => true,
             Video | Plan | Track | Job | Upload | Trash | Link | Collection | Entries | Saved | User | UserName
-            | Identity | Position | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
+            | Identity | Group | Position | Access | Site | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -178,9 +181,9 @@ impl RecordKind {
     pub(crate) fn section(self) -> u8 {
         use RecordKind::*;
         match self {
-            Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Position | Invitation
-            | Token | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker
-            | BackupFile | Unknown => 0,
+            Plan | Track | Link | Collection | Entries | Saved | User | UserName | Identity | Group | Position
+            | Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster
+            | Worker | BackupFile | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

@@ -124,7 +124,7 @@ enum Presence {
 
 async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presence, ImportError> {
     let Some(existing) = store.get::<Value>(key).await? else { return Ok(Presence::Absent) };
-    if matches!(key.kind(), RecordKind::Position | RecordKind::Site) {
+    if matches!(key.kind(), RecordKind::Position | RecordKind::Site | RecordKind::Group) {
         // Both installations can have these. The one that is here stays, and must not stop the import.
         return Ok(Presence::Same);
     }

@@ -62,6 +62,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Link
         | Kind::UserName
         | Kind::Identity
+        | Kind::Group
         | Kind::Position
         | Kind::Invitation
         | Kind::Token

@@ -31,7 +31,9 @@ async fn people_keep_their_videos_and_passwords_in_another_installation() {
         assert!(answer.status() == 200 && answer.headers()["cache-control"] == "no-store", "{answer:?}");
         answer.text().await.unwrap()
     };
+    admin.send(Method::POST, "/api/v1/groups", json!({"name": "Choir"}), 201).await;
     let without = export("").await;
+    assert!(!without.contains("Choir"), "{without}");
     assert!(without.contains("\"video/") && !without.contains("\"user/"), "{without}");
     let file = export("?people=true").await;
     assert!(file.contains("\"user/") && !file.contains("session") && !file.contains("\"access/"), "{file}");
@@ -44,6 +46,7 @@ async fn people_keep_their_videos_and_passwords_in_another_installation() {
     let owner = local.sign_in("owner").await;
     assert_eq!(owner.json(&video).await["can_manage"], json!(true));
     let admin = local.sign_in("admin").await;
+    assert_eq!(admin.json("/api/v1/groups").await["items"][0]["name"], "Choir", "a group without members moves, too");
     assert_eq!(import(&admin, &file).await.0, 200, "a second import changes nothing");
 
     let other = WebService::start(&["--transcode-slots", "0"]).await;

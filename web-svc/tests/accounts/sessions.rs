@@ -271,7 +271,7 @@ async fn sign_in_page_opens_if_the_identity_provider_does_not_answer() {
 }
 
 /// Runs `tritonctl` with the home directory of one person. Returns what it printed, and true if it succeeded.
-fn tritonctl(home: &Path, web: &WebService, line: &str) -> (bool, String) {
+pub(crate) fn tritonctl(home: &Path, web: &WebService, line: &str) -> (bool, String) {
     let output = home.join("output");
     std::fs::write(&output, "").unwrap();
     let program = Program::ours("tritonctl", output).args(line.split(' ')).env("TRITON_SERVER", &web.origin);

@@ -26,8 +26,13 @@ use crate::Accounts;
 const HASHES_MAX: usize = 2;
 /// The longest wait for a permit.
 const WAIT_MAX: Duration = Duration::from_secs(10);
+/// The longest wait of a new password for its place in the queue.
+const NEW_WAIT_MAX: Duration = Duration::from_secs(60);
 
 static PERMITS: Semaphore = Semaphore::const_new(HASHES_MAX);
+/// New passwords wait here first. So a class that joins at once on a small server can wait longer than others, and does
+/// not fill the queue of people who sign in.
+static NEW_PERMITS: Semaphore = Semaphore::const_new(HASHES_MAX);
 /// For new share links. One person can create many of them, and must not delay everybody who signs in.
 static LINK_PERMITS: Semaphore = Semaphore::const_new(1);
 
@@ -83,6 +88,7 @@ pub(crate) async fn hash(password: &str) -> Result<String, ApiError> {
         return Err(ApiError::new(ProblemType::Unprocessable, detail));
     }
     check_length(password)?;
+    let Ok(Ok(_permit)) = timeout(NEW_WAIT_MAX, NEW_PERMITS.acquire()).await else { return Err(busy()) };
     hash_with(&PERMITS, password).await
 }
 
@@ -140,12 +146,12 @@ fn hash_now(password: &str) -> password_hash::Result<String> {
 }
 
 async fn run<T: Send + 'static>(permits: &Semaphore, work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
-    let busy = || {
-        let detail = "Too many passwords are being checked at once. Try again in a moment.";
-        ApiError::new(ProblemType::Unavailable, detail)
-    };
     let Ok(Ok(_permit)) = timeout(WAIT_MAX, permits.acquire()).await else { return Err(busy()) };
     spawn_blocking(work).await.map_err(ApiError::internal)
+}
+
+fn busy() -> ApiError {
+    ApiError::new(ProblemType::Unavailable, "Too many passwords are being checked at once. Try again in a moment.")
 }
 
 #[cfg(test)]
@@ -188,6 +194,20 @@ mod tests {
         assert!(verify("correct horse", Some(stored)).await.unwrap());
         let earlier = std::iter::from_fn(|| links.try_join_next()).count();
         assert!(earlier < LINKS / 2, "{earlier} links were hashed first");
+    }
+
+    #[tokio::test]
+    async fn class_that_joins_at_once_does_not_delay_a_sign_in() {
+        const PUPILS: usize = 30;
+        let stored = hash("correct horse").await.unwrap();
+        let mut pupils = JoinSet::new();
+        for _ in 0..PUPILS {
+            pupils.spawn(hash("another horse"));
+        }
+        yield_now().await;
+        assert!(verify("correct horse", Some(stored)).await.unwrap());
+        let earlier = std::iter::from_fn(|| pupils.try_join_next()).count();
+        assert!(earlier < PUPILS / 2, "{earlier} pupils were first");
     }
 
     #[tokio::test]

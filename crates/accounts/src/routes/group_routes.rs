@@ -2,20 +2,37 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use axum::extract::State;
+use axum::{Extension, extract::State, response::IntoResponse};
+use http::StatusCode;
 use jiff::Timestamp;
 use triton_api::{
     Page, Problem, ProblemType,
-    rest::account::{Group, folded_name, route},
+    rest::{
+        account::{Group, route},
+        people::{GroupQuery, NewGroup},
+    },
 };
-use triton_http::{ApiError, request::extract::Json};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
+use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
 use super::{
+    bulk::group_references,
     invitation_routes::INVITATIONS_MAX,
-    names::{check_visible, checked_group, visible_form},
+    names::{check_visible, checked_group, group_look},
     users,
 };
-use crate::{Accounts, Identity, records::InvitationRecord};
+use crate::{
+    Accounts, AuditDetail, Identity, NotedChange, Unaudited,
+    identity::Admin,
+    records::{GroupRecord, InvitationRecord},
+    single_sign_on::Provider,
+};
+
+/// The maximum number of groups that administrators have created or renamed.
+const GROUP_RECORDS_MAX: u32 = 10_000;
 
 /// List groups.
 ///
@@ -32,14 +49,201 @@ pub(super) async fn list_groups(
     identity: Identity,
 ) -> Result<Json<Page<Group>>, ApiError> {
     identity.require_sharing()?;
-    let mut members: BTreeMap<String, usize> = BTreeMap::new();
-    for user in users::all(&accounts).await?.into_iter().filter(|user| !user.disabled) {
-        for group in user.groups {
-            *members.entry(group).or_default() += 1;
+    // A teacher shares with a class before its pupils have joined.
+    let is_for_class = |invitation: &InvitationRecord| invitation.uses_max > Some(1);
+    Ok(Json(Page { items: groups_with(&accounts, is_for_class).await?.into_values().collect(), next_cursor: None }))
+}
+
+/// Create a group without members.
+#[utoipa::path(
+    post, path = route::GROUPS, tag = "accounts", operation_id = "createGroup", request_body = NewGroup,
+    responses(
+        (status = 201, description = "The new group.", body = Group),
+        (status = 403, description = "Only administrators can create groups.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The name is taken, or there are too many groups.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The name is not allowed.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn create_group(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Json(new): Json<NewGroup>,
+) -> Result<impl IntoResponse, ApiError> {
+    let name = checked_group(&new.name)?;
+    check_free(&accounts, &name, None).await?;
+    accounts.journal().commit(Change::new().put(key(&name), Expect::Absent, &record(&name, None))?).await?;
+    note(&accounts, &identity, "group-created", &name).await;
+    Ok((StatusCode::CREATED, Extension(Unaudited), Json(Group { name, members: 0, from_provider: false })))
+}
+
+/// Rename a group.
+///
+/// Its members, its invitations, and the videos and collections that name it get the new name. The old name grants
+/// nothing afterwards. If the request is interrupted, repeat it.
+#[utoipa::path(
+    patch, path = route::GROUPS, tag = "accounts", operation_id = "renameGroup", params(GroupQuery), request_body = NewGroup,
+    responses(
+        (status = 200, description = "The renamed group.", body = Group),
+        (status = 403, description = "Only administrators can rename groups.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The name is taken, the group belongs to the identity provider, or another renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The name is not allowed.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn rename_group(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Query(GroupQuery { name: old }): Query<GroupQuery>,
+    Json(new): Json<NewGroup>,
+) -> Result<impl IntoResponse, ApiError> {
+    let new = checked_group(&new.name)?;
+    let group = find(&accounts, &old).await?;
+    if new != old {
+        decide(accounts.journal(), || async {
+            Ok::<_, ApiError>(((), begin_renaming(&accounts, &group, &new).await?))
+        })
+        .await?;
+        group_references::rename(&accounts, &old, &new).await?;
+        accounts.journal().commit(Change::new().delete(key(&old), Expect::Anything)).await?;
+        note(&accounts, &identity, "group-renamed", &format!("{old} → {new}")).await;
+    }
+    Ok((Extension(Unaudited), Json(Group { name: new, ..group })))
+}
+
+/// The change that reserves the new name. Returns `None` if an interrupted request has done that.
+async fn begin_renaming(accounts: &Accounts, group: &Group, new: &str) -> Result<Option<Change>, ApiError> {
+    let old = &group.name;
+    let stored = accounts.store().get::<GroupRecord>(&key(old)).await?;
+    if stored.as_ref().is_some_and(|stored| stored.value.renamed_to.as_deref() == Some(new)) {
+        return Ok(None);
+    }
+    if group.from_provider {
+        return Err(conflict(format!(
+            "The group \"{old}\" comes from the identity provider, so it cannot be renamed here."
+        )));
+    }
+    check_settled(accounts, old).await?;
+    check_free(accounts, new, Some(old)).await?;
+    if !accounts.store().records_shared_with(new, 1).await?.is_empty() {
+        return Err(conflict(format!(
+            "Videos or collections are still shared with an earlier group \"{new}\". Choose another name. To end these \
+             shares, create that group and delete it."
+        )));
+    }
+    let expected = stored.map_or(Expect::Absent, |stored| Expect::At(stored.revision));
+    let change = Change::new().put(key(old), expected, &record(old, Some(new)))?;
+    Ok(Some(change.put(key(new), Expect::Absent, &record(new, None))?))
+}
+
+/// Delete a group that has no members.
+///
+/// Invitations, videos and collections no longer name it afterwards.
+#[utoipa::path(
+    delete, path = route::GROUPS, tag = "accounts", operation_id = "deleteGroup", params(GroupQuery),
+    responses(
+        (status = 204, description = "The group is deleted."),
+        (status = 403, description = "Only administrators can delete groups.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The group has members, or its renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn delete_group(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Query(GroupQuery { name }): Query<GroupQuery>,
+) -> Result<impl IntoResponse, ApiError> {
+    find(&accounts, &name).await?;
+    check_settled(&accounts, &name).await?;
+    if let Some(member) = users::all(&accounts).await?.iter().find(|user| user.groups.contains(&name)) {
+        return Err(conflict(format!("The group still has members, such as {}. Take them out first.", member.name)));
+    }
+    group_references::remove(&accounts, &name).await?;
+    accounts.journal().commit(Change::new().delete(key(&name), Expect::Anything)).await?;
+    note(&accounts, &identity, "group-deleted", &name).await;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
+
+/// The groups that have a record, members or an open invitation.
+async fn all(accounts: &Accounts) -> Result<BTreeMap<String, Group>, ApiError> {
+    groups_with(accounts, |_| true).await
+}
+
+/// Like [`all`], but only the invitations for which `counts` is true name groups.
+async fn groups_with(
+    accounts: &Accounts,
+    counts: fn(&InvitationRecord) -> bool,
+) -> Result<BTreeMap<String, Group>, ApiError> {
+    let empty = |name: &String| Group { name: name.clone(), members: 0, from_provider: false };
+    let (invitations, now) =
+        (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, Timestamp::now());
+    let open = invitations.into_iter().map(|(_, stored)| stored.value).filter(|record| record.expires_at > now);
+    let names = records(accounts).await?.into_iter().map(|record| record.name);
+    let names = names.chain(open.filter(counts).flat_map(|invitation| invitation.groups));
+    let mut groups: BTreeMap<String, Group> = names.map(|name| (name.clone(), empty(&name))).collect();
+    let provider_sets_groups = accounts.provider().is_some_and(Provider::sets_groups);
+    for user in users::all(accounts).await? {
+        for name in user.groups {
+            let group = groups.entry(name).or_insert_with_key(empty);
+            group.members += usize::from(!user.disabled);
+            group.from_provider |= provider_sets_groups && user.provider_sign_in_at.is_some();
         }
     }
-    let items = members.into_iter().map(|(name, members)| Group { name, members }).collect();
-    Ok(Json(Page { items, next_cursor: None }))
+    Ok(groups)
+}
+
+async fn find(accounts: &Accounts, name: &str) -> Result<Group, ApiError> {
+    all(accounts).await?.remove(name).ok_or_else(|| ApiError::not_found("There is no group with this name."))
+}
+
+async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
+    // A renaming has two records for a while.
+    let records = accounts.store().list::<GroupRecord>("group/", 2 * GROUP_RECORDS_MAX).await?;
+    Ok(records.into_iter().map(|(_, stored)| stored.value).collect())
+}
+
+/// Checks that another group can have this name. A group that is `renamed` may change its spelling.
+async fn check_free(accounts: &Accounts, name: &str, renamed: Option<&str>) -> Result<(), ApiError> {
+    check_visible(name, "name of a group")?;
+    let (existing, look) = (accounts.existing_groups().await?, group_look(name));
+    if let Some(other) = existing.iter().find(|other| Some(other.as_str()) != renamed && group_look(other) == look) {
+        return Err(conflict(format!("There is a group \"{other}\" already. Choose another name.")));
+    }
+    let others = records(accounts).await?.into_iter().filter(|record| Some(record.name.as_str()) != renamed);
+    if others.count() >= GROUP_RECORDS_MAX as usize {
+        return Err(conflict(format!(
+            "There are {GROUP_RECORDS_MAX} groups, which is the maximum. Delete some first."
+        )));
+    }
+    Ok(())
+}
+
+/// Refuses a group that is the source or the target of an unfinished renaming.
+async fn check_settled(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
+    for GroupRecord { name: old, renamed_to, .. } in records(accounts).await? {
+        if let Some(new) = renamed_to.filter(|new| old == name || new == name) {
+            return Err(conflict(format!("Renaming \"{old}\" to \"{new}\" has not finished. Repeat that first.")));
+        }
+    }
+    Ok(())
+}
+
+fn key(name: &str) -> RecordKey {
+    RecordKey::group(&blake3::hash(name.as_bytes()).to_hex())
+}
+
+fn record(name: &str, renamed_to: Option<&str>) -> GroupRecord {
+    GroupRecord { v: 1, name: name.to_owned(), renamed_to: renamed_to.map(str::to_owned) }
+}
+
+async fn note(accounts: &Accounts, who: &Identity, event: &'static str, detail: &str) {
+    accounts.note(who, vec![NotedChange::of_people(event, None, Some(AuditDetail::new(&detail)))]).await;
+}
+
+fn conflict(detail: String) -> ApiError {
+    ApiError::new(ProblemType::Conflict, detail)
 }
 
 impl Accounts {
@@ -53,10 +257,9 @@ impl Accounts {
             return Ok(());
         }
         let existing = self.existing_groups().await?;
-        let look = |group: &str| folded_name(&visible_form(group));
-        let mut spellings: HashMap<String, &String> = existing.iter().map(|group| (look(group), group)).collect();
+        let mut spellings: HashMap<String, &String> = existing.iter().map(|group| (group_look(group), group)).collect();
         for group in added.difference(&existing) {
-            if let Some(other) = spellings.insert(look(group), group) {
+            if let Some(other) = spellings.insert(group_look(group), group) {
                 let detail = format!(
                     "The group \"{group}\" differs from \"{other}\" only in its spelling, so it would have other \
                      members. Use \"{other}\", or choose a different name."
@@ -68,12 +271,8 @@ impl Accounts {
         Ok(())
     }
 
-    /// The groups of people and of open invitations.
-    async fn existing_groups(&self) -> Result<BTreeSet<String>, ApiError> {
-        let invitations = self.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
-        let now = Timestamp::now();
-        let open = invitations.into_iter().map(|(_, stored)| stored.value).filter(|record| record.expires_at > now);
-        let of_people = users::all(self).await?.into_iter().flat_map(|user| user.groups);
-        Ok(of_people.chain(open.flat_map(|invitation| invitation.groups)).collect())
+    /// The names of all groups.
+    pub(super) async fn existing_groups(&self) -> Result<BTreeSet<String>, ApiError> {
+        Ok(all(self).await?.into_keys().collect())
     }
 }

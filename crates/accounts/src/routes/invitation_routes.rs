@@ -12,14 +12,18 @@ use jiff::{SignedDuration, Timestamp};
 use serde::Deserialize;
 use triton_api::{
     InvitationId, Page, Problem, ProblemType, UnknownFields, UserId,
-    rest::account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, SessionInfo, route},
+    rest::{
+        account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, SessionInfo, route},
+        feature::Feature,
+        people::INVITATION_USES_MAX,
+    },
 };
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, JournalError, RecordKey},
     store::Stored,
 };
 use utoipa::IntoParams;
@@ -42,6 +46,8 @@ const VALID_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 const VALID_FOR_MAX: SignedDuration = SignedDuration::from_hours(90 * 24);
 /// The maximum number of open invitations.
 pub(super) const INVITATIONS_MAX: u32 = 1_000;
+/// The number of conflicts that an acceptance survives, in addition to one for each use of the invitation.
+const OTHER_CONFLICTS_MAX: u32 = 8;
 /// The length of the id at the beginning of a token.
 const ID_CHARS: usize = 22;
 
@@ -53,6 +59,8 @@ fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> 
         groups: record.groups.clone(),
         expires_at: record.expires_at,
         created_at: record.created_at,
+        uses_max: record.uses_max.unwrap_or(1),
+        uses: record.uses,
     }
 }
 
@@ -78,16 +86,16 @@ pub(super) async fn list_invitations(
     Ok(Json(Page { items: open.map(|record| view(&accounts, &headers, record)).collect(), next_cursor: None }))
 }
 
-/// Invite a person.
+/// Invite people.
 ///
-/// Send the address in the answer to the person. One person can create an account with it.
+/// Send the address in the answer to the people. `uses_max` of them can create an account with it.
 #[utoipa::path(
     post, path = route::INVITATIONS, tag = "accounts", operation_id = "createInvitation", request_body = NewInvitation,
     responses(
         (status = 201, description = "The new invitation.", body = Invitation),
         (status = 403, description = "Only administrators can invite people.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is no administrator yet, or there are too many open invitations.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A group or the end is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "There is no administrator yet, there are too many open invitations, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "A group, the end or the number of uses is not allowed.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn create_invitation(
@@ -107,6 +115,14 @@ pub(super) async fn create_invitation(
         let detail = "Create the first administrator before you invite people.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
+    match new.uses_max {
+        None | Some(1) => {}
+        Some(2..=INVITATION_USES_MAX) => accounts.membership().require(Feature::SharedInvitations)?,
+        Some(_) => {
+            let detail = format!("`uses_max` must be a number from 1 to {INVITATION_USES_MAX}.");
+            return Err(ApiError::new(ProblemType::Unprocessable, detail));
+        }
+    }
     accounts.check_groups(&new.groups, &[]).await?;
     let record = InvitationRecord {
         v: 1,
@@ -114,6 +130,8 @@ pub(super) async fn create_invitation(
         secret: secrets::generate().chars().take(32).collect(),
         role: new.role,
         groups: checked_groups(&new.groups)?,
+        uses_max: new.uses_max,
+        uses: 0,
         created_by: identity.user_id(),
         expires_at,
         created_at: now,
@@ -201,14 +219,12 @@ pub(super) async fn accept_invitation(
     Json(accepted): Json<AcceptedInvitation>,
 ) -> Result<Response, ApiError> {
     accounts.check_tls(&headers)?;
-    let Stored { value: invitation, revision } = find(&accounts, &token).await?;
+    let invitation = find(&accounts, &token).await?.value;
     let AcceptedInvitation { name, password, display_name } = accepted;
-    let InvitationRecord { id, role, groups, created_by, .. } = invitation;
+    let (role, groups) = (invitation.role, invitation.groups.clone());
     let new = NewUser { name, password: Some(password), display_name, role, groups };
-    // The same change deletes the invitation, so that nobody else can accept it.
-    let change = Change::new().delete(RecordKey::invitation(id), Expect::At(revision));
-    let user = create_with(&accounts, new, change, None).await?;
-    audit_acceptance(&accounts, &user, created_by).await;
+    let user = create_with(&accounts, new, Some(&invitation), None).await?;
+    audit_acceptance(&accounts, &user, invitation.created_by).await;
     // If somebody else is still signed in to this browser, that person has not accepted anything.
     Ok((StatusCode::CREATED, Extension(Unaudited), signed_in(&accounts, &user, &headers).await?).into_response())
 }
@@ -219,16 +235,15 @@ pub(super) async fn accept_invitation(
 pub(super) async fn accept_with_account(
     accounts: &Accounts,
     id: UserId,
-    invitation: Stored<InvitationRecord>,
+    invitation: &InvitationRecord,
     is_allowed: bool,
 ) -> Result<(), ApiError> {
-    let Stored { value: invitation, revision: invitation_revision } = invitation;
-    let accepted = decide(accounts.journal(), || async {
+    let accepted = with_one_use(accounts, Some(invitation), |invited_groups| async move {
         let Some(Stored { value: before, revision }) = users::find(accounts, id).await? else {
             return Ok((None, None));
         };
         let role = before.role.max(invitation.role);
-        let groups = checked_groups(&[&before.groups[..], &invitation.groups].concat())?;
+        let groups = checked_groups(&[&before.groups[..], &invited_groups.unwrap_or_default()].concat())?;
         let has_access = is_allowed || !before.needs_claim;
         let adds_nothing = has_access && role == before.role && groups == before.groups;
         // Otherwise, a former administrator could return with the invitation of a pupil.
@@ -237,9 +252,7 @@ pub(super) async fn accept_with_account(
             return Ok((None, None));
         }
         let user = UserRecord { role, groups, needs_claim: before.needs_claim && is_allowed, ..before };
-        let change = Change::new()
-            .put(RecordKey::user(id), Expect::At(revision), &user)?
-            .delete(RecordKey::invitation(invitation.id), Expect::At(invitation_revision));
+        let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
         Ok::<_, ApiError>((Some(user), Some(change)))
     })
     .await?;
@@ -247,6 +260,46 @@ pub(super) async fn accept_with_account(
         audit_acceptance(accounts, &user, invitation.created_by).await;
     }
     Ok(())
+}
+
+/// Like [`triton_metadata::journal::decide`], and the same commit counts one use of the invitation, if there is one.
+/// `decision` gets its present groups unless it has none, because a group may have been renamed in the meantime.
+///
+/// A whole class accepts at the same moment. A conflict on the invitation means that somebody else has succeeded, so
+/// this tries again until no use is left.
+pub(super) async fn with_one_use<T, F>(
+    accounts: &Accounts,
+    invitation: Option<&InvitationRecord>,
+    decision: impl Fn(Option<Vec<String>>) -> F,
+) -> Result<T, ApiError>
+where
+    F: Future<Output = Result<(T, Option<Change>), ApiError>>,
+{
+    let key = invitation.map(|invitation| RecordKey::invitation(invitation.id));
+    let has_groups = invitation.is_some_and(|invitation| !invitation.groups.is_empty());
+    let mut conflicts_left = OTHER_CONFLICTS_MAX + invitation.and_then(|invitation| invitation.uses_max).unwrap_or(0);
+    loop {
+        let present = match &key {
+            Some(key) => Some((key, accounts.store().get::<InvitationRecord>(key).await?.ok_or_else(absent)?)),
+            None => None,
+        };
+        let groups = present.as_ref().filter(|_| has_groups).map(|(_, stored)| stored.value.groups.clone());
+        let (answer, change) = decision(groups).await?;
+        let Some(mut change) = change else { return Ok(answer) };
+        if let Some((key, Stored { mut value, revision })) = present {
+            value.uses += 1;
+            change = if value.uses < value.uses_max.unwrap_or(1) {
+                change.put(key.clone(), Expect::At(revision), &value)?
+            } else {
+                change.delete(key.clone(), Expect::At(revision))
+            };
+        }
+        match accounts.journal().commit(change).await {
+            Ok(_) => return Ok(answer),
+            Err(JournalError::Conflict { .. }) if conflicts_left > 0 => conflicts_left -= 1,
+            Err(error) => return Err(error.into()),
+        }
+    }
 }
 
 /// Tells the audit log who has accepted an invitation, and who had created it. The account exists already, so errors
@@ -293,15 +346,11 @@ pub(super) async fn find(accounts: &Accounts, token: &str) -> Result<Stored<Invi
     let key = RecordKey::invitation(id.parse().map_err(|_| absent())?);
     let invitation = accounts.store().get::<InvitationRecord>(&key).await?.ok_or_else(absent)?;
     let is_right = secrets::matches(secret, &secrets::hash(&invitation.value.secret));
-    // People who are no longer administrators cannot let anybody in, not even themselves.
-    let is_authorized = match invitation.value.created_by {
-        Some(id) => accounts.user(id).await?.is_some_and(|user| user.is_active_admin()),
-        None => true,
-    };
+    let is_authorized = users::may_admit(accounts, invitation.value.created_by).await?;
     let is_open = is_right && is_authorized && invitation.value.expires_at > Timestamp::now();
     if is_open { Ok(invitation) } else { Err(absent()) }
 }
 
 fn absent() -> ApiError {
-    ApiError::not_found("This invitation has expired, or somebody has accepted it. Ask for a new one.")
+    ApiError::not_found("This invitation has expired, or it is used up. Ask for a new one.")
 }

@@ -1,6 +1,7 @@
 //! The routes of accounts, with their API documentation (tag `accounts`).
 
 mod activity_routes;
+mod bulk;
 mod end_access;
 mod group_routes;
 mod identity_routes;
@@ -18,6 +19,7 @@ use utoipa::openapi::{
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use self::bulk::{import_routes, password_link_routes, selection_routes};
 use crate::{Accounts, identity::credentials::COOKIE};
 
 /// The routes. They need the layer of [`Accounts::identify`].
@@ -29,10 +31,18 @@ pub fn routes() -> OpenApiRouter<Accounts> {
         .routes(routes!(session_routes::set_up))
         .routes(routes!(provider_routes::begin))
         .routes(routes!(provider_routes::finish))
-        .routes(routes!(user_routes::list_users, user_routes::create_user))
+        .routes(routes!(user_routes::list_users, user_routes::create_user, selection_routes::edit_users))
         .routes(routes!(user_routes::show_user, user_routes::edit_user, user_routes::delete_user))
         .routes(routes!(identity_routes::link_identity))
-        .routes(routes!(group_routes::list_groups))
+        .routes(routes!(import_routes::import_users))
+        .routes(routes!(password_link_routes::create_password_link))
+        .routes(routes!(password_link_routes::show_password_link, password_link_routes::use_password_link))
+        .routes(routes!(
+            group_routes::list_groups,
+            group_routes::create_group,
+            group_routes::rename_group,
+            group_routes::delete_group
+        ))
         .routes(routes!(invitation_routes::list_invitations, invitation_routes::create_invitation))
         .routes(routes!(
             invitation_routes::show_invitation,

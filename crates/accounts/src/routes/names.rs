@@ -100,6 +100,11 @@ pub(super) fn visible_form(name: &str) -> String {
     visible.collect::<String>().trim().to_owned()
 }
 
+/// The form in which the names of groups are compared.
+pub(super) fn group_look(name: &str) -> String {
+    folded_name(&visible_form(name))
+}
+
 pub(super) fn checked_groups(groups: &[String]) -> Result<Vec<String>, ApiError> {
     let groups = groups.iter().map(|group| checked_group(group)).collect::<Result<BTreeSet<_>, _>>()?;
     if groups.len() > GROUPS_MAX {

@@ -11,11 +11,11 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
-    Problem,
+    Problem, ProblemType,
     rest::account::{NewUser, Role, UserPatch, route},
 };
 use triton_http::{ApiError, error_chain, request::extract::Query};
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::RecordKey;
 use utoipa::IntoParams;
 
 use super::{
@@ -27,7 +27,7 @@ use super::{
 use crate::{
     Accounts,
     identity::credentials::COOKIE,
-    records::{NameRecord, SessionKind, UserRecord},
+    records::{InvitationRecord, NameRecord, SessionKind, UserRecord},
     single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path},
 };
 
@@ -37,6 +37,8 @@ const COOKIE_SECONDS: i64 = 10 * 60;
 const SIGNED_OUT_COOKIE: &str = "tritontube_signed_out";
 /// Browsers keep no cookie for longer than 400 days.
 const SIGNED_OUT_SECONDS: i64 = 400 * 24 * 60 * 60;
+/// The number of people with the same user name who can get their accounts at the same moment.
+const NAMESAKES_MAX: u32 = 50;
 /// The longest time for which a sign-out waits for the description of the provider.
 const SIGN_OUT_WAIT_MAX: Duration = Duration::from_secs(3);
 
@@ -241,7 +243,9 @@ async fn account(
         if let Some(invitation) = invitation {
             let (id, is_allowed) = (known.value.user_id, provider.allows(claims));
             // The caller refuses people who need the invitation. Others can sign in without it.
-            if let Err(error) = invitation_routes::accept_with_account(accounts, id, invitation, is_allowed).await {
+            if let Err(error) =
+                invitation_routes::accept_with_account(accounts, id, &invitation.value, is_allowed).await
+            {
                 tracing::warn!(?error, "cannot add an invitation to an existing account");
             }
         }
@@ -262,23 +266,41 @@ async fn account(
         None => (Role::Viewer, Vec::new()),
     };
     let new = NewUser {
-        name: users::free_name(accounts, usable_name(claims.user_name()).as_deref().unwrap_or("user")).await?,
+        name: usable_name(claims.user_name()).unwrap_or_else(|| "user".to_owned()),
         password: None,
         display_name: claims.display_name().and_then(usable_name),
         role,
         groups: groups.unwrap_or(invited_groups),
     };
-    let mut change = Change::new();
-    if let Some(invitation) = &invitation {
-        let key = RecordKey::invitation(invitation.value.id);
-        change = change.delete(key, Expect::At(invitation.revision));
-    }
     let identity = NewIdentity { key, needs_claim: invitation.is_none() };
-    let user = users::create_with(accounts, new, change, Some(identity)).await?;
+    let invitation = invitation.map(|invitation| invitation.value);
+    let user = create_with_free_name(accounts, new, invitation.as_ref(), &identity).await?;
     if let Some(invitation) = invitation {
-        invitation_routes::audit_acceptance(accounts, &user, invitation.value.created_by).await;
+        invitation_routes::audit_acceptance(accounts, &user, invitation.created_by).await;
     }
     Ok(Some(user))
+}
+
+/// Creates a person, and adds a number to their user name if it is taken. Namesakes in a class can sign in at the same
+/// moment, so this tries again if somebody else gets the free name first.
+async fn create_with_free_name(
+    accounts: &Accounts,
+    new: NewUser,
+    invitation: Option<&InvitationRecord>,
+    identity: &NewIdentity,
+) -> Result<UserRecord, ApiError> {
+    let mut attempt = 1;
+    loop {
+        let name = users::free_name(accounts, &new.name).await?;
+        let named = NewUser { name: name.clone(), ..new.clone() };
+        let created = users::create_with(accounts, named, invitation, Some(identity)).await;
+        let is_taken = created.as_ref().is_err_and(|error| error.kind() == ProblemType::Conflict)
+            && users::find_by_name(accounts, &name).await?.is_some();
+        if !is_taken || attempt == NAMESAKES_MAX {
+            return created;
+        }
+        attempt += 1;
+    }
 }
 
 fn provider(accounts: &Accounts) -> Result<&Provider, ApiError> {

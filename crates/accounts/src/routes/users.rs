@@ -1,8 +1,7 @@
 //! Finds, creates, changes and deletes people.
 
-use jiff::Timestamp;
 use triton_api::{
-    ProblemType, UnknownFields, UserId,
+    ProblemType, UserId,
     rest::{
         account::{NewUser, Role, UserPatch},
         feature::Feature,
@@ -17,15 +16,18 @@ use triton_metadata::{
 
 use super::{
     end_access::{delete_all, end_sessions, with_end_of_sessions},
+    invitation_routes,
     names::{checked_groups, checked_visible_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
     Accounts, passwords,
-    records::{NameRecord, ProtectedRecord, UserRecord},
+    records::{InvitationRecord, NameRecord, ProtectedRecord, UserRecord},
 };
 
 /// The maximum number of people.
 pub(super) const USERS_MAX: u32 = 20_000;
+/// The number of people that one change creates or edits.
+pub(super) const PEOPLE_PER_CHANGE: usize = 50;
 /// The number of watch positions that one change moves to another person.
 const POSITIONS_PER_CHANGE: u32 = 50;
 
@@ -74,15 +76,15 @@ pub(super) struct NewIdentity {
 
 /// Creates a person. The first one must be an administrator, and protects the installation.
 pub(super) async fn create(accounts: &Accounts, new: NewUser) -> Result<UserRecord, ApiError> {
-    create_with(accounts, new, Change::new(), None).await
+    create_with(accounts, new, None, None).await
 }
 
-/// Like [`create`], as part of a larger change.
+/// Like [`create`], for a person who accepts an invitation or signs in with the identity provider.
 pub(super) async fn create_with(
     accounts: &Accounts,
     new: NewUser,
-    change: Change,
-    identity: Option<NewIdentity>,
+    invitation: Option<&InvitationRecord>,
+    identity: Option<&NewIdentity>,
 ) -> Result<UserRecord, ApiError> {
     let is_first = !accounts.is_protected().await?;
     if is_first {
@@ -100,47 +102,50 @@ pub(super) async fn create_with(
         Some(password) => Some(passwords::hash(password).await?),
         None => None,
     };
+    let display_name = display_name.unwrap_or_else(|| name.clone());
     let user = UserRecord {
-        v: 1,
-        id: UserId::generate(),
-        display_name: display_name.unwrap_or_else(|| name.clone()),
-        name,
-        role: new.role,
-        groups: checked_groups(&new.groups)?,
         password_hash,
-        quota_bytes: None,
-        disabled: false,
-        needs_claim: identity.as_ref().is_some_and(|identity| identity.needs_claim),
-        provider_sign_in_at: None,
-        created_at: Timestamp::now(),
-        rest: UnknownFields::new(),
+        needs_claim: identity.is_some_and(|identity| identity.needs_claim),
+        ..UserRecord::new(name, display_name, new.role, checked_groups(&new.groups)?)
     };
-    let reserved = NameRecord { v: 1, user_id: user.id };
-    let mut change = change.put(RecordKey::user(user.id), Expect::Absent, &user)?.put(
-        name_key(&user.name),
-        Expect::Absent,
-        &reserved,
-    )?;
-    if let Some(identity) = identity {
-        change = change.put(identity.key, Expect::Absent, &reserved)?;
-    }
+    let created = invitation_routes::with_one_use(accounts, invitation, |groups| async {
+        let user =
+            UserRecord { groups: checked_groups(&groups.unwrap_or_else(|| user.groups.clone()))?, ..user.clone() };
+        let mut change = with_new_person(Change::new(), &user)?;
+        if let Some(identity) = identity {
+            change = change.put(identity.key.clone(), Expect::Absent, &NameRecord { v: 1, user_id: user.id })?;
+        }
+        if is_first {
+            let protected = ProtectedRecord { v: 1, since: user.created_at };
+            change = change.put(RecordKey::protected(), Expect::Absent, &protected)?;
+        }
+        // A conflict leads here again, and these are its lasting causes.
+        if is_first && accounts.is_protected().await? {
+            return Err(conflict("Somebody else has just created the first administrator."));
+        }
+        if find_by_name(accounts, &user.name).await?.is_some() {
+            return Err(name_taken(&user.name));
+        }
+        Ok((user, Some(change)))
+    });
+    let user = created.await?;
     if is_first {
-        let protected = ProtectedRecord { v: 1, since: user.created_at };
-        change = change.put(RecordKey::protected(), Expect::Absent, &protected)?;
+        take_over_history(accounts, user.id).await;
     }
-    match accounts.journal().commit(change).await {
-        Ok(_) => {
-            if is_first {
-                take_over_history(accounts, user.id).await;
-            }
-            Ok(user)
-        }
-        Err(JournalError::Conflict { key }) if key == RecordKey::protected() => {
-            Err(conflict("Somebody else has just created the first administrator."))
-        }
-        Err(JournalError::Conflict { key }) if key == name_key(&user.name) => Err(name_taken(&user.name)),
-        Err(error) => Err(error.into()),
-    }
+    Ok(user)
+}
+
+/// Adds a person to a change, and reserves their user name.
+pub(super) fn with_new_person(change: Change, user: &UserRecord) -> Result<Change, JournalError> {
+    let change = change.put(RecordKey::user(user.id), Expect::Absent, user)?;
+    change.put(name_key(&user.name), Expect::Absent, &NameRecord { v: 1, user_id: user.id })
+}
+
+/// Returns true if the invitations and password links of this creator still work. People who are no longer
+/// administrators cannot let anybody in, not even themselves.
+pub(super) async fn may_admit(accounts: &Accounts, creator: Option<UserId>) -> Result<bool, StoreError> {
+    let Some(id) = creator else { return Ok(true) };
+    Ok(accounts.user(id).await?.is_some_and(|user| user.is_active_admin()))
 }
 
 fn name_taken(name: &str) -> ApiError {
@@ -195,9 +200,10 @@ pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         user.quota_bytes = patch.quota_bytes.unwrap_or(user.quota_bytes);
         user.disabled = patch.disabled.unwrap_or(user.disabled);
         user.password_hash = password_hash.clone().or(user.password_hash);
+        user.password_link = user.password_link.filter(|_| password_hash.is_none() && !user.disabled);
         let mut change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
         if was_admin && !user.is_active_admin() {
-            change = require_other_admin(accounts, id, change).await?;
+            change = require_other_admin(accounts, &[id], change).await?;
         }
         if password_hash.is_some() || user.disabled {
             change = with_end_of_sessions(accounts, id, change).await?;
@@ -215,12 +221,38 @@ pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
     Ok(user)
 }
 
+/// Changes up to [`PEOPLE_PER_CHANGE`] people in one commit, and returns those who still exist.
+pub(super) async fn edit_many(
+    accounts: &Accounts,
+    ids: &[UserId],
+    edit: impl Fn(&mut UserRecord) -> Result<(), ApiError>,
+) -> Result<Vec<UserRecord>, ApiError> {
+    decide(accounts.journal(), || async {
+        let (mut change, mut people, mut demotes_admin) = (None::<Change>, Vec::new(), false);
+        for id in ids {
+            let Some(Stored { value: before, revision }) = find(accounts, *id).await? else { continue };
+            let mut user = before.clone();
+            edit(&mut user)?;
+            if user != before {
+                demotes_admin |= before.is_active_admin() && !user.is_active_admin();
+                change = Some(change.unwrap_or_default().put(RecordKey::user(*id), Expect::At(revision), &user)?);
+            }
+            people.push(user);
+        }
+        if demotes_admin {
+            change = Some(require_other_admin(accounts, ids, change.unwrap_or_default()).await?);
+        }
+        Ok((people, change))
+    })
+    .await
+}
+
 /// Deletes a person, and ends their share links. Their videos belong to the administrators from then on.
 pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
     let is_active_admin = find(accounts, id).await?.is_some_and(|user| user.value.is_active_admin());
     if is_active_admin {
         // Check this before anything is changed.
-        require_other_admin(accounts, id, Change::new()).await?;
+        require_other_admin(accounts, &[id], Change::new()).await?;
     }
     // End the links and delete the history before the person, so that a failed request can be repeated. The second
     // calls concern links and positions that were created meanwhile.
@@ -238,7 +270,7 @@ pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
             }
         }
         if user.is_active_admin() {
-            change = require_other_admin(accounts, id, change).await?;
+            change = require_other_admin(accounts, &[id], change).await?;
         }
         Ok::<_, ApiError>(((), Some(change)))
     })
@@ -251,12 +283,15 @@ pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
 }
 
 /// Makes a change depend on the existence of another administrator.
-async fn require_other_admin(accounts: &Accounts, id: UserId, change: Change) -> Result<Change, ApiError> {
+async fn require_other_admin(accounts: &Accounts, ids: &[UserId], change: Change) -> Result<Change, ApiError> {
     let users = accounts.store().list::<UserRecord>("user/", USERS_MAX).await?;
-    let other = users.into_iter().find(|(_, user)| user.value.id != id && user.value.is_active_admin());
-    let (key, other) =
-        other.ok_or_else(|| conflict("This is the only administrator. Make somebody else an administrator first."))?;
+    let other = users.into_iter().find(|(_, user)| !ids.contains(&user.value.id) && user.value.is_active_admin());
+    let (key, other) = other.ok_or_else(only_admin)?;
     Ok(change.require(key, Expect::At(other.revision)))
+}
+
+pub(super) fn only_admin() -> ApiError {
+    conflict("This is the only administrator. Make somebody else an administrator first.")
 }
 
 pub(super) fn not_found(id: UserId) -> ApiError {
@@ -268,107 +303,4 @@ fn conflict(detail: impl Into<String>) -> ApiError {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::{
-        pin::Pin,
-        sync::{
-            Arc,
-            atomic::{AtomicBool, Ordering},
-        },
-    };
-
-    use http::HeaderMap;
-    use triton_api::{VideoId, rest::cluster::Worker};
-    use triton_metadata::{
-        journal::{Journal, Revision, SqliteJournal},
-        membership::Membership,
-        store::{Durability, Store},
-    };
-
-    use super::*;
-    use crate::{AccountsConfig, records::SessionKind, routes::session_routes::begin_session};
-
-    /// Fails after the first change of a person, as if the process had died.
-    struct DiesAfterChange {
-        journal: SqliteJournal,
-        key: RecordKey,
-        is_dead: AtomicBool,
-    }
-
-    impl Journal for DiesAfterChange {
-        fn commit(&self, change: Change) -> Pin<Box<dyn Future<Output = Result<Revision, JournalError>> + Send + '_>> {
-            let has_person = format!("{change:?}").contains(self.key.as_str());
-            Box::pin(async move {
-                if self.is_dead.fetch_or(has_person, Ordering::SeqCst) {
-                    return Err(JournalError::Deposed);
-                }
-                self.journal.commit(change).await
-            })
-        }
-
-        fn obstacle(&self) -> Option<String> {
-            None
-        }
-    }
-
-    /// Accounts with one person, who has a record with this key. Nothing can be written after a change of the person.
-    async fn accounts(dir: &tempfile::TempDir, id: UserId, key: RecordKey, record: serde_json::Value) -> Accounts {
-        let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
-        let journal = SqliteJournal::new(store.clone());
-        let user = serde_json::json!({"v": 1, "id": id, "name": "anna", "display_name": "Anna", "role": "viewer",
-            "created_at": Timestamp::now()});
-        let change = Change::new().put(RecordKey::user(id), Expect::Absent, &user).unwrap();
-        journal.commit(change.put(key, Expect::Absent, &record).unwrap()).await.unwrap();
-        let journal = DiesAfterChange { journal, key: RecordKey::user(id), is_dead: AtomicBool::new(false) };
-        let worker = Worker { started_at: Timestamp::now(), knows_accounts: true, ..Worker::default() };
-        let config = AccountsConfig { secret: None, public_url: None, provider: None, is_local: true };
-        Accounts::new(store, Arc::new(journal), Membership::alone(worker), config)
-    }
-
-    /// Signs a person in on a hundred devices.
-    async fn add_sessions(accounts: &Accounts, id: UserId) {
-        let session = serde_json::json!({"v": 1, "user_id": id, "expires_at": Timestamp::MAX, "is_extended": true});
-        let put = |change: Change, number: u32| {
-            change.put(RecordKey::session(id, &number.to_string()), Expect::Absent, &session).unwrap()
-        };
-        accounts.journal().commit((0..100).fold(Change::new(), put)).await.unwrap();
-    }
-
-    async fn session_count(accounts: &Accounts, id: UserId) -> usize {
-        accounts.store().list::<serde_json::Value>(&RecordKey::sessions_prefix(id), 200).await.unwrap().len()
-    }
-
-    #[tokio::test]
-    async fn nothing_remains_of_a_history_if_the_process_dies_after_deleting_the_person() {
-        let (dir, id) = (tempfile::tempdir().unwrap(), UserId::generate());
-        let key = RecordKey::position(id, VideoId::generate());
-        let position = serde_json::json!({"v": 1, "position_ms": 1, "watched_at": Timestamp::now()});
-        let accounts = accounts(&dir, id, key.clone(), position).await;
-        delete(&accounts, id).await.ok();
-        assert!(find(&accounts, id).await.unwrap().is_none());
-        assert!(accounts.store().get::<PositionRecord>(&key).await.unwrap().is_none());
-    }
-
-    #[tokio::test]
-    async fn no_session_survives_a_new_password_if_the_process_dies_after_storing_it() {
-        let (dir, id) = (tempfile::tempdir().unwrap(), UserId::generate());
-        let key = RecordKey::session(id, "hash");
-        let accounts = accounts(&dir, id, key, serde_json::json!({"expires_at": Timestamp::MAX})).await;
-        add_sessions(&accounts, id).await;
-        let patch = UserPatch { password: Some("another password".to_owned()), ..UserPatch::default() };
-        edit(&accounts, id, patch).await.ok();
-        assert!(find(&accounts, id).await.unwrap().unwrap().value.password_hash.is_some());
-        assert_eq!(session_count(&accounts, id).await, 0);
-    }
-
-    #[tokio::test]
-    async fn many_people_can_use_the_same_account_at_once() {
-        let (dir, id) = (tempfile::tempdir().unwrap(), UserId::generate());
-        let key = RecordKey::session(id, "hash");
-        let accounts = accounts(&dir, id, key, serde_json::json!({"expires_at": Timestamp::MAX})).await;
-        add_sessions(&accounts, id).await;
-        let user = find(&accounts, id).await.unwrap().unwrap().value;
-        begin_session(&accounts, &user, SessionKind::Password, &HeaderMap::new()).await.unwrap();
-        assert_eq!(session_count(&accounts, id).await, 102);
-    }
-}
+mod tests;

@@ -221,6 +221,11 @@ impl Provider {
         }
         Some(claims.texts(claim))
     }
+
+    /// Returns true if the provider's groups replace those of an account at each sign-in.
+    pub(crate) fn sets_groups(&self) -> bool {
+        self.groups_claim.is_some()
+    }
 }
 
 /// Adds the claims of the provider's `UserInfo` endpoint to those of the id token.

@@ -1,5 +1,7 @@
 //! The calls of the web service's client for people, sessions, API tokens and invitations.
 
+use std::time::Duration;
+
 use http::{Method, header};
 
 use super::{
@@ -10,12 +12,16 @@ use crate::{
     Page, TokenId, UserId,
     rest::{
         account::{
-            CreatedToken, Credentials, IdentityLink, Invitation, NewInvitation, NewToken, NewUser, Scope, SessionInfo,
-            Token, User, UserPatch, route,
+            CreatedToken, Credentials, Group, IdentityLink, Invitation, NewInvitation, NewToken, NewUser, Scope,
+            SessionInfo, Token, User, UserPatch, route,
         },
         activity::{self, ActivityPage, ActivityQuery},
+        people::{self, GroupQuery, NewGroup, PasswordLink, PeopleImport, PeoplePatch},
     },
 };
+
+/// The time limit for requests that change thousands of records.
+const BULK_TIMEOUT: Duration = Duration::from_secs(600);
 
 impl WebClient {
     /// Signs in with a password, creates an API token with all scopes, and signs out again.
@@ -56,6 +62,46 @@ impl WebClient {
         self.call(Method::PATCH, &route::USER.replace("{id}", &id.to_string()), Some(patch)).await
     }
 
+    /// Changes the role and the groups of several people.
+    pub async fn edit_users(&self, patch: &PeoplePatch) -> Result<Page<User>, ClientError> {
+        let url = format!("{}{}", self.origin, route::USERS);
+        self.caller.json(&url, self.caller.request(Method::PATCH, &url).timeout(BULK_TIMEOUT).json(patch)).await
+    }
+
+    /// Creates people from a CSV file, or only returns the preview.
+    pub async fn import_users(&self, file: Vec<u8>, dry_run: bool) -> Result<PeopleImport, ClientError> {
+        let url = format!("{}{}?dry_run={dry_run}", self.origin, people::route::IMPORT);
+        let request = self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT);
+        self.caller.json(&url, request.header(header::CONTENT_TYPE, "text/csv").body(file)).await
+    }
+
+    /// Creates a link with which a person chooses a password.
+    pub async fn create_password_link(&self, id: UserId) -> Result<PasswordLink, ClientError> {
+        self.post(&people::route::USER_PASSWORD_LINK.replace("{id}", &id.to_string())).await
+    }
+
+    /// All groups.
+    pub async fn groups(&self) -> Result<Page<Group>, ClientError> {
+        self.get(route::GROUPS).await
+    }
+
+    /// Creates a group without members.
+    pub async fn add_group(&self, name: &str) -> Result<Group, ClientError> {
+        self.call(Method::POST, route::GROUPS, Some(&NewGroup { name: name.to_owned() })).await
+    }
+
+    /// Renames a group.
+    pub async fn rename_group(&self, name: &str, new_name: &str) -> Result<Group, ClientError> {
+        let url = format!("{}{}", self.origin, group_path(name));
+        let request = self.caller.request(Method::PATCH, &url).timeout(BULK_TIMEOUT);
+        self.caller.json(&url, request.json(&NewGroup { name: new_name.to_owned() })).await
+    }
+
+    /// Deletes a group without members.
+    pub async fn delete_group(&self, name: &str) -> Result<(), ClientError> {
+        self.send_delete(&group_path(name)).await
+    }
+
     /// Gives a person the identity that another account has at the identity provider.
     pub async fn link_identity(&self, id: UserId, link: &IdentityLink) -> Result<User, ClientError> {
         self.call(Method::POST, &route::USER_IDENTITY.replace("{id}", &id.to_string()), Some(link)).await
@@ -90,4 +136,8 @@ impl WebClient {
     pub async fn activity(&self, query: &ActivityQuery) -> Result<ActivityPage, ClientError> {
         self.get(&format!("{}?{}", activity::route::ACTIVITY, query_string(query))).await
     }
+}
+
+fn group_path(name: &str) -> String {
+    format!("{}?{}", route::GROUPS, query_string(&GroupQuery { name: name.to_owned() }))
 }

@@ -31,7 +31,7 @@ pub mod route {
     pub const USER: &str = "/api/v1/users/{id}";
     /// The identity with which a person signs in at the identity provider.
     pub const USER_IDENTITY: &str = "/api/v1/users/{id}/identity";
-    /// List groups.
+    /// List, create, rename or delete groups.
     pub const GROUPS: &str = "/api/v1/groups";
     /// List or create invitations.
     pub const INVITATIONS: &str = "/api/v1/invitations";
@@ -131,7 +131,7 @@ pub struct User {
     pub created_at: Timestamp,
 }
 
-/// A group, such as a school class. It exists as long as a person belongs to it.
+/// A group, such as a school class.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Group {
     /// The name.
@@ -139,6 +139,9 @@ pub struct Group {
     pub name: String,
     /// The number of people in the group.
     pub members: usize,
+    /// True if the identity provider manages the group. It cannot be renamed here.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub from_provider: bool,
 }
 
 /// The sender of a request.
@@ -290,9 +293,13 @@ pub struct NewInvitation {
     /// The time at which the invitation expires, at most 90 days ahead. The default is in seven days.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<Timestamp>,
+    /// The number of people who can accept the invitation. The default is 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1, maximum = 1000)]
+    pub uses_max: Option<u32>,
 }
 
-/// An invitation, with which one person can create an account.
+/// An invitation, with which people create their accounts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Invitation {
     /// The id of the invitation, which is not secret.
@@ -309,6 +316,19 @@ pub struct Invitation {
     pub expires_at: Timestamp,
     /// The time at which the invitation was created.
     pub created_at: Timestamp,
+    /// The number of people who can accept the invitation.
+    #[serde(default = "one_use")]
+    #[schema(required)]
+    pub uses_max: u32,
+    /// The number of people who have accepted it.
+    #[serde(default)]
+    #[schema(required)]
+    pub uses: u32,
+}
+
+/// The invitations of servers without the field work once.
+fn one_use() -> u32 {
+    1
 }
 
 /// An invitation, as the invited person sees it.

@@ -70,7 +70,9 @@ pub struct Activity {
     pub kind: ActivityKind,
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
-    /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. Later releases may add names.
+    /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
+    /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `password-link-created` or
+    /// `password-chosen`. Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.
@@ -91,7 +93,7 @@ pub struct Activity {
     /// The current title of this video, or else of this collection, or else the name of this person. Null if it no longer exists.
     #[schema(required)]
     pub subject: Option<String>,
-    /// More about some kinds of changes: the new role or visibility, the user name of a deleted person, or the user name of the
+    /// More about some kinds of changes: the new role or visibility, the name of a group, the user name of a deleted person, or the user name of the
     /// person who created an accepted invitation.
     #[schema(required, example = "public")]
     pub detail: Option<String>,

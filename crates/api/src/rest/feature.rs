@@ -11,11 +11,14 @@ pub enum Feature {
     DefaultAudience,
     /// Videos that wait for their time, or for their release after a hand-in.
     WithheldVideos,
+    /// Invitations that several people can accept.
+    SharedInvitations,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 4] = [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience, Self::WithheldVideos];
+    pub const ALL: [Self; 5] =
+        [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience, Self::WithheldVideos, Self::SharedInvitations];
 
     /// The name with which processes announce the feature. It never changes.
     pub fn name(self) -> &'static str {
@@ -24,6 +27,7 @@ impl Feature {
             Self::DownloadSwitch => "download-switch",
             Self::DefaultAudience => "default-audience",
             Self::WithheldVideos => "withheld-videos",
+            Self::SharedInvitations => "shared-invitations",
         }
     }
 
@@ -34,6 +38,7 @@ impl Feature {
             Self::DownloadSwitch => "let viewers download a video whose downloads are off",
             Self::DefaultAudience => "publish uploads that name no audience",
             Self::WithheldVideos => "show videos before their time",
+            Self::SharedInvitations => "end an invitation for a class after its first use",
         }
     }
 
@@ -44,6 +49,7 @@ impl Feature {
             Self::DownloadSwitch => "Turning downloads off",
             Self::DefaultAudience => "Limiting who can watch new uploads",
             Self::WithheldVideos => "Scheduling videos and creating hand-in links",
+            Self::SharedInvitations => "Inviting several people with one link",
         }
     }
 }

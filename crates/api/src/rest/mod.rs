@@ -14,6 +14,7 @@ pub mod job;
 pub mod layout;
 pub mod library;
 mod open_enum;
+pub mod people;
 pub mod problem;
 pub mod rebalance;
 pub mod schema;

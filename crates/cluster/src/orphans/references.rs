@@ -100,6 +100,7 @@ impl References {
             | Kind::User
             | Kind::UserName
             | Kind::Identity
+            | Kind::Group
             | Kind::Position
             | Kind::Invitation
             | Kind::Token

@@ -13,6 +13,8 @@ const BEFORE_SECRETS: &[&str] = &[
     "/api/v1/collection-links/",
     "/api/v1/hand-in-links/",
     "/api/v1/invitations/",
+    "/password/",
+    "/api/v1/password-links/",
 ];
 /// The number of characters of a secret that logs contain, so that requests can be told apart.
 const SHOWN_CHARS: usize = 6;
@@ -42,6 +44,8 @@ mod tests {
             ("/embed/s/abcdefghijkl", "/embed/s/abcdef…"),
             ("/embed/abcdefghijkl", "/embed/abcdefghijkl"),
             ("/api/v1/links/abcdefghijkl", "/api/v1/links/abcdef…"),
+            ("/password/abcdefghijkl", "/password/abcdef…"),
+            ("/api/v1/password-links/abcdefghijkl", "/api/v1/password-links/abcdef…"),
             ("/invite/ä", "/invite/ä…"),
         ] {
             assert_eq!(loggable_path(path), logged);

@@ -179,6 +179,11 @@ impl RecordKey {
         Self(format!("identity/{digest}"))
     }
 
+    /// A group. `digest` stands for its name, which may contain any characters.
+    pub fn group(digest: &str) -> Self {
+        Self(format!("group/{digest}"))
+    }
+
     /// The session of a person. `hash` is the hash of its secret.
     pub fn session(id: UserId, hash: &str) -> Self {
         Self(format!("{}{hash}", Self::sessions_prefix(id)))

@@ -39,7 +39,7 @@ impl Listed {
             Video => Some(Self::Video),
             Collection => Some(Self::Collection),
             Job => Some(Self::Job),
-            Plan | Track | Upload | Trash | Link | Entries | Saved | User | UserName | Identity | Position
+            Plan | Track | Upload | Trash | Link | Entries | Saved | User | UserName | Identity | Group | Position
             | Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Site | Cluster
             | Worker | BackupFile | Unknown => None,
         }

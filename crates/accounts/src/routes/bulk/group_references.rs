@@ -1,0 +1,112 @@
+//! Changes the name of a group wherever it appears: in people, invitations, videos and collections.
+//!
+//! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
+
+use triton_api::UserId;
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, decide},
+    records::{CollectionRecord, VideoRecord},
+    store::Stored,
+};
+
+use crate::{
+    Accounts,
+    records::InvitationRecord,
+    routes::{
+        invitation_routes::INVITATIONS_MAX,
+        users::{self, PEOPLE_PER_CHANGE},
+    },
+};
+
+/// The maximum number of videos and collections in one change.
+const RECORDS_PER_CHANGE: u32 = 100;
+/// A change takes no further records above this size, so that a large one still fits.
+const FULL_CHANGE_BYTES: usize = 128 * 1024;
+
+/// Gives a group another name. The members have both names for a while, so they never lose access.
+pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<(), ApiError> {
+    edit_members(accounts, old, |groups| {
+        if !groups.iter().any(|group| group == new) {
+            groups.push(new.to_owned());
+            groups.sort();
+        }
+    })
+    .await?;
+    replace_in_invitations(accounts, old, Some(new)).await?;
+    replace_in_shares(accounts, old, Some(new)).await?;
+    edit_members(accounts, old, |groups| replace(groups, old, Some(new))).await
+}
+
+/// Removes a group without members, so that a later group with its name inherits nothing.
+pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
+    replace_in_invitations(accounts, name, None).await?;
+    replace_in_shares(accounts, name, None).await
+}
+
+fn replace(groups: &mut Vec<String>, old: &str, new: Option<&str>) {
+    if groups.iter().any(|group| group == old) {
+        groups.retain(|group| group != old && Some(group.as_str()) != new);
+        groups.extend(new.map(str::to_owned));
+        groups.sort();
+    }
+}
+
+async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut Vec<String>)) -> Result<(), ApiError> {
+    let is_member = |groups: &[String]| groups.iter().any(|group| group == name);
+    let people = users::all(accounts).await?;
+    let members: Vec<UserId> = people.iter().filter(|user| is_member(&user.groups)).map(|user| user.id).collect();
+    for ids in members.chunks(PEOPLE_PER_CHANGE) {
+        users::edit_many(accounts, ids, |user| {
+            // The person may have left the group in the meantime.
+            if is_member(&user.groups) {
+                edit(&mut user.groups);
+            }
+            Ok(())
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+async fn replace_in_invitations(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
+    let invitations = accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
+    for (key, _) in invitations.iter().filter(|(_, stored)| stored.value.groups.iter().any(|group| group == old)) {
+        decide(accounts.journal(), || async {
+            let Some(Stored { mut value, revision }) = accounts.store().get::<InvitationRecord>(key).await? else {
+                return Ok::<_, ApiError>(((), None));
+            };
+            replace(&mut value.groups, old, new);
+            Ok(((), Some(Change::new().put(key.clone(), Expect::At(revision), &value)?)))
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+/// The same people can watch afterwards, so playback addresses stay valid.
+async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
+    let store = accounts.store();
+    let next_change = || async {
+        let (mut change, mut bytes) = (Change::new(), 0);
+        let mut keys = store.records_shared_with(old, RECORDS_PER_CHANGE).await?.into_iter();
+        while let Some(key) = keys.next().filter(|_| bytes < FULL_CHANGE_BYTES) {
+            let (record, revision) = if key.collection_id().is_some() {
+                let Some(Stored { mut value, revision }) = store.get::<CollectionRecord>(&key).await? else { continue };
+                replace(&mut value.access.groups, old, new);
+                replace(&mut value.editors.groups, old, new);
+                (serde_json::value::to_raw_value(&value), revision)
+            } else {
+                let Some(Stored { mut value, revision }) = store.get::<VideoRecord>(&key).await? else { continue };
+                replace(&mut value.access.groups, old, new);
+                (serde_json::value::to_raw_value(&value), revision)
+            };
+            let record = record.map_err(ApiError::internal)?;
+            bytes += record.get().len();
+            change = change.put(key, Expect::At(revision), &record)?;
+        }
+        Ok::<_, ApiError>((bytes > 0, (bytes > 0).then_some(change)))
+    };
+    while decide(accounts.journal(), &next_change).await? {}
+    Ok(())
+}

@@ -1,0 +1,148 @@
+//! Decides what an import does with each row of a file.
+
+use std::collections::{BTreeSet, HashMap};
+
+use triton_api::rest::{
+    account::{GROUPS_MAX, folded_name},
+    people::{ImportedPerson, PeopleImport, RowProblem},
+};
+
+use super::{
+    people_file::{GroupCell, PeopleFile, PersonRow},
+    row_problem::Reason,
+};
+use crate::{
+    records::UserRecord,
+    routes::{
+        names::{checked_group, checked_visible_name, group_look, is_reserved},
+        users::USERS_MAX,
+    },
+};
+
+const PROBLEMS_MAX: usize = 100;
+const LIST_SEPARATORS: [char; 4] = [',', ';', '|', '\n'];
+
+/// The people by the folded form of their user name.
+pub(super) fn by_name(users: &[UserRecord]) -> HashMap<String, &UserRecord> {
+    users.iter().map(|user| (folded_name(&user.name), user)).collect()
+}
+
+/// The preview of an import into an installation with these people and groups.
+pub(super) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<String>) -> PeopleImport {
+    let mut planner = Planner {
+        users: by_name(users),
+        groups,
+        spellings: groups.iter().map(|group| (group_look(group), group.clone())).collect(),
+        first_rows: HashMap::new(),
+        free_accounts: (USERS_MAX as usize).saturating_sub(users.len()),
+    };
+    let mut import = PeopleImport { ignored_columns: file.ignored_columns, ..PeopleImport::default() };
+    for row in file.rows {
+        match row.and_then(|row| planner.person(row)) {
+            Ok(person) => import.people.push(person),
+            Err(problem) => import.problems.push(problem),
+        }
+    }
+    import.problems.truncate(PROBLEMS_MAX);
+    let named: BTreeSet<String> = import.people.iter().flat_map(|person| person.groups.clone()).collect();
+    import.new_groups = named.difference(groups).cloned().collect();
+    import
+}
+
+struct Planner<'a> {
+    users: HashMap<String, &'a UserRecord>,
+    groups: &'a BTreeSet<String>,
+    /// The first spelling of each group, so that `7B` and `7b` do not become two.
+    spellings: HashMap<String, String>,
+    first_rows: HashMap<String, usize>,
+    free_accounts: usize,
+}
+
+impl Planner<'_> {
+    fn person(&mut self, row: PersonRow) -> Result<ImportedPerson, RowProblem> {
+        let PersonRow { number, name, display_name, role, groups } = row;
+        let is_bad = |name: &&String| checked_visible_name(name, "name").is_err();
+        if let Some(bad) = display_name.iter().chain([&name]).find(is_bad).or(is_reserved(&name).then_some(&name)) {
+            return Err(Reason::BadName.at(number, bad));
+        }
+        let first_row = *self.first_rows.entry(folded_name(&name)).or_insert(number);
+        if first_row != number {
+            return Err(Reason::RepeatedPerson { first_row }.at(number, &name));
+        }
+        let groups = self.groups_of(&groups, number)?;
+        let user = self.users.get(&folded_name(&name)).copied();
+        let former_groups = user.map_or(&[][..], |user| &user.groups);
+        let added_groups: Vec<String> = groups.iter().filter(|group| !former_groups.contains(group)).cloned().collect();
+        if let Some(surplus) = added_groups.get(GROUPS_MAX.saturating_sub(former_groups.len())) {
+            return Err(Reason::BadGroup.at(number, surplus));
+        }
+        let (name, display_name, role) = if let Some(user) = user {
+            // Otherwise, a namesake would get the groups, and the person in the file would get no account.
+            if display_name.is_some_and(|given| folded_name(&given) != folded_name(&user.display_name)) {
+                return Err(Reason::OtherPerson.at(number, &name));
+            }
+            (user.name.clone(), user.display_name.clone(), user.role)
+        } else {
+            self.free_accounts =
+                self.free_accounts.checked_sub(1).ok_or_else(|| Reason::TooManyPeople.at(number, ""))?;
+            (name.clone(), display_name.unwrap_or(name), role.unwrap_or_default())
+        };
+        let is_new = user.is_none();
+        Ok(ImportedPerson { row: number, name, display_name, role, groups, is_new, added_groups, link: None })
+    }
+
+    fn groups_of(&mut self, cells: &[GroupCell], row: usize) -> Result<Vec<String>, RowProblem> {
+        let mut groups = BTreeSet::new();
+        for GroupCell { text, is_list } in cells {
+            let is_one = !text.contains(LIST_SEPARATORS) || self.spellings.contains_key(&group_look(text));
+            if !is_one && !is_list {
+                return Err(Reason::SeveralGroups.at(row, text));
+            }
+            let names = text.split(|letter| !is_one && LIST_SEPARATORS.contains(&letter));
+            for name in names.filter(|name| !name.trim().is_empty()) {
+                let name = checked_group(name).map_err(|_| Reason::BadGroup.at(row, name))?;
+                let is_exact = self.groups.contains(&name);
+                groups.insert(if is_exact {
+                    name
+                } else {
+                    self.spellings.entry(group_look(&name)).or_insert(name).clone()
+                });
+            }
+        }
+        Ok(groups.into_iter().collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use triton_api::rest::account::Role;
+
+    use super::*;
+    use crate::routes::bulk::people_file;
+
+    fn preview(file: &str) -> PeopleImport {
+        let anna = UserRecord::new("anna".to_owned(), "Anna Berg".to_owned(), Role::Creator, vec!["7b".to_owned()]);
+        let groups = ["7b", "Art, advanced"].map(str::to_owned).into();
+        plan(people_file::read(file.as_bytes()).unwrap(), &[anna], &groups)
+    }
+
+    #[test]
+    fn existing_people_only_gain_groups_and_groups_keep_their_spelling() {
+        let import = preview("user;groups;role\nANNA;7B, Choir;admin\nben;choir;\ncem;art, advanced;");
+        let [anna, ben, cem] = import.people.try_into().unwrap();
+        assert_eq!((anna.is_new, anna.role, anna.added_groups), (false, Role::Creator, vec!["Choir".to_owned()]));
+        assert_eq!((ben.is_new, ben.role, ben.groups), (true, Role::Viewer, vec!["Choir".to_owned()]));
+        assert_eq!(cem.groups, ["Art, advanced"]);
+        assert_eq!(import.new_groups, ["Choir"]);
+    }
+
+    #[test]
+    fn every_ambiguous_row_is_named() {
+        let long = "x".repeat(513);
+        let import = preview(&format!("user;name;group\nanna;Anna Roth\nben;\nBen;\nlocal;\ncem;;7b, 7c\ndan;;{long}"));
+        let problems: Vec<_> = import.problems.iter().map(|problem| (problem.row, problem.reason.as_str())).collect();
+        let expected =
+            [(2, "other-person"), (4, "repeated-person"), (5, "bad-name"), (6, "several-groups"), (7, "bad-group")];
+        assert_eq!(problems, expected);
+    }
+}

@@ -1,0 +1,164 @@
+//! The API that creates people from a CSV file.
+
+use std::{collections::HashMap, time::Duration};
+
+use axum::{
+    Extension,
+    body::Bytes,
+    extract::{DefaultBodyLimit, FromRequest as _, Request, State},
+};
+use http::{HeaderMap, StatusCode};
+use tokio::{task::spawn_blocking, time::timeout};
+use triton_api::{
+    Problem, ProblemType,
+    rest::{
+        account::folded_name,
+        activity::ActivityKind,
+        people::{ImportedPerson, PEOPLE_FILE_BYTES_MAX, PeopleImport, PeopleImportQuery, RowProblem, route},
+        schema::Binary,
+    },
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
+use triton_metadata::journal::Change;
+
+use super::{import_plan, links_file, password_link_routes, people_file};
+use crate::{
+    Accounts, AuditDetail, Identity, NotedChange, Unaudited,
+    identity::Admin,
+    records::{PasswordLinkRecord, UserRecord},
+    routes::{
+        names::checked_groups,
+        users::{self, PEOPLE_PER_CHANGE},
+    },
+};
+
+/// The longest time for a file to arrive.
+const FILE_TIME_MAX: Duration = Duration::from_secs(60);
+
+/// Import people from a CSV file.
+///
+/// The columns are the user name, the display name, the group and the role. Each new person gets a link for choosing a
+/// password. People who already have an account only gain groups. If any row has a problem, nothing changes. Repeating an
+/// import returns the links again that nobody has used yet.
+#[utoipa::path(
+    post, path = route::IMPORT, tag = "accounts", operation_id = "importUsers", params(PeopleImportQuery),
+    request_body(content = Binary, content_type = "text/csv", description = "At most 2 MiB and 5,000 people."),
+    responses(
+        (status = 200, description = "The result, or the preview.", body = PeopleImport),
+        (status = 403, description = "Only administrators can import people.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "There is no administrator yet, or somebody took a user name during the import.", body = Problem, content_type = "application/problem+json"),
+        (status = 413, description = "The file is too large.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "Rows of the file have problems.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(crate) async fn import_users(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Query(PeopleImportQuery { dry_run }): Query<PeopleImportQuery>,
+    headers: HeaderMap,
+    request: Request,
+) -> Result<(Extension<Unaudited>, Json<PeopleImport>), ApiError> {
+    let file = receive(request).await?;
+    if !accounts.is_protected().await? {
+        return Err(ApiError::new(ProblemType::Conflict, "Create the first administrator before you import people."));
+    }
+    let (users, groups) = (users::all(&accounts).await?, accounts.existing_groups().await?);
+    let planning = spawn_blocking(move || match people_file::read(&file) {
+        Ok(file) => (file.separator, import_plan::plan(file, &users, &groups), users),
+        Err(problem) => (b',', PeopleImport { problems: vec![problem], ..PeopleImport::default() }, users),
+    });
+    let (separator, mut import, users) = planning.await.map_err(ApiError::internal)?;
+    if !dry_run {
+        refuse(&import.problems)?;
+        let existing = import_plan::by_name(&users);
+        for people in import.people.chunks_mut(PEOPLE_PER_CHANGE) {
+            let mut saved = create(&accounts, &identity, people).await?;
+            saved.extend(update(&accounts, &identity, people, &existing).await?);
+            let saved = import_plan::by_name(&saved);
+            for person in people {
+                if let Some(user) = saved.get(&folded_name(&person.name)).filter(|user| awaits_password(user)) {
+                    person.link = password_link_routes::view(&accounts, &headers, user).await?;
+                }
+            }
+        }
+        import.links_csv = links_file::write(&import.people, separator).map_err(ApiError::internal)?;
+    }
+    Ok((Extension(Unaudited), Json(import)))
+}
+
+async fn receive(mut request: Request) -> Result<Bytes, ApiError> {
+    DefaultBodyLimit::max(PEOPLE_FILE_BYTES_MAX).apply(&mut request);
+    match timeout(FILE_TIME_MAX, Bytes::from_request(request, &())).await {
+        Ok(Ok(file)) => Ok(file),
+        Ok(Err(rejection)) if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE => {
+            Err(ApiError::new(ProblemType::TooLarge, "A file of people can have at most 2 MiB. Split it."))
+        }
+        Ok(Err(rejection)) => Err(ApiError::bad_request("The file did not arrive completely.").with_cause(rejection)),
+        Err(_) => Err(ApiError::new(ProblemType::Timeout, "The file took too long to arrive. Send it again.")),
+    }
+}
+
+fn refuse(problems: &[RowProblem]) -> Result<(), ApiError> {
+    if problems.is_empty() {
+        return Ok(());
+    }
+    let details: Vec<&str> = problems.iter().map(|problem| problem.detail.as_str()).collect();
+    Err(ApiError::new(ProblemType::Unprocessable, format!("Nobody was imported.\n{}", details.join("\n"))))
+}
+
+/// Returns true for people who have got a link, and never a password.
+fn awaits_password(user: &UserRecord) -> bool {
+    user.password_link.is_some() && user.password_hash.is_none() && !user.disabled
+}
+
+/// Creates the new people among these.
+async fn create(accounts: &Accounts, who: &Identity, people: &[ImportedPerson]) -> Result<Vec<UserRecord>, ApiError> {
+    let record = |ImportedPerson { name, display_name, role, groups, .. }: ImportedPerson| UserRecord {
+        password_link: Some(PasswordLinkRecord::new(who.user_id())),
+        ..UserRecord::new(name, display_name, role, groups)
+    };
+    let new: Vec<UserRecord> = people.iter().filter(|person| person.is_new).cloned().map(record).collect();
+    if !new.is_empty() {
+        accounts.journal().commit(new.iter().try_fold(Change::new(), users::with_new_person)?).await?;
+        let note = |user: &UserRecord| NotedChange {
+            kind: ActivityKind::PersonAdded,
+            ..NotedChange::of_people("person-imported", Some(user.id), Some(AuditDetail::new(&user.role)))
+        };
+        accounts.note(who, new.iter().map(note).collect()).await;
+    }
+    Ok(new)
+}
+
+/// Adds groups to the existing people among these, and replaces links that have ended unused.
+async fn update(
+    accounts: &Accounts,
+    who: &Identity,
+    people: &[ImportedPerson],
+    existing: &HashMap<String, &UserRecord>,
+) -> Result<Vec<UserRecord>, ApiError> {
+    let (mut rows, mut notes) = (HashMap::new(), Vec::new());
+    for person in people {
+        let Some(user) = existing.get(&folded_name(&person.name)) else { continue };
+        let needs_link = awaits_password(user) && !password_link_routes::works(accounts, user).await?;
+        rows.insert(user.id, (&person.groups, needs_link));
+        let events = [("groups-changed", !person.added_groups.is_empty()), ("password-link-created", needs_link)];
+        let happened = events.into_iter().filter(|(_, happens)| *happens);
+        notes.extend(happened.map(|(event, _)| NotedChange::of_people(event, Some(user.id), None)));
+    }
+    let ids: Vec<_> = rows.keys().copied().collect();
+    let changed = users::edit_many(accounts, &ids, |user| {
+        let Some((groups, needs_link)) = rows.get(&user.id) else { return Ok(()) };
+        user.groups = checked_groups(&[&user.groups[..], groups].concat())?;
+        if *needs_link && awaits_password(user) {
+            user.password_link = Some(PasswordLinkRecord::new(who.user_id()));
+        }
+        Ok(())
+    });
+    let changed = changed.await?;
+    accounts.note(who, notes).await;
+    Ok(changed)
+}

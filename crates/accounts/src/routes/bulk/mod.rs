@@ -1,0 +1,12 @@
+//! The API for many people at once.
+
+mod cell_text;
+mod columns;
+pub(super) mod group_references;
+mod import_plan;
+pub(super) mod import_routes;
+mod links_file;
+pub(super) mod password_link_routes;
+mod people_file;
+mod row_problem;
+pub(super) mod selection_routes;

@@ -1,0 +1,172 @@
+//! The API for links with which people choose a password.
+//!
+//! No record contains the secret of a link. It is derived from the installation's key and the person's record, which
+//! includes the present password. So any new password ends the link, and an export or a backup reveals none.
+
+use axum::{
+    Extension,
+    extract::State,
+    response::{IntoResponse, Response},
+};
+use http::{HeaderMap, StatusCode};
+use jiff::Timestamp;
+use triton_api::{
+    Problem, ProblemType, UserId,
+    rest::{
+        account::SessionInfo,
+        people::{ChosenPassword, OpenPasswordLink, PasswordLink, route},
+    },
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Path},
+};
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    store::Stored,
+};
+
+use crate::{
+    Accounts, Identity, NotedChange, Unaudited,
+    identity::Admin,
+    passwords,
+    records::{PasswordLinkRecord, UserRecord},
+    routes::{
+        end_access::{end_sessions, with_end_of_sessions},
+        session_routes::signed_in,
+        users,
+    },
+    secrets,
+};
+
+/// The length of the person's id at the beginning of a token.
+const ID_CHARS: usize = 22;
+const SECRET_CHARS: usize = 32;
+
+/// Create a link with which a person chooses a password.
+///
+/// It works once, for 14 days, and replaces an earlier link. The present password works until the person uses the link.
+#[utoipa::path(
+    post, path = route::USER_PASSWORD_LINK, tag = "accounts", operation_id = "createPasswordLink",
+    params(("id" = UserId, Path, description = "The id of the person.")),
+    responses(
+        (status = 201, description = "The new link.", body = PasswordLink),
+        (status = 403, description = "Only administrators can do this, and only for other people.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The person is disabled.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(crate) async fn create_password_link(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Path(id): Path<UserId>,
+    headers: HeaderMap,
+) -> Result<impl IntoResponse, ApiError> {
+    // Otherwise, an open browser would be enough to change the password, without knowing the present one.
+    if identity.user_id() == Some(id) {
+        return Err(ApiError::new(ProblemType::Forbidden, "Change your own password under Your account."));
+    }
+    let ids = [id];
+    let changed = users::edit_many(&accounts, &ids, |user| {
+        if user.disabled {
+            return Err(ApiError::new(ProblemType::Conflict, "This person is disabled. Enable the account first."));
+        }
+        user.password_link = Some(PasswordLinkRecord::new(identity.user_id()));
+        Ok(())
+    });
+    let user = changed.await?.pop().ok_or_else(|| users::not_found(id))?;
+    accounts.note(&identity, vec![NotedChange::of_people("password-link-created", Some(id), None)]).await;
+    Ok((StatusCode::CREATED, Extension(Unaudited), Json(view(&accounts, &headers, &user).await?)))
+}
+
+/// Get the person of a password link.
+#[utoipa::path(
+    get, path = route::PASSWORD_LINK, tag = "accounts", operation_id = "showPasswordLink",
+    params(("token" = String, Path, description = "The last part of the link's address.")),
+    responses(
+        (status = 200, description = "The person.", body = OpenPasswordLink),
+        (status = 404, description = "The link has expired, or was used or replaced.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(crate) async fn show_password_link(
+    State(accounts): State<Accounts>,
+    Path(token): Path<String>,
+) -> Result<Json<OpenPasswordLink>, ApiError> {
+    let UserRecord { name, display_name, .. } = find(&accounts, &token).await?.value;
+    Ok(Json(OpenPasswordLink { name, display_name }))
+}
+
+/// Choose a password with a link.
+///
+/// This ends all sessions of the person, and signs them in.
+#[utoipa::path(
+    post, path = route::PASSWORD_LINK, tag = "accounts", operation_id = "usePasswordLink",
+    params(("token" = String, Path, description = "The last part of the link's address.")),
+    request_body = ChosenPassword,
+    responses(
+        (status = 200, description = "The person has the password and is signed in.", body = SessionInfo,
+         headers(("set-cookie" = String, description = "The session."))),
+        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The link has expired, or was used or replaced.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The password is not allowed.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(crate) async fn use_password_link(
+    State(accounts): State<Accounts>,
+    Path(token): Path<String>,
+    headers: HeaderMap,
+    Json(chosen): Json<ChosenPassword>,
+) -> Result<Response, ApiError> {
+    accounts.check_tls(&headers)?;
+    // Check the link before the slow hash. Otherwise, anybody could delay all sign-ins.
+    find(&accounts, &token).await?;
+    let password_hash = passwords::hash(&chosen.password).await?;
+    let user = decide(accounts.journal(), || async {
+        let Stored { value: before, revision } = find(&accounts, &token).await?;
+        let user = UserRecord { password_hash: Some(password_hash.clone()), password_link: None, ..before };
+        let change = Change::new().put(RecordKey::user(user.id), Expect::At(revision), &user)?;
+        let change = with_end_of_sessions(&accounts, user.id, change).await?;
+        Ok::<_, ApiError>((user, Some(change)))
+    })
+    .await?;
+    // Another web service may have started a session at the same moment.
+    end_sessions(&accounts, user.id).await?;
+    if let Some(person) = accounts.identity_of(user.id).await? {
+        accounts.note(&person, vec![NotedChange::of_people("password-chosen", None, None)]).await;
+    }
+    Ok((Extension(Unaudited), signed_in(&accounts, &user, &headers).await?).into_response())
+}
+
+/// The link of a person, if they have one.
+pub(super) async fn view(
+    accounts: &Accounts,
+    headers: &HeaderMap,
+    user: &UserRecord,
+) -> Result<Option<PasswordLink>, ApiError> {
+    let Some(link) = &user.password_link else { return Ok(None) };
+    let path = format!("/password/{}{}", user.id, secret(accounts, user, link).await?);
+    Ok(Some(PasswordLink { url: accounts.page_address(headers, &path), expires_at: link.expires_at }))
+}
+
+/// Returns true if a person has a link that has not ended.
+pub(super) async fn works(accounts: &Accounts, user: &UserRecord) -> Result<bool, ApiError> {
+    let Some(link) = &user.password_link else { return Ok(false) };
+    Ok(!user.disabled && link.expires_at > Timestamp::now() && users::may_admit(accounts, link.created_by).await?)
+}
+
+async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecord) -> Result<String, ApiError> {
+    let facts = format!("{}\n{}\n{}", user.id, link.salt, user.password_hash.as_deref().unwrap_or_default());
+    let hash = blake3::keyed_hash(accounts.password_link_key().await?, facts.as_bytes());
+    Ok(hash.to_hex().chars().take(SECRET_CHARS).collect())
+}
+
+/// Finds the person of a token: their id, followed by the secret.
+async fn find(accounts: &Accounts, token: &str) -> Result<Stored<UserRecord>, ApiError> {
+    let absent = || ApiError::not_found("This link has expired, or somebody has used it. Ask for a new one.");
+    let (id, given) = token.split_at_checked(ID_CHARS).ok_or_else(absent)?;
+    let user = users::find(accounts, id.parse().map_err(|_| absent())?).await?.ok_or_else(absent)?;
+    let link = user.value.password_link.as_ref().ok_or_else(absent)?;
+    let is_right = secrets::matches(given, &secrets::hash(&secret(accounts, &user.value, link).await?));
+    if is_right && works(accounts, &user.value).await? { Ok(user) } else { Err(absent()) }
+}

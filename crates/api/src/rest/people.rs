@@ -1,0 +1,158 @@
+//! The REST types for many people at once: groups, selections, imports, and links for choosing a password.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::{
+    account::{GroupName, Role},
+    schema::NewPassword,
+};
+use crate::UserId;
+
+/// Paths of the API for many people.
+pub mod route {
+    /// Create people from a CSV file.
+    pub const IMPORT: &str = "/api/v1/user-imports";
+    /// Create a link with which a person chooses a password.
+    pub const USER_PASSWORD_LINK: &str = "/api/v1/users/{id}/password-link";
+    /// Open or use such a link.
+    pub const PASSWORD_LINK: &str = "/api/v1/password-links/{token}";
+}
+
+/// Maximum number of people in one selection.
+pub const SELECTED_PEOPLE_MAX: usize = 1_000;
+/// Maximum number of people who can accept one invitation.
+pub const INVITATION_USES_MAX: u32 = 1_000;
+/// Maximum number of people in an imported file.
+pub const IMPORTED_PEOPLE_MAX: usize = 5_000;
+/// Maximum size of an imported file, in bytes.
+pub const PEOPLE_FILE_BYTES_MAX: usize = 2 * 1024 * 1024;
+
+/// The name for a new or a renamed group.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewGroup {
+    /// The name.
+    #[schema(value_type = GroupName)]
+    pub name: String,
+}
+
+/// Selects a group. Its name is not part of the path, because it can contain slashes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct GroupQuery {
+    /// The present name of the group.
+    pub name: String,
+}
+
+/// The same change for several people.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PeoplePatch {
+    /// The people.
+    #[schema(min_items = 1, max_items = 1000)]
+    pub ids: Vec<UserId>,
+    /// Their new role.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub role: Option<Role>,
+    /// The groups that they join.
+    #[serde(default)]
+    #[schema(value_type = Vec<GroupName>, max_items = 500)]
+    pub add_groups: Vec<String>,
+    /// The groups that they leave.
+    #[serde(default)]
+    #[schema(value_type = Vec<GroupName>, max_items = 500)]
+    pub remove_groups: Vec<String>,
+}
+
+/// A link with which a person chooses a password.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PasswordLink {
+    /// The address of the page. It works once.
+    #[schema(example = "https://videos.example.com/password/4f2c…")]
+    pub url: String,
+    /// The time at which the link expires.
+    pub expires_at: Timestamp,
+}
+
+/// A password link, as the person sees it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct OpenPasswordLink {
+    /// The name for signing in.
+    pub name: String,
+    /// The name that others see.
+    pub display_name: String,
+}
+
+/// The password that a person has chosen.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ChosenPassword {
+    /// The password, at least 8 characters.
+    #[schema(value_type = NewPassword)]
+    pub password: String,
+}
+
+/// Parameters of an import of people.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct PeopleImportQuery {
+    /// Change nothing, and return a preview.
+    #[serde(default)]
+    pub dry_run: bool,
+}
+
+/// The result or the preview of an import of people.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PeopleImport {
+    /// The people, in the order of the file. Rows with a problem are missing.
+    pub people: Vec<ImportedPerson>,
+    /// The first 100 problems. Only a preview can have any.
+    pub problems: Vec<RowProblem>,
+    /// The groups that did not exist before.
+    pub new_groups: Vec<String>,
+    /// The headers of the columns that the import does not read.
+    pub ignored_columns: Vec<String>,
+    /// The people who have a link, as a CSV file for spreadsheets. Null if there are none.
+    #[schema(required)]
+    pub links_csv: Option<String>,
+}
+
+/// A person in an imported file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ImportedPerson {
+    /// The row, as a spreadsheet counts it.
+    pub row: usize,
+    /// The name for signing in.
+    pub name: String,
+    /// The name that others see.
+    pub display_name: String,
+    /// The role. People who already have an account keep theirs.
+    #[serde(deserialize_with = "super::open_enum::one")]
+    pub role: Role,
+    /// The groups in the row.
+    pub groups: Vec<String>,
+    /// False if the person already had an account.
+    pub is_new: bool,
+    /// The groups in the row that the person did not have before.
+    pub added_groups: Vec<String>,
+    /// The link for choosing the first password. Null in a preview, and for people who need none.
+    #[schema(required)]
+    pub link: Option<PasswordLink>,
+}
+
+/// The reason why a file cannot be imported.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RowProblem {
+    /// The row, as a spreadsheet counts it.
+    pub row: usize,
+    /// A stable name: `not-csv`, `no-header`, `repeated-column`, `no-people`, `too-many-people`, `open-quote`,
+    /// `cell-count`, `damaged-text`, `no-user-name`, `bad-name`, `not-a-person`, `unknown-role`, `several-groups`,
+    /// `bad-group`, `repeated-person` or `other-person`. Later releases may add names.
+    pub reason: String,
+    /// The beginning of the cell that causes the problem. It may be empty.
+    pub value: String,
+    /// The problem and its solution, in English.
+    pub detail: String,
+}
