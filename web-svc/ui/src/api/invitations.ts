@@ -2,7 +2,7 @@
 
 import { m } from '../paraglide/messages';
 import type { Role, SessionState } from './accounts';
-import { api, bodyOf } from './operations';
+import { api, bodyOf, patiently } from './operations';
 import { explain, RequestFailed, type Explanation } from './problem';
 import type { components } from './schema';
 
@@ -17,8 +17,8 @@ export async function listInvitations(): Promise<Invitation[]> {
   return (await bodyOf(api.GET('/api/v1/invitations'))).items;
 }
 
-export function addInvitation(role: Role, groups: string[]): Promise<Invitation> {
-  return bodyOf(api.POST('/api/v1/invitations', { body: { role, groups } }));
+export function addInvitation(role: Role, groups: string[], uses_max: number): Promise<Invitation> {
+  return bodyOf(api.POST('/api/v1/invitations', { body: { role, groups, uses_max } }));
 }
 
 export async function withdrawInvitation(id: string): Promise<void> {
@@ -37,7 +37,7 @@ export async function findFreeName(token: string, name: string): Promise<string>
 
 /** Creates the account and signs in. */
 export function acceptInvitation(token: string, account: NewAccount): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/invitations/{token}', { params: { path: { token } }, body: account }));
+  return bodyOf(api.POST('/api/v1/invitations/{token}', { params: { path: { token } }, body: account, fetch: patiently }));
 }
 
 export function isEnded(error: unknown): boolean {

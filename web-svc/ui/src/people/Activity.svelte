@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import { roleName, type Role } from '../api/accounts';
   import { listActivity, type Activity, type SiteChange } from '../api/activity';
-  import { audienceName } from '../api/audiences';
+  import { AUDIENCES, audienceName } from '../api/audiences';
   import type { Visibility } from '../api/video';
   import LoadMore from '../cards/LoadMore.svelte';
   import { PagedList } from '../cards/paged-list.svelte';
@@ -11,11 +11,12 @@
   import EmptyState from '../components/EmptyState.svelte';
   import { formatAgo, regionalLocale } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
-  import { activityPath, watchPath } from '../lib/route';
+  import { activityPath, collectionPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
+  import { EVENTS } from './activity-events';
 
   interface Props {
     /** The id of a person. Without it, the page shows the changes of everybody. */
@@ -56,15 +57,16 @@
     return new PagedList((cursor, signal) => listActivity({ cursor, person }, signal), ({ id }) => id);
   }
 
-  function subjectPath({ kind, video_id, person_id }: Activity): string {
+  function subjectPath({ kind, video_id, collection_id, person_id }: Activity): string {
+    if (collection_id && !video_id) return collectionPath(collection_id);
     if (kind === 'video-deleted') return '/trash';
     return video_id ? watchPath(video_id) : activityPath(person_id ?? undefined);
   }
 
-  function detailOf({ kind, detail }: Activity): string | null {
-    if (detail === null || kind === 'person-removed') return detail;
+  function detailOf({ kind, event, detail }: Activity): string | null {
+    if (detail === null || kind === 'person-removed' || event?.startsWith('group-') || event === 'owner-changed') return detail;
     if (kind === 'invitation-accepted') return m.people_activity_invited_by({ name: detail });
-    return kind === 'audience-changed' ? audienceName(detail as Visibility) : roleName(detail as Role);
+    return kind === 'audience-changed' && detail in AUDIENCES ? audienceName(detail as Visibility) : roleName(detail as Role);
   }
 </script>
 
@@ -86,7 +88,7 @@
           <div>
             <p>
               {#if activity.who_id}<a href={activityPath(activity.who_id)}>{activity.who}</a>{:else}{m.people_activity_operator()}{/if}
-              {'settings' in activity ? m.people_activity_site_changed() : KINDS[activity.kind]()}
+              {'settings' in activity ? m.people_activity_site_changed() : (EVENTS[activity.event ?? ''] ?? KINDS[activity.kind])()}
             </p>
             <p class="muted">
               {#if 'settings' in activity}

@@ -4,23 +4,27 @@
   import { addInvitation, explainJoining, type Invitation } from '../api/invitations';
   import { freeName } from '../account/free-name';
   import UserNameField from '../account/UserNameField.svelte';
+  import { INVITATION_USES_MAX } from '../api/people';
+  import { explain } from '../api/problem';
   import CopyField from '../components/CopyField.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { copyText } from '../lib/clipboard';
-  import { formatDate } from '../lib/format';
   import { m } from '../paraglide/messages';
+  import InvitationLink from './bulk/InvitationLink.svelte';
   import GroupsField from './GroupsField.svelte';
   import RoleField from './RoleField.svelte';
 
   interface Props {
     /** Everybody who has an account. */
     people: User[];
+    /** True to invite many people with one link. */
+    isClass?: boolean;
     onAdd(): void;
     onDone(): void;
   }
-  const { people, onAdd, onDone }: Props = $props();
+  const { people, isClass = false, onAdd, onDone }: Props = $props();
 
   const WAYS = [
     { value: 'invitation', icon: Link, name: m.people_by_link, explanation: m.people_by_link_hint },
@@ -33,18 +37,19 @@
   let displayName = $state('');
   let role: Role = $state('viewer');
   let groups: string[] = $state([]);
+  let classSize = $state(30);
   let invitation: Invitation | null = $state.raw(null);
   let isCopied = $state(false);
   let account: { user: User; password: string } | null = $state.raw(null);
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    const isAdded = await attempt.run(way === 'invitation' ? invite : create, explainJoining);
+    const isAdded = await (way === 'invitation' ? attempt.run(invite, explain) : attempt.run(create, explainJoining));
     if (isAdded) onAdd();
   }
 
   async function invite(): Promise<void> {
-    const added = addInvitation(role, groups);
+    const added = addInvitation(role, groups, isClass ? classSize : 1);
     const copying = copyText(added.then(({ url }) => url));
     invitation = await added;
     isCopied = await copying;
@@ -70,14 +75,13 @@
 
 {#snippet done()}
   <div class="form-buttons">
-    <button class="button" type="button" onclick={again}>{m.people_add_another()}</button>
+    {#if !isClass}<button class="button" type="button" onclick={again}>{m.people_add_another()}</button>{/if}
     <button class="button primary" type="button" data-focus onclick={onDone}>{m.shell_done()}</button>
   </div>
 {/snippet}
 
 {#if invitation}
-  <p role="status">{#if isCopied}<strong>{m.people_invitation_copied()}.</strong>{' '}{/if}{m.people_invited({ date: formatDate(invitation.expires_at) })}</p>
-  <CopyField label={m.people_invitation()} action={m.people_copy_invitation()} value={invitation.url} />
+  <InvitationLink {invitation} {isCopied} />
   {@render done()}
 {:else if account}
   <p>{m.people_created({ name: account.user.display_name })}</p>
@@ -86,15 +90,23 @@
   {@render done()}
 {:else}
   <form class="form" onsubmit={submit}>
-    <fieldset class="choices" aria-label={m.people_add()}>
-      {#each WAYS as choice (choice.value)}
-        <label class="choice">
-          <Icon icon={choice.icon} />
-          <span><strong>{choice.name()}</strong><span class="hint">{choice.explanation()}</span></span>
-          <input class="check" type="radio" name={group} value={choice.value} bind:group={way} />
-        </label>
-      {/each}
-    </fieldset>
+    {#if isClass}
+      <label class="field">
+        {m.people_class_size()}
+        <input class="input" type="number" required min="1" max={INVITATION_USES_MAX} bind:value={classSize} />
+        <span class="hint">{m.people_class_size_hint()}</span>
+      </label>
+    {:else}
+      <fieldset class="choices" aria-label={m.people_add()}>
+        {#each WAYS as choice (choice.value)}
+          <label class="choice">
+            <Icon icon={choice.icon} />
+            <span><strong>{choice.name()}</strong><span class="hint">{choice.explanation()}</span></span>
+            <input class="check" type="radio" name={group} value={choice.value} bind:group={way} />
+          </label>
+        {/each}
+      </fieldset>
+    {/if}
     {#if way === 'account'}
       <UserNameField bind:value={name} {findFree} isOwn={false} />
       <label class="field">

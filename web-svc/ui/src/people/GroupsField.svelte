@@ -7,8 +7,9 @@
 
   interface Props {
     groups: string[];
+    label?: string;
   }
-  let { groups = $bindable() }: Props = $props();
+  let { groups = $bindable(), label = m.people_groups() }: Props = $props();
 
   function create(text: string): Sharee {
     const name = [...text].slice(0, GROUP_CHARS_MAX).join('');
@@ -17,7 +18,7 @@
 </script>
 
 <PickField
-  label={m.people_groups()}
+  {label}
   hint={m.people_groups_hint()}
   accepts={({ kind, name }) => kind === 'group' && !groups.includes(name)}
   {create}

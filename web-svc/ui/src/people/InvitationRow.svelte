@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Copy, EllipsisVertical, Mail, X } from 'lucide';
+  import { Copy, EllipsisVertical, Mail, QrCode, X } from 'lucide';
   import { roleName } from '../api/accounts';
   import type { Invitation } from '../api/invitations';
   import Icon from '../components/Icon.svelte';
@@ -11,12 +11,14 @@
 
   interface Props {
     invitation: Invitation;
+    onShow(): void;
     onWithdraw(): void;
   }
-  const { invitation, onWithdraw }: Props = $props();
+  const { invitation, onShow, onWithdraw }: Props = $props();
 
   const entries: MenuEntry[] = $derived([
     { label: m.people_copy_invitation(), icon: Copy, onSelect: () => void copy() },
+    { label: m.people_show_qr_code(), icon: QrCode, onSelect: onShow },
     { label: m.people_withdraw(), icon: X, onSelect: onWithdraw },
   ]);
 
@@ -26,6 +28,7 @@
 </script>
 
 <tr>
+  <td class="pick"></td>
   <td>
     <div class="who">
       <span class="avatar"><Icon icon={Mail} small /></span>
@@ -33,7 +36,11 @@
         <strong>{m.people_invitation()}</strong>
         <span class="muted phone">{[roleName(invitation.role), ...invitation.groups].join(' · ')}</span>
         <span class="muted">
-          {m.people_invitation_until({ ago: formatAgo(invitation.created_at), date: formatDate(invitation.expires_at) })}
+          {#if invitation.uses_max > 1}
+            {m.people_invitation_uses({ uses: invitation.uses, count: invitation.uses_max, date: formatDate(invitation.expires_at) })}
+          {:else}
+            {m.people_invitation_until({ ago: formatAgo(invitation.created_at), date: formatDate(invitation.expires_at) })}
+          {/if}
         </span>
       </div>
     </div>

@@ -1,17 +1,24 @@
 <script lang="ts">
-  import { RotateCw, UserPlus } from 'lucide';
+  import { FileUp, QrCode, RotateCw, ShieldCheck, UserPlus, Users } from 'lucide';
   import { onMount } from 'svelte';
   import { changeUser, explainUserChange, foldedName, listUsers, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
+  import { SELECTED_PEOPLE_MAX } from '../api/people';
   import { explain } from '../api/problem';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
+  import SelectionBar from '../components/SelectionBar.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { Selection } from '../lib/selection.svelte';
   import { session } from '../lib/session.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import AddPerson from './AddPerson.svelte';
+  import ChangePeople from './bulk/ChangePeople.svelte';
+  import GroupList from './bulk/GroupList.svelte';
+  import ImportPeople from './bulk/ImportPeople.svelte';
+  import InvitationLink from './bulk/InvitationLink.svelte';
   import InvitationRow from './InvitationRow.svelte';
   import PersonDialog, { type PersonAction } from './PersonDialog.svelte';
   import PersonRow from './PersonRow.svelte';
@@ -21,13 +28,24 @@
   /** Below this number, everybody is visible at once. */
   const FILTER_FROM = 10;
   const REFRESH_MS = 30_000;
+  /** The titles of the dialogs. */
+  const TASKS = {
+    add: m.people_add,
+    class: m.people_invite_class,
+    import: m.people_import,
+    list: m.people_groups,
+    role: m.people_change_role,
+    groups: m.people_change_groups,
+    invitation: m.people_invitation,
+  };
 
   const loading = new Attempt();
   let people: User[] | null = $state.raw(null);
   let invitations: Invitation[] = $state.raw([]);
   let filter = $state('');
   let shownMax = $state(SHOWN_STEP);
-  let adding = $state(false);
+  let task: keyof typeof TASKS | null = $state(null);
+  let shownInvitation: Invitation | null = $state.raw(null);
   let opened: { person: User; action: PersonAction; role?: Role } | null = $state.raw(null);
 
   const matching = $derived.by(() => {
@@ -35,6 +53,10 @@
     const has = (text: string): boolean => foldedName(text).includes(part);
     return (people ?? []).filter((person) => has(person.display_name) || has(person.name) || person.groups.some(has));
   });
+
+  const selection = new Selection(() => matching);
+  const selected = $derived(selection.rows);
+  const isAllSelected = $derived(selected.length > 0 && selected.length >= Math.min(matching.length, SELECTED_PEOPLE_MAX));
 
   onMount(() => {
     load();
@@ -58,9 +80,19 @@
     if (fresh && shown.people === people && shown.invitations === invitations) [people, invitations] = fresh;
   }
 
-  function show(person: User): void {
-    people = (people ?? []).map((other) => (other.id === person.id ? person : other));
-    if (person.id === session.user?.id) void session.load();
+  function show(...changed: User[]): void {
+    const copies = new Map(changed.map((person) => [person.id, person]));
+    people = (people ?? []).map((person) => copies.get(person.id) ?? person);
+    if (copies.has(session.user?.id ?? '')) void session.load();
+  }
+
+  function toggleAll(): void {
+    if (isAllSelected) selection.clear();
+    else selection.selectFirst(SELECTED_PEOPLE_MAX);
+  }
+
+  function close(): void {
+    task = null;
   }
 
   /** Saves at once. `back` undoes it. */
@@ -89,7 +121,12 @@
 
 <div class="section-head">
   <h1>{m.shell_people()}</h1>
-  <button class="button primary" type="button" onclick={() => (adding = true)}><Icon icon={UserPlus} />{m.people_add()}</button>
+  <div class="chips">
+    <button class="button" type="button" onclick={() => (task = 'list')}><Icon icon={Users} />{m.people_groups()}</button>
+    <button class="button" type="button" onclick={() => (task = 'import')}><Icon icon={FileUp} />{m.people_import()}</button>
+    <button class="button" type="button" onclick={() => (task = 'class')}><Icon icon={QrCode} />{m.people_invite_class()}</button>
+    <button class="button primary" type="button" onclick={() => (task = 'add')}><Icon icon={UserPlus} />{m.people_add()}</button>
+  </div>
 </div>
 
 {#if loading.error}
@@ -97,12 +134,32 @@
     <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
   </Notice>
 {:else}
-  {#if people && people.length >= FILTER_FROM}
-    <input class="input filter" type="search" placeholder={m.people_find()} aria-label={m.people_find()} bind:value={filter} />
-  {/if}
+  <!-- The actions replace the filter, so that selecting a person moves nothing. -->
+  <div class="toolbar">
+    {#if selected.length > 0}
+      <SelectionBar
+        count={selected.length}
+        actions={[
+          { label: m.people_role(), icon: ShieldCheck, run: () => (task = 'role') },
+          { label: m.people_groups(), icon: Users, run: () => (task = 'groups') },
+        ]}
+        onClear={() => selection.clear()}
+      />
+    {:else if people && people.length >= FILTER_FROM}
+      <input class="input filter" type="search" placeholder={m.people_find()} aria-label={m.people_find()} bind:value={filter} />
+    {:else if people}
+      <p class="muted">{m.people_count({ count: people.length })}</p>
+    {/if}
+  </div>
   <table class="table" aria-busy={!people}>
     <thead>
       <tr>
+        <th class="pick">
+          <label>
+            <input class="check" type="checkbox" bind:checked={() => isAllSelected, toggleAll} indeterminate={selected.length > 0 && !isAllSelected} />
+            <span class="visually-hidden">{m.studio_select_all()}</span>
+          </label>
+        </th>
         <th>{m.people_name()}</th>
         <th class="role">{m.people_role()}</th>
         <th class="groups">{m.people_groups()}</th>
@@ -114,15 +171,19 @@
       {#each matching.slice(0, shownMax) as person (person.id)}
         <PersonRow
           {person}
+          isSelected={selection.has(person)}
+          onToggle={(isRange) => selection.toggle(person, isRange)}
           onChange={(patch, back, text) => void change(person, patch, back, text)}
           onAction={(action, role) => (opened = { person, action, role })}
         />
       {/each}
       {#if !people}
-        {#each { length: 5 }, i (i)}<tr><td colspan="5"><span class="skeleton"></span></td></tr>{/each}
+        {#each { length: 5 }, i (i)}<tr><td colspan="6"><span class="skeleton"></span></td></tr>{/each}
       {/if}
       {#if !filter}
-        {#each invitations as invitation (invitation.id)}<InvitationRow {invitation} onWithdraw={() => void withdraw(invitation)} />{/each}
+        {#each invitations as invitation (invitation.id)}
+          <InvitationRow {invitation} onShow={() => ([shownInvitation, task] = [invitation, 'invitation'])} onWithdraw={() => void withdraw(invitation)} />
+        {/each}
       {/if}
     </tbody>
   </table>
@@ -133,8 +194,18 @@
   {/if}
 {/if}
 
-<Dialog title={m.people_add()} bind:open={adding}>
-  {#if adding}<AddPerson people={people ?? []} onAdd={load} onDone={() => (adding = false)} />{/if}
+<Dialog title={TASKS[task ?? 'add']()} bind:open={() => task !== null, close}>
+  {#if task === 'add' || task === 'class'}
+    <AddPerson people={people ?? []} isClass={task === 'class'} onAdd={load} onDone={close} />
+  {:else if task === 'import'}
+    <ImportPeople onImport={load} onDone={close} />
+  {:else if task === 'list'}
+    <GroupList onChange={load} />
+  {:else if task === 'role' || task === 'groups'}
+    <ChangePeople people={selected} part={task} onChange={(changed) => show(...changed)} onDone={close} />
+  {:else if task === 'invitation' && shownInvitation}
+    <InvitationLink invitation={shownInvitation} />
+  {/if}
 </Dialog>
 
 {#if opened}
@@ -145,12 +216,22 @@
 
 <style>
   .section-head {
+    flex-wrap: wrap;
     justify-content: space-between;
+  }
+
+  .toolbar {
+    position: sticky;
+    z-index: 3;
+    top: var(--topbar);
+    display: grid;
+    align-items: center;
+    min-height: 3.5rem;
+    background: var(--surface);
   }
 
   .filter {
     max-width: 20rem;
-    margin-bottom: var(--space-2);
   }
 
   .skeleton {
@@ -176,7 +257,6 @@
   }
 
   @media (max-width: 39.99rem) {
-    thead,
     .table :global(:is(.role, .groups)) {
       display: none;
     }

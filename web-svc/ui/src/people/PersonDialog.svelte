@@ -1,6 +1,6 @@
 <script lang="ts" module>
   /** `disable` and `lower` ask for confirmation, because **Undo** cannot restore the guest links that they end. */
-  export type PersonAction = 'edit' | 'password' | 'remove' | 'disable' | 'lower';
+  export type PersonAction = 'edit' | 'link' | 'password' | 'remove' | 'disable' | 'lower';
 </script>
 
 <script lang="ts">
@@ -21,6 +21,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
+  import PasswordLink from './bulk/PasswordLink.svelte';
   import EditPerson from './EditPerson.svelte';
 
   interface Props {
@@ -42,6 +43,7 @@
   const title = $derived(
     {
       edit: name,
+      link: m.people_password_link(),
       password: passwordTitle,
       remove: m.people_remove_title({ name }),
       disable: m.people_disable_title({ name }),
@@ -108,6 +110,8 @@
 <Dialog {title} bind:open>
   {#if action === 'edit'}
     <EditPerson {person} {onChange} onDone={() => (open = false)} />
+  {:else if action === 'link'}
+    <PasswordLink {person} />
   {:else if action === 'remove'}
     {@render question(removal, m.people_keep())}
   {:else if action === 'disable' || action === 'lower'}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Ban, ChevronDown, CircleCheck, EllipsisVertical, KeyRound, Pencil, Trash2, UserRound } from 'lucide';
+  import { Ban, ChevronDown, CircleCheck, EllipsisVertical, KeyRound, Link, Pencil, Trash2, UserRound } from 'lucide';
   import { linksWarning, roleName, ROLES, type Role, type User, type UserPatch } from '../api/accounts';
   import Avatar from '../components/Avatar.svelte';
   import Icon from '../components/Icon.svelte';
@@ -11,11 +11,13 @@
 
   interface Props {
     person: User;
+    isSelected: boolean;
+    onToggle(isRange: boolean): void;
     /** Saves a change at once. `back` undoes it. */
     onChange(patch: UserPatch, back: UserPatch, text: string): void;
     onAction(action: PersonAction, role?: Role): void;
   }
-  const { person, onChange, onAction }: Props = $props();
+  const { person, isSelected, onToggle, onChange, onAction }: Props = $props();
 
   const name = $derived(person.display_name);
   const isMe = $derived(person.id === session.user?.id);
@@ -34,6 +36,7 @@
     ...(isMe
       ? [{ label: m.shell_your_account(), icon: UserRound, href: '/account' }]
       : [
+          ...(person.disabled ? [] : [{ label: m.people_password_link(), hint: m.people_password_link_hint(), icon: Link, onSelect: () => onAction('link') }]),
           { label: m.people_new_password(), icon: KeyRound, onSelect: () => onAction('password') },
           person.disabled
             ? { label: m.people_enable(), icon: CircleCheck, onSelect: toggle }
@@ -56,6 +59,11 @@
 </script>
 
 <tr data-person={person.name} class:disabled={person.disabled}>
+  <td class="pick">
+    <label>
+      <input class="check" type="checkbox" aria-label={m.studio_select_one({ name })} checked={isSelected} onclick={(event) => onToggle(event.shiftKey)} />
+    </label>
+  </td>
   <td>
     <div class="who">
       <Avatar {name} />

@@ -32,6 +32,8 @@
   let picked = $state('');
   /** Null until there is an answer for the text. */
   let found: Sharee[] | null = $state.raw(null);
+  /** The entry for a name that does not exist yet. */
+  let created: Sharee | null = $state.raw(null);
   /** False while the list still shows the answer for an earlier text. Enter must not pick from it. */
   let isCurrent = true;
   let opened = $state(false);
@@ -69,7 +71,8 @@
     // The list highlights its first entry only when it opens.
     opened = false;
     await tick();
-    found = create && part && !isKnown ? [...accepted, create(part)] : accepted;
+    created = create && part && !isKnown ? create(part) : null;
+    found = created ? [...accepted, created] : accepted;
     // A single letter finds only groups.
     if (found.length === 0 && part.length < LETTERS_MIN) found = null;
     opened = true;
@@ -79,9 +82,8 @@
     return [sharee.label, sharee.name].some((known) => foldedName(known) === foldedName(name));
   }
 
-  /** Existing groups have members. */
-  function isNew({ kind, members }: Sharee): boolean {
-    return kind === 'group' && members === 0;
+  function isNew(sharee: Sharee): boolean {
+    return sharee === created;
   }
 
   function keyOf({ kind, name }: Sharee): string {

@@ -1,0 +1,60 @@
+/** Many people at once: groups, selections, imports, and links for choosing a password. */
+
+import type { SessionState, User } from './accounts';
+import { request } from './client';
+import { api, bodyOf, patiently, PATIENCE_MS } from './operations';
+import type { components } from './schema';
+
+type Schemas = components['schemas'];
+
+export type Group = Schemas['Group'];
+export type PeoplePatch = Schemas['PeoplePatch'];
+export type PeopleImport = Schemas['PeopleImport'];
+export type RowProblem = Schemas['RowProblem'];
+export type PasswordLink = Schemas['PasswordLink'];
+export type OpenPasswordLink = Schemas['OpenPasswordLink'];
+
+/** The limits of the server. */
+export const SELECTED_PEOPLE_MAX = 1_000;
+export const INVITATION_USES_MAX = 1_000;
+export const PEOPLE_FILE_BYTES_MAX = 2 * 1024 * 1024;
+
+export async function getGroups(): Promise<Group[]> {
+  return (await bodyOf(api.GET('/api/v1/groups'))).items;
+}
+
+export async function addGroup(name: string): Promise<void> {
+  await api.POST('/api/v1/groups', { body: { name } });
+}
+
+export async function renameGroup(name: string, newName: string): Promise<void> {
+  await api.PATCH('/api/v1/groups', { params: { query: { name } }, body: { name: newName }, fetch: patiently });
+}
+
+export async function deleteGroup(name: string): Promise<void> {
+  await api.DELETE('/api/v1/groups', { params: { query: { name } }, fetch: patiently });
+}
+
+export async function changeUsers(patch: PeoplePatch): Promise<User[]> {
+  return (await bodyOf(api.PATCH('/api/v1/users', { body: patch, fetch: patiently }))).items;
+}
+
+/** The server reads the file, so that the page and `tritonctl` agree. */
+export async function importUsers(file: ArrayBuffer, isPreview: boolean): Promise<PeopleImport> {
+  const init = { method: 'POST', headers: { 'content-type': 'text/csv' }, body: file };
+  const response = await request(`/api/v1/user-imports?dry_run=${isPreview}`, init, PATIENCE_MS);
+  return (await response.json()) as PeopleImport;
+}
+
+export function addPasswordLink(id: string): Promise<PasswordLink> {
+  return bodyOf(api.POST('/api/v1/users/{id}/password-link', { params: { path: { id } } }));
+}
+
+export function getPasswordLink(token: string): Promise<OpenPasswordLink> {
+  return bodyOf(api.GET('/api/v1/password-links/{token}', { params: { path: { token } } }));
+}
+
+/** Sets the password and signs in. */
+export function choosePassword(token: string, password: string): Promise<SessionState> {
+  return bodyOf(api.POST('/api/v1/password-links/{token}', { params: { path: { token } }, body: { password }, fetch: patiently }));
+}

@@ -1,0 +1,79 @@
+<script lang="ts">
+  import { Link2Off, RotateCw } from 'lucide';
+  import { onMount } from 'svelte';
+  import PasswordField from '../account/PasswordField.svelte';
+  import { isEnded } from '../api/invitations';
+  import { choosePassword, getPasswordLink, type OpenPasswordLink } from '../api/people';
+  import EmptyState from '../components/EmptyState.svelte';
+  import Icon from '../components/Icon.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { Attempt } from '../lib/attempt.svelte';
+  import { navigation } from '../lib/navigation.svelte';
+  import { loginPath } from '../lib/route';
+  import { session } from '../lib/session.svelte';
+  import { m } from '../paraglide/messages';
+  import { pageTitle } from '../site/site.svelte';
+  import Entrance from './Entrance.svelte';
+  import { focusFirstEmpty } from './focus-first-empty';
+  import picture from './pictures/aurora.webp';
+
+  interface Props {
+    token: string;
+  }
+  const { token }: Props = $props();
+
+  const attempt = new Attempt();
+  let person: OpenPasswordLink | null = $state.raw(null);
+  let hasEnded = $state(false);
+  let password = $state('');
+
+  onMount(load);
+
+  function run(action: () => Promise<void>): void {
+    void attempt.run(async () => {
+      try {
+        await action();
+      } catch (error) {
+        if (!isEnded(error)) throw error;
+        hasEnded = true;
+      }
+    });
+  }
+
+  function load(): void {
+    run(async () => {
+      person = await getPasswordLink(token);
+    });
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    run(async () => {
+      await choosePassword(token, password);
+      await session.load();
+      navigation.replace('/');
+    });
+  }
+</script>
+
+<svelte:head><title>{pageTitle(m.people_choose_password())}</title></svelte:head>
+
+{#if hasEnded}
+  <EmptyState title={m.people_link_ended()} icon={Link2Off}>
+    <p>{m.people_link_ended_hint()}</p>
+    <a class="button primary" href={loginPath()}>{m.shell_sign_in()}</a>
+  </EmptyState>
+{:else if person}
+  <Entrance title={m.people_choose_password()} hint={m.people_choose_password_hint({ name: person.display_name })} {picture}>
+    <form onsubmit={submit} {@attach focusFirstEmpty}>
+      {#if attempt.error}<Notice error={attempt.error} />{/if}
+      <label class="field">{m.account_user_name()}<input class="input" autocomplete="username" readonly value={person.name} /></label>
+      <PasswordField label={m.account_password()} isNew bind:value={password} />
+      <button class="button primary" type="submit" disabled={attempt.busy}>{m.people_save_password()}</button>
+    </form>
+  </Entrance>
+{:else if attempt.error}
+  <Notice error={attempt.error}>
+    <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+  </Notice>
+{/if}
