@@ -10,6 +10,8 @@
   import { m } from '../paraglide/messages';
   import Audience from '../sharing/Audience.svelte';
   import { DetailsForm } from './details-form.svelte';
+  import TagsField from './TagsField.svelte';
+  import TimeField from './TimeField.svelte';
 
   interface Props {
     start: TaggedVideo;
@@ -58,9 +60,24 @@
     <textarea class="input" rows="8" maxlength={DESCRIPTION_CHARS_MAX} bind:value={form.description}></textarea>
     <span class="hint">{m.edit_chapters_hint()}</span>
   </label>
+  <TagsField tags={form.facts.tags} onChange={(tags) => (form.facts = { ...form.facts, tags })} />
+  <div class="times">
+    <TimeField
+      label={m.studio_recorded()}
+      hint={m.studio_recorded_hint()}
+      value={form.facts.recorded_at}
+      onChange={(recorded_at) => (form.facts = { ...form.facts, recorded_at })}
+    />
+    <TimeField
+      label={m.studio_available()}
+      hint={m.studio_available_hint()}
+      value={form.facts.available_from}
+      onChange={(available_from) => (form.facts = { ...form.facts, available_from })}
+    />
+  </div>
   <Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />
   {#if form.newer}
-    {@const { title, description, visibility } = form.newer}
+    {@const { title, description, visibility, tags } = form.newer}
     <div class="notice warning" role="alert">
       <div>
         <strong>{m.edit_newer()}</strong>
@@ -68,6 +85,7 @@
         <dl>
           <dt>{m.edit_name()}</dt><dd>{title}</dd>
           <dt>{m.edit_description()}</dt><dd class="text">{description || m.edit_none()}</dd>
+          <dt>{m.studio_tags()}</dt><dd>{tags.join(', ') || m.edit_none()}</dd>
           <dt>{m.sharing_who()}</dt><dd>{audienceName(visibility)}</dd>
         </dl>
         <button class="button" type="button" onclick={() => form.reset()}>{m.edit_use_theirs()}</button>
@@ -85,6 +103,13 @@
   form {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
+    gap: var(--space-5);
+  }
+
+  .times {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(15rem, 1fr));
+    align-items: start;
     gap: var(--space-5);
   }
 

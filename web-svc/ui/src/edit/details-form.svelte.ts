@@ -1,14 +1,15 @@
-/** The title, the description and the audience of a video while somebody edits them. */
+/** The texts, the tags, the times and the audience of a video while somebody edits them. */
 
 import { audienceOf, type AudienceChoice } from '../api/audiences';
 import { changeVideo, getVideo, type TaggedVideo } from '../api/client';
 import { isOutdated } from '../api/problem';
-import type { Video } from '../api/video';
+import type { Video, VideoPatch } from '../api/video';
 import { Attempt } from '../lib/attempt.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 
-type Details = Pick<Video, 'title' | 'description' | 'visibility' | 'shared_with'>;
+type Facts = Pick<Video, 'tags' | 'recorded_at' | 'available_from'>;
+type Details = Pick<Video, 'title' | 'description' | 'visibility' | 'shared_with'> & Facts;
 
 /** Processing also changes the video, so saving may need several attempts. */
 const TRIES_MAX = 5;
@@ -23,6 +24,7 @@ export class DetailsForm {
   title: string = $state('');
   description: string = $state('');
   audience: AudienceChoice = $state.raw({ visibility: 'private', shared_with: { users: [], groups: [] } });
+  facts: Facts = $state.raw(factsOf({}));
   /** The version that somebody else saved in the meantime. */
   newer: Video | null = $state.raw(null);
   readonly saving: Attempt = new Attempt();
@@ -61,6 +63,7 @@ export class DetailsForm {
     this.title = video.title;
     this.description = video.description;
     this.audience = audienceOf(video);
+    this.facts = factsOf(video);
     this.newer = null;
   }
 
@@ -93,9 +96,9 @@ export class DetailsForm {
     return isUnsaved;
   }
 
-  /** The texts and the audience as the form shows them. */
+  /** The video as the form shows them. */
   get #typed(): Details {
-    return { title: this.title.trim() || this.#base.video.title, description: this.description.trim(), ...this.audience };
+    return { title: this.title.trim() || this.#base.video.title, description: this.description.trim(), ...this.audience, ...this.facts };
   }
 
   async #saveOnce(): Promise<boolean> {
@@ -112,7 +115,7 @@ export class DetailsForm {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const sent = this.#typed;
-        const { tag } = await changeVideo(id, sent, this.#base.tag);
+        const { tag } = await changeVideo(id, patchOf(sent, this.#base.video), this.#base.tag);
         this.#base = { video: { ...this.#base.video, ...sent }, tag };
         return;
       } catch (failure) {
@@ -120,7 +123,10 @@ export class DetailsForm {
       }
       const before = this.#base;
       this.#base = await getVideo(id);
-      if (!isSame(before.video, this.#base.video)) {
+      // Processing finds the time of the recording. That is no conflict, and must not replace a typed time.
+      const { recorded_at } = this.#base.video;
+      if (this.facts.recorded_at === factsOf(before.video).recorded_at) this.facts = factsOf({ ...this.facts, recorded_at });
+      if (!isSame({ ...before.video, recorded_at }, this.#base.video)) {
         this.newer = this.#base.video;
         return;
       }
@@ -128,7 +134,28 @@ export class DetailsForm {
   }
 }
 
+/** During an upgrade, an older web service may answer, which sends none of them. */
+function factsOf({ tags = [], recorded_at = null, available_from = null }: Partial<Facts>): Facts {
+  return { tags, recorded_at, available_from };
+}
+
+/** Leaves out unchanged facts, which an older web service would refuse. */
+function patchOf({ tags, recorded_at, available_from, ...others }: Details, base: Video): VideoPatch {
+  const before = factsOf(base);
+  return {
+    ...others,
+    tags: JSON.stringify(tags) === JSON.stringify(before.tags) ? undefined : tags,
+    recorded_at: recorded_at === before.recorded_at ? undefined : recorded_at,
+    available_from: available_from === before.available_from ? undefined : available_from,
+  };
+}
+
+/** The server writes times in another form than the page. */
+function comparable(details: Details): string {
+  const { tags, recorded_at, available_from } = factsOf(details);
+  return JSON.stringify([audienceOf(details), tags, [recorded_at, available_from].map((time) => time && Date.parse(time))]);
+}
+
 function isSame(a: Details, b: Details): boolean {
-  const isSameAudience = JSON.stringify(audienceOf(a)) === JSON.stringify(audienceOf(b));
-  return a.title.trim() === b.title.trim() && a.description.trim() === b.description.trim() && isSameAudience;
+  return a.title.trim() === b.title.trim() && a.description.trim() === b.description.trim() && comparable(a) === comparable(b);
 }

@@ -1,0 +1,16 @@
+<script lang="ts">
+  import type { StudioFilters } from '../lib/route';
+  import { session } from '../lib/session.svelte';
+  import { m } from '../paraglide/messages';
+  import Gate from '../shell/Gate.svelte';
+  import { pageTitle } from '../site/site.svelte';
+  import OwnVideoList from './OwnVideoList.svelte';
+
+  const { q, tag, state, visibility, sort }: StudioFilters = $props();
+</script>
+
+<svelte:head><title>{pageTitle(m.shell_studio())}</title></svelte:head>
+
+<Gate allowed={session.mayUpload}>
+  <OwnVideoList filters={{ q, tag, state, visibility, sort }} />
+</Gate>
