@@ -151,7 +151,11 @@ async fn takeout_in_an_unknown_language_keeps_its_details_and_is_private() {
     let shell = Shell::start().await;
     let [tables, videos] = write(&shell, &INVENTED);
     assert_remark(&shell.json(&["import", &videos], 1), "Intro.mp4", "Name all parts");
-    shell.run(&["import", &tables, &videos], 0);
+    for _ in 0..2 {
+        shell.run(&["import", &tables, &videos], 0);
+        std::fs::remove_dir_all(shell.path("state")).unwrap();
+    }
+    assert_eq!(shell.collections().await.len(), 2);
     assert_eq!(texts(&shell.videos().await, "visibility"), ["private"; 5]);
     let expected = json!({"description": "First line.\nSecond, \"quoted\"", "tags": ["cells, 1"]});
     assert_fields(&shell.video("What's a cell? 1/2").await, &expected);

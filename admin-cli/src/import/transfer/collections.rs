@@ -127,11 +127,18 @@ impl Transfer<'_> {
             return self.target(collection).await.map(Some);
         }
         let words = playlist.title.split_whitespace();
-        let mut query =
-            CollectionQuery { mine: true, all: self.user.is_none(), limit: Some(100), ..CollectionQuery::default() };
+        let mut query = CollectionQuery {
+            mine: self.user.is_some(),
+            all: self.user.is_none(),
+            limit: Some(100),
+            ..CollectionQuery::default()
+        };
         loop {
             let page = self.patiently(async || client.collections(&query).await).await?;
             for collection in page.items.into_iter().filter(|found| found.title.split_whitespace().eq(words.clone())) {
+                if !self.is_own(collection.can_own, collection.owner.as_deref()) {
+                    continue;
+                }
                 let target = self.target(collection).await?;
                 let present: Vec<VideoId> =
                     entries.iter().map(|entry| entry.id).filter(|id| target.members.contains(id)).collect();

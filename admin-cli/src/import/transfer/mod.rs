@@ -4,10 +4,10 @@ mod collections;
 mod history;
 mod videos;
 
-use std::time::Duration;
+use std::{collections::HashSet, time::Duration};
 
 use indicatif::ProgressBar;
-use triton_api::{ProblemType, client::ClientError, rest::account::User};
+use triton_api::{ProblemType, VideoId, client::ClientError, rest::account::User};
 
 use self::history::History;
 use super::{
@@ -24,15 +24,18 @@ struct Transfer<'a> {
     /// `None` without accounts, and with the cluster secret.
     user: Option<User>,
     history: History,
+    /// The deleted videos, as soon as they are needed.
+    trash: Option<HashSet<VideoId>>,
     report: &'a mut Report,
     bar: ProgressBar,
 }
 
 pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> Result<(), Failure> {
-    let user = session.client.session().await?.user;
+    let caller = session.client.session().await?;
+    let user = caller.user.filter(|_| !caller.open);
     let history = History::open(session, user.as_ref(), report.dry_run);
     let bar = upload_command::bar(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
-    let mut transfer = Transfer { session, user, history, report, bar };
+    let mut transfer = Transfer { session, user, history, trash: None, report, bar };
     let result = transfer.run(plan).await;
     transfer.bar.finish_and_clear();
     result

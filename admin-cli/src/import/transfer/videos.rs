@@ -1,6 +1,7 @@
 //! Uploads the videos that the server does not have yet, and their captions.
 
 use std::{
+    collections::HashSet,
     io::{self, Read},
     sync::{Arc, OnceLock},
 };
@@ -15,11 +16,11 @@ use triton_api::{
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
-        video::{Video, VideoState},
+        video::{Video, VideoQuery, VideoState},
     },
 };
 
-use super::{StepError, Transfer, history::Step, if_found};
+use super::{StepError, Transfer, history::Step};
 use crate::{
     failure::Failure,
     import::{
@@ -100,16 +101,29 @@ impl Transfer<'_> {
         }
     }
 
-    /// Administrators may act as the owner of everything, but an import must not change other people's videos.
+    /// Administrators may act as the owner of everything, but an import must not change other people's work.
     pub(super) fn is_own(&self, can_own: bool, owner: Option<&str>) -> bool {
-        let names = self.user.as_ref().zip(owner);
-        can_own && names.is_none_or(|(user, owner)| owner == user.display_name || owner == user.name)
+        let is_caller = |owner| self.user.as_ref().is_some_and(|user| owner == user.display_name || owner == user.name);
+        can_own && owner.is_none_or(is_caller)
     }
 
-    async fn is_deleted(&self, id: Option<VideoId>) -> Result<bool, StepError> {
+    /// Returns true if the video is in the trash. Only the list of deleted videos shows that.
+    async fn is_deleted(&mut self, id: Option<VideoId>) -> Result<bool, StepError> {
         let Some(id) = id else { return Ok(false) };
-        let video = self.patiently(async || if_found(self.session.client.video(id).await)).await?;
-        Ok(video.is_some_and(|video| video.deleted_at.is_some()))
+        if self.trash.is_none() {
+            let mut query = VideoQuery { all: true, deleted: true, limit: Some(100), ..VideoQuery::default() };
+            let mut trash = HashSet::new();
+            loop {
+                let page = self.patiently(async || self.session.client.videos(&query).await).await?;
+                trash.extend(page.items.iter().map(|video| video.id));
+                query.cursor = page.next_cursor;
+                if query.cursor.is_none() {
+                    break;
+                }
+            }
+            self.trash = Some(trash);
+        }
+        Ok(self.trash.as_ref().is_some_and(|trash| trash.contains(&id)))
     }
 
     async fn upload(&self, planned: &PlannedVideo, start: BlobHash) -> Result<Video, StepError> {
