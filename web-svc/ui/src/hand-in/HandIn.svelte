@@ -86,7 +86,7 @@
     </div>
     {#if session.hasAccount}
       <p>{m.hand_in_as({ name: session.user?.display_name ?? '' })}</p>
-    {:else if !hasEnded}
+    {:else if !hasEnded && (files.length === 0 || submission.at('chosen').length > 0)}
       <label class="field">
         {m.hand_in_name()}
         <input class="input" required pattern=".*\S.*" autocomplete="name" maxlength={NAME_CHARS_MAX} bind:value={submission.from} />

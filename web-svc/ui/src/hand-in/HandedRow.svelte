@@ -54,7 +54,7 @@
     {#if file.stage === 'interrupted' && !submission.hasEnded}
       <button class="button" type="button" onclick={onChooseFile}>{m.upload_choose_again()}</button>
     {:else if file.stage === 'failed' && !submission.hasEnded}
-      <button class="button" type="button" onclick={() => void submission.submit([file])}>{m.shell_try_again()}</button>
+      <button class="button" type="button" onclick={() => void submission.retry(file)}>{m.shell_try_again()}</button>
     {/if}
   </div>
   {#if file.stage !== 'done' && !isChecking}

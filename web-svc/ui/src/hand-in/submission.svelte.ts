@@ -3,6 +3,7 @@
 import { api, bodyOf } from '../api/operations';
 import { explain, type Explanation } from '../api/problem';
 import type { components } from '../api/schema';
+import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 import { listUploads } from '../upload/unfinished-uploads';
@@ -68,6 +69,13 @@ export class Submission {
   async submit(files: HandedFile[]): Promise<void> {
     for (const file of files) file.stage = 'waiting';
     await this.#sendAll();
+  }
+
+  /** A new upload needs the sender's name, which this visit may not have asked for yet. */
+  async retry(file: HandedFile): Promise<void> {
+    file.error = null;
+    if (file.id || this.from.trim() || session.hasAccount) await this.submit([file]);
+    else file.stage = 'chosen';
   }
 
   async remove(file: HandedFile): Promise<void> {

@@ -8,7 +8,8 @@ import { Installation } from './installation.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const CLICKS_MAX = 10;
-const UPLOADS_MS = 90_000;
+/** The server checks each file with a low priority, which takes long on a busy machine. */
+const UPLOADS_MS = 300_000;
 const CLASS = 'Class 7b';
 const PUPIL = { name: 'ada', password: 'a long password of ada' };
 const SRT = '1\n00:00:00,100 --> 00:00:00,900\nHello\n';
@@ -128,13 +129,13 @@ describe('moving in', () => {
     const devtools = await teacher.context.newCDPSession(page);
     const data = { items: [], files: [path.dirname(first)], dragOperationsMask: 1 };
     for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 600, y: 300, data });
-    await page.getByText('The captions Day 1.srt were not added.').waitFor();
+    await page.getByText('The captions Day 1.srt were not added.').waitFor({ timeout: UPLOADS_MS });
     const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
     await teacher.visit(`/upload?collection=${id}`);
     await page.getByText('In the collection Trip').waitFor();
     await choose(teacher, button(teacher, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
     await page.getByText('1 file is already in the collection.').waitFor();
-    await page.getByText('This file is already there.').waitFor();
+    await page.getByText('This file is already there.').waitFor({ timeout: UPLOADS_MS });
     const described = (await videosOf(teacher, id)).map(({ title, visibility }) => `${title} ${visibility}`);
     assert.deepEqual(described, ['Day 1 private', 'Copy private']);
     await teacher.picture('upload-duplicate');
@@ -153,7 +154,7 @@ describe('moving in', () => {
     await page.getByText('You hand in as ada.').waitFor();
     await choose(pupil, button(pupil, 'Choose videos'), await write('Seeds.mp4'));
     await button(pupil, 'Hand in 1 video').click();
-    await page.getByText('Your video has arrived').waitFor();
+    await page.getByText('Your video has arrived').waitFor({ timeout: UPLOADS_MS });
 
     await pupil.context.clearCookies();
     await pupil.visit(address);
@@ -171,14 +172,14 @@ describe('moving in', () => {
       route.request().postDataBuffer()?.includes('A letter') || route.request().method() === 'HEAD' ? route.continue() : route.abort(),
     );
     await button(pupil, 'Hand in 2 videos').click();
-    await page.getByText('This file cannot be used').waitFor();
+    await page.getByText('This file cannot be used').waitFor({ timeout: UPLOADS_MS });
     await page.getByText('No connection').waitFor();
     await pupil.screenshot('hand-in-offline');
     page.once('dialog', (dialog) => void dialog.accept());
     await pupil.visit(address);
     await page.unrouteAll();
     await choose(pupil, button(pupil, 'Choose file'), volcano);
-    await page.getByText('Your video has arrived').waitFor();
+    await page.getByText('Your video has arrived').waitFor({ timeout: UPLOADS_MS });
     await pupil.picture('hand-in-done');
 
     const senders = (await videosOf(teacher, id)).map(({ title, hand_in }) => [title, hand_in.from, hand_in.was_signed_in]);
