@@ -73,7 +73,7 @@ impl PlannedVideo {
         let start = chapters.first().filter(|(start_ms, _)| *start_ms >= 500).map(|_| format!("0:00 {}", self.title));
         let lines = chapters.iter().map(|(start_ms, title)| format!("{} {title}", clock(*start_ms)));
         let lines: Vec<String> = start.into_iter().chain(lines).collect();
-        self.description = format!("{}\n\n{}", self.description, lines.join("\n")).trim().to_owned();
+        format!("{}\n\n{}", self.description, lines.join("\n")).trim().clone_into(&mut self.description);
     }
 
     /// Shortens everything that the server would refuse.

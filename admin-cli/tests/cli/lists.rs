@@ -140,6 +140,8 @@ async fn job_list_shows_why_a_job_waits() {
 async fn activity_shows_who_changed_what() {
     let server = Server::start().await;
     let activity = Activity {
+        collection_id: None,
+        event: None,
         id: "1".to_owned(),
         at: "2026-11-23T02:30:00Z".parse().unwrap(),
         kind: ActivityKind::AudienceChanged,

@@ -25,7 +25,7 @@ pub(super) fn read(pool: &mut Pool, plan: &mut Plan, defaults: &Defaults, remark
             Ok(membership) => downloaded.push((plan.add(video), membership)),
             // A later run would not add the details to the video.
             Err(error) => {
-                remarks.error(info, format!("Cannot read it: {error}. Repair or remove it to import its video."))
+                remarks.error(info, format!("Cannot read it: {error}. Repair or remove it to import its video."));
             }
         }
     }
