@@ -10,6 +10,7 @@ from hashlib import sha256
 from pathlib import Path
 
 import collection_cases
+import people_cases
 import requests
 import schemathesis
 from cases import FACTS, Api, is_valid, with_whole_numbers
@@ -41,6 +42,7 @@ times = strategies.integers(1, 80).map(lambda days: (datetime.now(UTC) + timedel
 schemathesis.openapi.format("date-time", times)
 schemathesis.openapi.media_type("application/offset+octet-stream", strategies.binary())
 schemathesis.openapi.media_type("application/x-ndjson", strategies.binary())
+schemathesis.openapi.media_type("text/csv", strategies.binary())
 for picture in ("image/jpeg", "image/png", "image/webp"):
     schemathesis.openapi.media_type(picture, strategies.binary())
 
@@ -49,7 +51,8 @@ for picture in ("image/jpeg", "image/png", "image/webp"):
 def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
-        known = collection_cases.existing(operation, case.operation.path, VIDEO) or existing(operation)
+        known = collection_cases.existing(operation, case.operation.path, VIDEO)
+        known = known or people_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
         complete(operation, case, kwargs)
@@ -119,6 +122,7 @@ def complete(operation: str, case, kwargs: dict):
         if operation in ("createUser", "editUser", "createInvitation", "acceptInvitation"):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
+    people_cases.complete(operation, case, kwargs)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)
     if "if-match" in case.headers:

@@ -40,6 +40,7 @@ pub(super) struct PlannedVideo {
     pub(super) recorded_at: Option<Timestamp>,
     pub(super) tags: Vec<String>,
     pub(super) captions: Vec<PlannedCaption>,
+    pub(super) downloads_off: bool,
 }
 
 impl PlannedVideo {
@@ -53,6 +54,7 @@ impl PlannedVideo {
             recorded_at: None,
             tags: Vec::new(),
             captions: Vec::new(),
+            downloads_off: false,
         }
     }
 

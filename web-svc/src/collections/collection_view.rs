@@ -57,6 +57,8 @@ impl Visit<'_> {
             owner: people::owner_name(app, caller, &collection.access).await?,
             shared_with,
             editors,
+            has_links: may(Action::Manage)
+                .then(|| collection.links.iter().any(|link| link.is_live(jiff::Timestamp::now()))),
             can_manage: may(Action::Manage),
             can_own: may(Action::Own),
             pinned: pinned.contains(&collection.id),

@@ -51,8 +51,6 @@ pub(super) async fn list(
         _ if query.mine => {
             ListViewer::Owner(caller.viewer_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?)
         }
-        // Only people who can restore a video may know that it was deleted.
-        ListViewer::Person { id, is_admin: false, .. } if query.deleted => ListViewer::Owner(id),
         ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
         viewer => viewer,
     };

@@ -43,7 +43,9 @@ pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Resul
 
 /// Returns true for the notes and previews that systems keep beside files.
 pub(super) fn is_hidden(name: &str) -> bool {
-    let is_dot_file = name.starts_with('.') && !name.starts_with("..") && name != ".";
+    // Titles can begin with a dot, too, as in `.NET for beginners`.
+    let is_title = name.contains(' ') && !["._", ".trashed-", ".pending-"].iter().any(|start| name.starts_with(start));
+    let is_dot_file = name.starts_with('.') && !name.starts_with("..") && name != "." && !is_title;
     is_dot_file || ["__MACOSX", "@eaDir", "Thumbs.db", "desktop.ini"].contains(&name)
 }
 

@@ -60,6 +60,7 @@ impl Export<'_> {
                 .iter()
                 .find_map(|field| time_of(&text_of(&entry[field]))),
             tags: items_of(&entry["tags"]).map(text_of).collect(),
+            downloads_off: entry["downloadEnabled"] == false,
             ..PlannedVideo::of(file)
         };
         video.set_title(&title);

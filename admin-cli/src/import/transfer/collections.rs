@@ -136,13 +136,17 @@ impl Transfer<'_> {
         loop {
             let page = self.patiently(async || client.collections(&query).await).await?;
             for collection in page.items.into_iter().filter(|found| found.title.split_whitespace().eq(words.clone())) {
-                if !self.is_own(collection.can_own, collection.owner.as_deref()) {
+                let is_taken = self.report.collections.iter().any(|done| done.id == Some(collection.id));
+                if is_taken || !self.is_own(collection.can_own, collection.owner.as_deref()) {
                     continue;
                 }
                 let target = self.target(collection).await?;
                 let present: Vec<VideoId> =
                     entries.iter().map(|entry| entry.id).filter(|id| target.members.contains(id)).collect();
-                if !present.is_empty() || (target.members.is_empty() && !target.is_shared) {
+                // Another playlist of the same title may be more public. It must not show the videos of this one.
+                let is_safe = [Visibility::Private, playlist.visibility].contains(&target.collection.visibility)
+                    || (!entries.is_empty() && present.len() == entries.len());
+                if is_safe && (!present.is_empty() || (target.members.is_empty() && !target.is_shared)) {
                     self.history.add(Step::Collection(&playlist.key), target.collection.id)?;
                     self.history.add_places(&playlist.key, target.collection.id, &present)?;
                     return Ok(Some(target));

@@ -16,7 +16,7 @@ use triton_api::{
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
-        video::{Video, VideoQuery, VideoState},
+        video::{Video, VideoPatch, VideoQuery, VideoState, Visibility},
     },
 };
 
@@ -57,7 +57,16 @@ impl Transfer<'_> {
                 .remarks
                 .error(&planned.file, format!("It is uploaded, but its processing has failed. {reason}"));
         } else if video.can_manage && !self.report.dry_run {
+            let is_wider = planned.visibility != Visibility::Public
+                && ![Visibility::Private, planned.visibility].contains(&video.visibility);
             for caption in &planned.captions {
+                if is_wider && video.captions.iter().all(|own| own.language != caption.language) {
+                    self.report.remarks.note(
+                        &caption.file,
+                        "Its video is already there with a wider audience. Add the captions yourself.",
+                    );
+                    continue;
+                }
                 let result = self.add_captions(video, caption).await;
                 self.unless_refused(&caption.file, result)?;
             }
@@ -79,6 +88,17 @@ impl Transfer<'_> {
             None if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
             None => (Outcome::New, self.upload(planned, start).await?),
         };
+        if earlier != Some(video.id) {
+            if outcome == Outcome::Present && !video.title.split_whitespace().eq(planned.title.split_whitespace()) {
+                self.report
+                    .remarks
+                    .note(file, "You already have this file as a video, which keeps its title and details.");
+            }
+            if planned.downloads_off && !self.report.dry_run {
+                let patch = VideoPatch { allow_download: Some(false), ..VideoPatch::default() };
+                self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
+            }
+        }
         self.history.add(step, video.id)?;
         Ok(Some(Arrival { outcome, video: Some(video) }))
     }

@@ -10,7 +10,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::PositionRecord,
+    records::{EntriesRecord, PositionRecord},
     store::{StoreError, Stored},
 };
 
@@ -152,9 +152,14 @@ fn name_taken(name: &str) -> ApiError {
     conflict(format!("The user name {name} is taken. Choose another one."))
 }
 
-/// Gives the watch positions from the time before accounts to the first administrator. They are the same person.
+/// Gives the watch positions, the saved videos and the pins from the time before accounts to the first administrator. They
+/// are the same person.
 async fn take_over_history(accounts: &Accounts, id: UserId) {
     let moved = async {
+        if let Some(saved) = accounts.store().get::<EntriesRecord>(&RecordKey::saved(UserId::LOCAL)).await? {
+            let change = Change::new().delete(RecordKey::saved(UserId::LOCAL), Expect::Anything);
+            accounts.journal().commit(change.put(RecordKey::saved(id), Expect::Anything, &saved.value)?).await?;
+        }
         let prefix = RecordKey::positions_prefix(UserId::LOCAL);
         loop {
             let positions = accounts.store().list::<PositionRecord>(&prefix, POSITIONS_PER_CHANGE).await?;

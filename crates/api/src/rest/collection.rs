@@ -79,6 +79,9 @@ pub struct Collection {
     /// The people and groups who may manage the collection and its videos. Null if the caller may not.
     #[schema(required)]
     pub editors: Option<SharedWith>,
+    /// True if it has a guest link that works. Null if the caller may not manage it.
+    #[schema(required)]
+    pub has_links: Option<bool>,
     /// True if the caller may change and share the collection, and manage the videos whose home it is.
     pub can_manage: bool,
     /// True if the caller may change the editors and the owner, and delete the collection.

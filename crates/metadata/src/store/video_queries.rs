@@ -67,7 +67,12 @@ impl VideoListing {
     fn select(&self, source: &str) -> Option<QueryBuilder<Sqlite>> {
         let mut query = QueryBuilder::new(format!("SELECT {source}"));
         query.push(if self.deleted { " WHERE v.state = " } else { " WHERE v.state <> " }).push_bind(DELETED);
-        self.viewer.restrict(&mut query, Candidates::Many);
+        if self.deleted {
+            // Only people who can restore a video may know that it was deleted.
+            self.viewer.restrict_to_managed(&mut query);
+        } else {
+            self.viewer.restrict(&mut query, Candidates::Many);
+        }
         if let Some(time) = self.before {
             query.push(" AND v.created_ms < ").push_bind(time.as_millisecond());
         }

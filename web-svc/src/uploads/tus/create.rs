@@ -77,7 +77,9 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     // Held until the commit. So the limits can be exceeded only by uploads that are created at the same time.
     let _permit = app.uploads.creations.acquire().await;
     let client = digest(new.uploader.client);
-    check_unfinished_limits(app, &client, owner).await?;
+    // Hand-ins count for the owner, who must still be able to upload.
+    let own_max = if new.hand_in.is_some() { UNFINISHED_OWN_MAX / 2 } else { UNFINISHED_OWN_MAX };
+    check_unfinished_limits(app, &client, owner, own_max).await?;
     let (id, now) = (VideoId::generate(), Timestamp::now());
     let record = UploadRecord {
         v: 1,
@@ -143,10 +145,10 @@ async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Chan
     .await
 }
 
-async fn check_unfinished_limits(app: &App, client: &str, owner: Option<UserId>) -> Result<(), TusError> {
+async fn check_unfinished_limits(app: &App, client: &str, owner: Option<UserId>, max: u64) -> Result<(), TusError> {
     let unfinished = app.store.unfinished_uploads(client, owner).await?;
-    if unfinished.own >= UNFINISHED_OWN_MAX {
-        return Err(TusError::ManyUnfinished { max: UNFINISHED_OWN_MAX });
+    if unfinished.own >= max {
+        return Err(TusError::ManyUnfinished { max });
     }
     if unfinished.all >= UNFINISHED_MAX { Err(TusError::Full) } else { Ok(()) }
 }

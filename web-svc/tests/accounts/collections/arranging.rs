@@ -26,6 +26,8 @@ async fn videos_come_in_the_order_of_the_collection() {
     pupil.send(Method::POST, &videos, json!({"ids": [two]}), 403).await;
 
     assert_eq!(editor.status(Method::DELETE, &format!("{VIDEOS}/{two}")).await, 204);
+    let trash = format!("{VIDEOS}?deleted=true");
+    assert!(titles(&editor.json(&trash).await) == ["L2"] && titles(&pupil.json(&trash).await).is_empty());
     editor.send(Method::POST, &videos, json!({"ids": [ten]}), 200).await;
     editor.send(Method::POST, &format!("{VIDEOS}/{two}/restore"), Value::Null, 200).await;
     assert_eq!(order().await, "S L2 A B L1 L10", "a restored video has its place");

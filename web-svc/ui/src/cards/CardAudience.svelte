@@ -8,7 +8,7 @@
   import { whoCanOpen } from '../sharing/share-video';
 
   interface Props {
-    shared: Shared;
+    shared: Shared & { has_links?: boolean | null };
     /** True on the page of the video's home, which already says who can watch. */
     isAtHome?: boolean;
   }
@@ -22,7 +22,7 @@
     if (isAtHome || isListed(shared)) return null;
     if (widestVisibility(shared) === 'unlisted') return { icon: Link, text: '' };
     const names = chosenNames(shared);
-    const guests = shared.home?.has_links ? [m.sharing_links()] : [];
+    const guests = shared.has_links || shared.home?.has_links ? [m.sharing_links()] : [];
     return { icon: Lock, text: names ? formatList([...names, ...guests]) || m.home_not_shared() : '' };
   });
 </script>

@@ -91,6 +91,15 @@ impl ListViewer {
         }
     }
 
+    /// Like [`Self::restrict`], but a person gets only the videos that they own, or whose home they edit.
+    pub(in crate::store) fn restrict_to_managed(&self, query: &mut QueryBuilder<Sqlite>) {
+        let Self::Person { id, can_edit, .. } = self else { return self.restrict(query, Candidates::Few) };
+        query.push(" AND (");
+        Condition { query, candidates: Candidates::Few, principals: self.principals() }
+            .is_in_charge(*id, *can_edit)
+            .push(")");
+    }
+
     /// All names that stand for the person in the tables of shares, as a JSON array.
     pub(super) fn principals(&self) -> String {
         match self {
