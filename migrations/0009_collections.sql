@@ -8,6 +8,8 @@ DELETE FROM videos;
 ALTER TABLE videos ADD COLUMN collection TEXT;
 -- The time of the recording, or else of the upload.
 ALTER TABLE videos ADD COLUMN recorded_ms INTEGER NOT NULL DEFAULT 0;
+-- The sort key of the title in the default order (`crates/metadata/src/store/title_order.rs`).
+ALTER TABLE videos ADD COLUMN title_order BLOB;
 -- Null until the video plays.
 ALTER TABLE videos ADD COLUMN duration_ms INTEGER;
 -- The time from which the audience finds the video. It is far in the future while the video is being uploaded, has failed
@@ -20,6 +22,7 @@ ALTER TABLE videos ADD COLUMN hand_in_link TEXT;
 
 CREATE INDEX videos_by_collection ON videos (collection) WHERE collection IS NOT NULL;
 CREATE INDEX videos_by_recording ON videos (recorded_ms, id);
+CREATE INDEX videos_by_title ON videos (title_order, id);
 CREATE INDEX videos_by_size ON videos (original_bytes, id);
 CREATE INDEX videos_with_links ON videos (collection) WHERE has_links;
 CREATE INDEX videos_by_hand_in ON videos (hand_in_link) WHERE hand_in_link IS NOT NULL;

@@ -114,7 +114,10 @@ const LIBRARY: Topic = Topic {
             "MiB",
         ),
     ],
-    remarks: &[],
+    remarks: &[
+        "An index has the order of titles for English, German and a few other languages. For the rest, each request \
+                sorts all titles that the person finds, which takes longer than the goal at this size.",
+    ],
 };
 
 const SERVING: Topic = Topic {

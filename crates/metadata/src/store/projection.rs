@@ -6,7 +6,7 @@ use triton_api::{
     rest::{job::JobState, video::VideoState},
 };
 
-use super::{During, StoreError, library::audience_rows, search_words};
+use super::{During, StoreError, library::audience_rows, search_words, title_order};
 use crate::{
     journal::RecordKey,
     records::{AvailableCaption, CollectionRecord, JobRecord, VideoRecord},
@@ -136,11 +136,12 @@ pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result
 async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoRecord) -> Result<(), StoreError> {
     let row = sqlx::query(
         "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes,
-             collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17)
+             collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link,
+             title_order)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18)
          ON CONFLICT (id) DO UPDATE SET state = ?3, visibility = ?4, title_key = ?5, generation = ?7, owner = ?8,
              original_bytes = ?9, collection = ?10, recorded_ms = ?11, duration_ms = ?12, listed_from_ms = ?13,
-             has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17
+             has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17, title_order = ?18
          RETURNING row_id",
     )
     .bind(video.id.to_string())
@@ -160,6 +161,7 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     .bind(video.downloads_off)
     .bind(video.is_unreleased())
     .bind(video.hand_in.as_ref().map(|hand_in| hand_in.link.to_string()))
+    .bind(title_order::key(&video.title))
     .fetch_one(&mut **transaction)
     .await
     .during("listing a video")?;

@@ -1,6 +1,7 @@
 //! Sorts titles as people expect: numbers by their value, and letters by the alphabet of a language.
 //!
-//! The order depends on the reader: `Ä` follows `A` in German, but `Z` in Swedish. So no index can store it.
+//! The order depends on the reader: `Ä` follows `A` in German, but `Z` in Swedish. An index stores the
+//! default order. For other languages, each request sorts all listed titles.
 
 use std::cmp::Ordering;
 
@@ -13,6 +14,21 @@ use icu_locale_core::LanguageIdentifier;
 use triton_api::Language;
 
 use super::VideoPosition;
+
+/// Languages that sort like the default order.
+const DEFAULT_LANGUAGES: [&str; 5] = ["de", "en", "it", "nl", "pt"];
+
+/// Returns true if the reader's order is that of [`key`].
+pub(super) fn is_default(language: Option<&Language>) -> bool {
+    language.and_then(|language| language.as_str().split('-').next()).is_none_or(|tag| DEFAULT_LANGUAGES.contains(&tag))
+}
+
+/// Bytes that sort like the title does in the default order.
+pub(super) fn key(title: &str) -> Vec<u8> {
+    let mut key = Vec::new();
+    let Ok(()) = collator(None).write_sort_key_to(title, &mut key);
+    key
+}
 
 /// The first `limit` positions after `after`, in order. Their keys are titles.
 pub(super) fn page(
@@ -75,6 +91,12 @@ mod tests {
         }
     }
 
+    #[test]
+    fn stored_keys_keep_their_form() {
+        let reason = "ICU has new keys: add a migration that empties `videos`, so that all are derived again";
+        assert_eq!(key("Az 10 я語"), [43, 93, 4, 16, 12, 4, 98, 244, 255, 250, 124, 50, 1, 11], "{reason}");
+    }
+
     #[tokio::test]
     async fn pages_contain_every_listed_video_once() {
         let dir = tempfile::tempdir().unwrap();
@@ -87,17 +109,21 @@ mod tests {
                 "original": {"len_bytes": 1, "file_name": "f"}});
             journal.commit(Change::new().put(RecordKey::video(id), Expect::Absent, &video).unwrap()).await.unwrap();
         }
-        let language = Some("sv".parse().unwrap());
-        let mut listing = VideoListing { sort: VideoSort::Title, limit: 2, language, ..VideoListing::default() };
-        let mut titles = Vec::new();
-        for _ in 0..3 {
-            for (video, position) in store.videos(&listing).await.unwrap() {
-                titles.push(video.title);
-                // The cursors of earlier releases contain the title in lower case.
-                listing.after = Some(VideoPosition { key: position.key.to_lowercase(), ..position });
+        for (language, expected) in
+            [("sv", "Del 1|Del 2|Del 2|Del 10|Zon|Ära"), ("de-AT", "Ära|Del 1|Del 2|Del 2|Del 10|Zon")]
+        {
+            let language = Some(language.parse().unwrap());
+            let mut listing = VideoListing { sort: VideoSort::Title, limit: 2, language, ..VideoListing::default() };
+            let mut titles = Vec::new();
+            for _ in 0..3 {
+                for (video, position) in store.videos(&listing).await.unwrap() {
+                    titles.push(video.title);
+                    // The cursors of earlier releases contain the title in lower case.
+                    listing.after = Some(VideoPosition { key: position.key.to_lowercase(), ..position });
+                }
             }
+            assert_eq!(titles.join("|"), expected);
+            assert!(store.videos(&listing).await.unwrap().is_empty());
         }
-        assert_eq!(titles, ["Del 1", "Del 2", "Del 2", "Del 10", "Zon", "Ära"]);
-        assert!(store.videos(&listing).await.unwrap().is_empty());
     }
 }

@@ -170,15 +170,21 @@ impl Store {
             VideoSort::Recorded => ("v.recorded_ms", "DESC", "<"),
             VideoSort::RecordedOldest => ("v.recorded_ms", "ASC", ">"),
             VideoSort::Largest => ("v.original_bytes", "DESC", "<"),
+            VideoSort::Title if title_order::is_default(listing.language.as_ref()) => ("v.title_order", "ASC", ">"),
             VideoSort::Title => return self.videos_by_title(listing).await,
         };
+        let is_by_title = listing.sort == VideoSort::Title;
         // The inner query finds the page, so that only its records are read.
         let source =
             format!("r.key, r.revision, r.value, place, id FROM (SELECT {column} AS place, v.id FROM videos v");
         let Some(mut query) = listing.select(&source) else { return Ok(Vec::new()) };
         if let Some(after) = &listing.after {
             query.push(format_args!(" AND ({column}, v.id) {comparison} ("));
-            query.push_bind(after.key.parse::<i64>().unwrap_or_default());
+            if is_by_title {
+                query.push_bind(title_order::key(&after.key));
+            } else {
+                query.push_bind(after.key.parse::<i64>().unwrap_or_default());
+            }
             query.push(", ").push_bind(after.id.clone()).push(")");
         }
         query.push(format_args!(" ORDER BY {column} {direction}, v.id {direction} LIMIT "));
@@ -187,7 +193,8 @@ impl Store {
         let rows = query.build().fetch_all(&self.readers).await.during("listing videos")?;
         let entry = |row: &SqliteRow| {
             let (_, video) = decode_row::<VideoRecord>(row)?;
-            Some((video.value, VideoPosition { key: row.get::<i64, _>(3).to_string(), id: row.get(4) }))
+            let key = if is_by_title { video.value.title.clone() } else { row.get::<i64, _>(3).to_string() };
+            Some((video.value, VideoPosition { key, id: row.get(4) }))
         };
         Ok(rows.iter().filter_map(entry).collect())
     }
