@@ -95,7 +95,8 @@ const LIBRARY: Topic = Topic {
     method: "The installation has 100,000 videos without captions. 80,000 are private and at home in 2,000 collections, \
              15,000 are shared with a group, and 5,000 are public. Each collection and each share names one of 1,000 \
              groups. A creator in 200 of them finds a quarter of the videos, and sends 300 requests of each kind, one \
-             after the other. The ZIP file has two originals of 5 GB, and Python's `zipfile` verifies it.",
+             after the other. The ZIP file has two originals of 5 GB, and Python's `zipfile` verifies it. \
+             The cache of the embedded storage node is off for it; by default, any reads fill that with 64 MiB.",
     bound_heading: "Goal",
     goals: &[
         figure("library-list", "p99 of the slowest list: newest, by recording, by tag, own videos", AtMost(50.0), "ms"),

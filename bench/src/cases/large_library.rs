@@ -159,7 +159,8 @@ pub(super) fn zip(bench: &Bench) -> anyhow::Result<Outcome> {
     file.write_all(&[&1_u32.to_be_bytes()[..], b"free", &rest_bytes.to_be_bytes()].concat())?;
     file.set_len(ORIGINAL_BYTES)?;
     let growth_bytes = bench.runtime.block_on(async {
-        let mut web = WebService::start(NO_ENCODING).await;
+        // The embedded node fills its cache from any read. That has a limit of its own.
+        let mut web = WebService::start(&[NO_ENCODING, &["--node-cache-bytes", "0"]].concat()).await;
         let ids = [web.upload(&original).await.id, web.upload(&original).await.id];
         // The peak of the uploads must not count.
         web.process.kill();

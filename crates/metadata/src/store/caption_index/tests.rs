@@ -349,12 +349,16 @@ async fn damage_in_the_store_does_not_delete_the_index() {
     let id = VideoId::generate();
     library.put(id, "a title", &["en"], json!({})).await;
     library.index_all(&["Replicas"]).await;
+    let pages = sqlx::query_scalar("SELECT rootpage FROM sqlite_schema WHERE tbl_name = 'captions'");
+    let pages: Vec<u32> = pages.fetch_all(&library.store.readers).await.unwrap();
     library.index.close().await;
     library.store.close().await;
     let path = dir.path().join("catalog.db");
     let intact = std::fs::read(&path).unwrap();
     let mut damaged = intact.clone();
-    damaged[4096..].fill(0xaa);
+    for page in pages {
+        damaged.chunks_mut(4096).nth(page as usize - 1).unwrap().fill(0xaa);
+    }
     for (content, is_damaged) in [(damaged, true), (intact, false)] {
         std::fs::write(&path, content).unwrap();
         library.index = CaptionIndex::new(&dir.path().join("captions.db"), &library.store);
