@@ -76,10 +76,6 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": VIDEO, "language": "en", "file": "en.vtt"}
         case "deleteVideo":
             return {"id": upload()}
-        case "retryFailedVideos":
-            # Otherwise, no failed video would be left for `retryVideo`.
-            api.send("DELETE", f"/api/v1/videos/{FACTS['failed_video']}")
-            return {}
         case "retryVideo":
             api.send("POST", f"/api/v1/videos/{FACTS['failed_video']}/restore")
             return {"id": FACTS["failed_video"]}
@@ -110,6 +106,7 @@ def existing(operation: str) -> dict[str, str]:
 
 
 def share_link() -> dict:
+    api.send("PATCH", VIDEO_PATH, json={"available_from": None})
     for link in api.get(f"{VIDEO_PATH}/links")["items"][50:]:
         api.send("DELETE", f"{VIDEO_PATH}/links/{link['id']}")
     return api.post(f"{VIDEO_PATH}/links", json={})
@@ -159,6 +156,9 @@ def complete(operation: str, case, kwargs: dict):
             case.body["name"] = f"guest {time.monotonic_ns()}"
         case "showInvitation" if "name" in case.query:
             use_plain_names(case.query)
+        case "retryFailedVideos":
+            # Otherwise, no failed video would be left for `retryVideo`.
+            api.send("DELETE", f"/api/v1/videos/{FACTS['failed_video']}")
         case "oembed":
             case.query["url"] = f"{FACTS['web']}/v/{FACTS['video']}"
         case "backUpBlob":

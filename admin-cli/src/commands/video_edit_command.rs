@@ -117,7 +117,9 @@ pub(crate) async fn run(session: &Session, command: EditCommand) -> Result<(), F
             make_private(session, &mut changed).await?;
             session.output.note(&format!("Made {count} private, so that the collection decides."));
         } else {
-            session.output.note(&format!("{finding} To change that, repeat the command with --make-private."));
+            session.output.note(&format!(
+                "Moved. {finding} To let the collection decide, repeat the command with --make-private."
+            ));
         }
     }
     session.output.show(&changed, |changed| match changed.items.as_slice() {

@@ -28,6 +28,8 @@ const LIMIT_MAX: u32 = 100;
 /// unlisted and private videos that you own or edit, or everybody's if you are an administrator. Uploads in progress, and
 /// videos that have failed or are withheld, are listed only for the people who manage them.
 ///
+/// With both `mine=true` and `all=true`, administrators also get the videos from the time before accounts.
+///
 /// `sort=title` compares numbers by their value, and letters by the alphabet of the first language in `Accept-Language`.
 #[utoipa::path(
     get, path = route::VIDEOS, tag = "videos", operation_id = "listVideos", params(VideoQuery),
@@ -48,8 +50,10 @@ pub(super) async fn list(
         return Err(caller.refusal(""));
     }
     let viewer = match list_viewer(&caller, query.all || query.deleted) {
-        _ if query.mine => {
-            ListViewer::Owner(caller.viewer_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?)
+        viewer if query.mine => {
+            let person = caller.viewer_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
+            let has_unowned = query.all && viewer == ListViewer::Administrator;
+            if has_unowned { ListViewer::OwnerOrNobody(person) } else { ListViewer::Owner(person) }
         }
         ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
         viewer => viewer,

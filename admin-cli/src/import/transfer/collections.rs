@@ -8,6 +8,7 @@ use std::collections::HashSet;
 use triton_api::{
     CollectionId, VideoId,
     rest::{
+        account::Role,
         collection::{Collection, CollectionQuery, NewCollection, NewPlaces},
         library::{SELECTION_MAX, SelectionPatch},
         video::{SharedWith, VideoPatch, Visibility},
@@ -127,12 +128,10 @@ impl Transfer<'_> {
             return self.target(collection).await.map(Some);
         }
         let words = playlist.title.split_whitespace();
-        let mut query = CollectionQuery {
-            mine: self.user.is_some(),
-            all: self.user.is_none(),
-            limit: Some(100),
-            ..CollectionQuery::default()
-        };
+        // Collections from the time before accounts have no owner, and belong to the administrators.
+        let is_admin = self.user.as_ref().is_none_or(|user| user.role == Role::Admin);
+        let mut query =
+            CollectionQuery { mine: !is_admin, all: is_admin, limit: Some(100), ..CollectionQuery::default() };
         loop {
             let page = self.patiently(async || client.collections(&query).await).await?;
             for collection in page.items.into_iter().filter(|found| found.title.split_whitespace().eq(words.clone())) {

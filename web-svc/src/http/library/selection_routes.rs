@@ -1,9 +1,9 @@
 //! Edits many videos at once, sums up a person's videos, and finds duplicates.
 
 use axum::{Extension, extract::State};
-use triton_accounts::{Identity, Unaudited};
+use triton_accounts::{Identity, Unaudited, list_viewer};
 use triton_api::{
-    Page, Problem, ProblemType, UserId, VideoId,
+    Page, Problem, ProblemType, VideoId,
     rest::{
         library::{ChangedVideos, FileIdentity, OwnVideos, PART_HASHES_MAX, SelectionPatch, route},
         video::{self, Video},
@@ -55,6 +55,8 @@ pub(super) async fn edit(
 }
 
 /// Get the figures and tags of your videos.
+///
+/// For administrators, they include the videos from the time before accounts.
 #[utoipa::path(
     get, path = route::OWN_VIDEOS, tag = "videos", operation_id = "showOwnVideos",
     responses(
@@ -62,8 +64,15 @@ pub(super) async fn edit(
         (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
     )
 )]
-pub(super) async fn own_videos(State(app): State<App>, Viewer(person): Viewer) -> Result<Json<OwnVideos>, ApiError> {
-    let viewer = if person == UserId::LOCAL { ListViewer::Administrator } else { ListViewer::Owner(person) };
+pub(super) async fn own_videos(
+    State(app): State<App>,
+    caller: Identity,
+    Viewer(person): Viewer,
+) -> Result<Json<OwnVideos>, ApiError> {
+    let viewer = match list_viewer(&caller, true) {
+        ListViewer::Administrator => ListViewer::OwnerOrNobody(person),
+        _ => ListViewer::Owner(person),
+    };
     Ok(Json(app.store.summary(&viewer).await?))
 }
 

@@ -86,6 +86,21 @@ async fn dates_come_from_the_file_and_equal_files_are_noticed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_administrator_keeps_the_library_from_before_accounts() {
+    let (web, dir) = (WebService::start(NO_ENCODING).await, tempfile::tempdir().unwrap());
+    let local = Caller::anonymous(&web.origin);
+    let video = local.upload(&clips::clip(dir.path(), "clip.mp4", 1, "160x90"), "private").await;
+    let saved = collection(&id(&local.json("/api/v1/saved").await), "/videos");
+    local.send(Method::POST, &saved, json!({"ids": [video]}), 200).await;
+    let School { people, web: _web, .. } = School::at(web).await;
+    for (person, count) in [(&people.admin, 1), (&people.owner, 0)] {
+        assert_eq!(titles(&person.json(&format!("{VIDEOS}?mine=true&all=true")).await).len(), count);
+        assert_eq!(person.json("/api/v1/my-videos").await["count"], count);
+        assert_eq!(person.json("/api/v1/saved").await["video_count"], count);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn collections_move_with_an_export() {
     let school = School::start(NO_ENCODING).await;
     let School { people, pupil, course, .. } = &school;

@@ -164,7 +164,6 @@
   }
 
   .title,
-  .about,
   .names {
     overflow: hidden;
     text-overflow: ellipsis;

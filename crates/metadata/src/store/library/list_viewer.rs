@@ -30,6 +30,8 @@ pub enum ListViewer {
     },
     /// A person who asks only for their own videos.
     Owner(UserId),
+    /// An administrator who asks for their own videos, and for those without an owner.
+    OwnerOrNobody(UserId),
     /// An administrator who asks for all videos.
     Administrator,
     /// Exactly these videos. The caller has decided who may see them.
@@ -79,6 +81,9 @@ impl ListViewer {
             }
             Self::Owner(id) => {
                 condition.query.push(" AND v.owner = ").push_bind(id.to_string());
+            }
+            Self::OwnerOrNobody(id) => {
+                condition.query.push(" AND (v.owner IS NULL OR v.owner = ").push_bind(id.to_string()).push(")");
             }
             Self::Administrator => {}
             Self::Chosen(ids) => {
