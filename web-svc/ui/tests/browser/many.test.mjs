@@ -46,7 +46,7 @@ const selection = () => teacher.page.getByRole('group', { name: /selected$/ });
 const tick = (name, modifiers) => teacher.page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).click({ modifiers });
 const groups = async () => (await send('GET', '/groups')).items.map(({ name, members }) => `${name}: ${members}`);
 
-async function visitAsNewcomer(address, viewport) {
+async function visitAsInvited(address, viewport) {
   await pupil.page.goto('about:blank');
   await pupil.context.clearCookies();
   await pupil.page.setViewportSize(viewport);
@@ -70,7 +70,7 @@ test('30 pupils join through one link, and the group gets another name', async (
   await teacher.picture('people-class');
 
   const join = async (name, viewport) => {
-    await visitAsNewcomer(link, viewport);
+    await visitAsInvited(link, viewport);
     await pupil.page.getByLabel('Your name').fill(name);
     await pupil.page.getByLabel('Password', { exact: true }).fill(ADMIN.password);
     await pupil.page.keyboard.press('Enter');
@@ -86,7 +86,7 @@ test('30 pupils join through one link, and the group gets another name', async (
   await page.reload();
   await page.getByText('29 of 30 have joined').waitFor();
   await join('Ben Roth', WIDTHS.desktop);
-  await visitAsNewcomer(link, WIDTHS.phone);
+  await visitAsInvited(link, WIDTHS.phone);
   await pupil.page.getByRole('heading', { name: 'This invitation has ended' }).waitFor();
 
   await button('Groups').click();
@@ -120,7 +120,7 @@ test('a list is imported after a preview, and a link lets a person choose a pass
   await teacher.picture('people-imported');
   const [, link] = /"'007";"Dörte Groß";"Chor";"(.+)"/.exec(await readFile(await download.path(), 'utf8'));
 
-  await visitAsNewcomer(link, WIDTHS.phone);
+  await visitAsInvited(link, WIDTHS.phone);
   await pupil.page.getByLabel('Password', { exact: true }).fill(ADMIN.password);
   await pupil.picture('password-link');
   await button('Save and sign in', pupil.page).click();
@@ -131,7 +131,7 @@ test('a list is imported after a preview, and a link lets a person choose a pass
   await button('Done').click();
   await button('More: Dörte Groß').click();
   await teacher.page.getByRole('menuitem', { name: 'Password link' }).click();
-  await visitAsNewcomer(await dialog().getByRole('textbox').inputValue(), WIDTHS.desktop);
+  await visitAsInvited(await dialog().getByRole('textbox').inputValue(), WIDTHS.desktop);
   await pupil.page.getByText('This link is for Dörte Groß').waitFor();
 });
 
