@@ -73,7 +73,7 @@ async fn private_video_plays_only_with_the_addresses_of_its_owner() {
         let list = stranger.json("/api/v1/videos?all=true").await;
         assert_eq!(list["items"], json!([]), "{}", stranger.name);
         let page = String::from_utf8(stranger.get(&format!("/v/{id}")).await.1).unwrap();
-        assert!(!page.contains("og:title") && !page.contains("clip"), "{page}");
+        assert!(!page.contains(&id) && !page.contains("clip"), "{page}");
     }
     assert_eq!(owner.json("/api/v1/videos?mine=true").await["items"][0]["id"], json!(id));
     assert_eq!(admin.json("/api/v1/videos?mine=true").await["items"], json!([]));

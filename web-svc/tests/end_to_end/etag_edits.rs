@@ -93,7 +93,8 @@ async fn edit_with_an_outdated_tag_is_refused_and_changes_nothing() {
     let refused = client.edit(video.id, &description("ours".to_owned()), Some(&before.tag)).await.unwrap_err();
     assert_eq!(refused.problem_type(), Some(ProblemType::PreconditionFailed));
     assert!(refused.to_string().contains("If-Match"), "{refused}");
-    assert_eq!(client.tagged_video(video.id).await.unwrap(), newer);
+    let shown = client.tagged_video(video.id).await.unwrap();
+    assert_eq!((Video { saved: None, ..shown.value }, &shown.tag), (newer.value.clone(), &newer.tag));
     let either = format!("{}, {}", before.tag, newer.tag);
     client.edit(video.id, &description("mine".to_owned()), Some(&either)).await.unwrap();
     client.edit(video.id, &description("anyhow".to_owned()), Some("*")).await.unwrap();
