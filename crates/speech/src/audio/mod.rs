@@ -1,0 +1,85 @@
+//! The audio that a command gets, and the same audio with its long silences shortened.
+//!
+//! Positions are counted in frames of 20 ms, which is also the resolution of Whisper's times.
+
+mod silence;
+#[cfg(test)]
+pub(crate) mod tests;
+mod windows;
+
+use std::{fs::File, io::Read, ops::Range, path::Path};
+
+use crate::error::{Error, Result};
+
+pub(crate) const MAX_SECONDS: usize = 130;
+/// The number of frames in a second.
+pub(crate) const SECOND: usize = 50;
+pub(crate) const FRAME_MS: usize = 1000 / SECOND;
+pub(crate) const FRAME_SAMPLES: usize = 16_000 / SECOND;
+/// This much silence stays before and after each sound, so that soft ends of words and pauses remain audible.
+const MARGIN: usize = SECOND * 3 / 10;
+
+/// Reads raw 16-bit samples.
+pub(crate) fn read(path: &Path) -> Result<Vec<f32>> {
+    const MAX_BYTES: usize = MAX_SECONDS * SECOND * FRAME_SAMPLES * 2;
+    let mut bytes = Vec::new();
+    let file = File::open(path).map_err(Error::reading(path))?;
+    file.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes).map_err(Error::reading(path))?;
+    let (samples, []) = bytes.as_chunks() else { return Err(Error::BadAudio) };
+    Ok(samples.iter().map(|&sample| f32::from(i16::from_le_bytes(sample)) / 32_768.0).collect())
+}
+
+/// Audio without long silences. Whisper needs time for silence, invents words in it, and skips sentences after it.
+///
+/// Ranges refer to the frames that remain, unless a name says "original".
+pub(crate) struct Audio {
+    original: Vec<f32>,
+    original_levels_db: Vec<f32>,
+    frames: Vec<Frame>,
+}
+
+struct Frame {
+    original_index: usize,
+    is_sound: bool,
+}
+
+impl Audio {
+    pub(crate) fn new(original: Vec<f32>) -> Self {
+        let original_levels_db = silence::levels_db(&original);
+        let sound = silence::find_sound(&original_levels_db);
+        let frames = (0..sound.len())
+            .filter(|&index| silence::around(&sound, index, MARGIN).contains(&true))
+            .map(|index| Frame { original_index: index, is_sound: sound[index] })
+            .collect();
+        Self { original, original_levels_db, frames }
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.frames.len()
+    }
+
+    pub(crate) fn original_len(&self) -> usize {
+        self.original_levels_db.len()
+    }
+
+    pub(crate) fn samples(&self, range: Range<usize>) -> Vec<f32> {
+        let original = self.original.as_chunks::<FRAME_SAMPLES>().0;
+        self.frames[range].iter().flat_map(|frame| original[frame.original_index]).collect()
+    }
+
+    /// The number of frames that are not silent.
+    pub(crate) fn sound_in(&self, range: Range<usize>) -> usize {
+        self.frames[range].iter().filter(|frame| frame.is_sound).count()
+    }
+
+    /// The time of a word in the original audio, without the silence around it. The range must not be empty.
+    pub(crate) fn original_ms(&self, range: Range<usize>) -> Range<usize> {
+        // A word does not span a removed silence, so it belongs to the side that has more of its sound.
+        let sides = self.frames[range].chunk_by(|before, after| before.original_index + 1 == after.original_index);
+        let side = sides.max_by_key(|side| side.iter().filter(|frame| frame.is_sound).count());
+        let side = side.expect("the range is not empty");
+        let first = side.iter().find(|frame| frame.is_sound).unwrap_or(&side[0]);
+        let last = side.iter().rfind(|frame| frame.is_sound).unwrap_or(&side[side.len() - 1]);
+        first.original_index * FRAME_MS..(last.original_index + 1) * FRAME_MS
+    }
+}

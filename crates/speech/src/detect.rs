@@ -1,0 +1,44 @@
+//! Detects the language on speech, and not on the music or noise before it.
+
+use crate::{
+    audio::{Audio, SECOND},
+    error::Result,
+    text::Hearing,
+    transcribe::MIN_SOUND,
+    whisper::{Language, Listener},
+};
+
+/// Whisper tells the language reliably from this much speech.
+const ENOUGH_SPEECH: usize = 8 * SECOND;
+
+/// Returns `None` if nobody speaks before the frame `end`. The audio after it helps to judge speech that starts late.
+pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Result<Option<Language>> {
+    for part in audio.parts(0..end) {
+        if audio.sound_in(part.clone()) < MIN_SOUND {
+            continue;
+        }
+        let mut hearing = model.listen(audio.samples(part.clone()), Language::ENGLISH)?;
+        let (guess, probability) = hearing.likeliest;
+        if hearing.is_surely_speech() && probability > 0.95 && part.len() >= ENOUGH_SPEECH {
+            return Ok(Some(guess));
+        }
+        if guess != Language::ENGLISH && hearing.may_be_speech() {
+            hearing = model.listen(audio.samples(part.clone()), guess)?;
+        }
+        let Some(first_word) = hearing.words().into_iter().next() else { continue };
+        let start = (part.start + first_word.frames.start).min(part.end - 1);
+        let window = audio.windows(start..audio.len()).swap_remove(0);
+        if window.end > part.end {
+            let longer = model.listen(audio.samples(window), guess)?;
+            if certainty(&longer) > certainty(&hearing) {
+                hearing = longer;
+            }
+        }
+        return Ok(Some(hearing.likeliest.0));
+    }
+    Ok(None)
+}
+
+fn certainty(hearing: &Hearing) -> f32 {
+    (1.0 - hearing.no_speech) * hearing.likeliest.1
+}

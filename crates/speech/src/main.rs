@@ -1,0 +1,116 @@
+//! The program that turns speech into timed words. Workers run it in the sandbox, so that a crash costs one job.
+//!
+//! The model arrives as standard input, because the sandbox lets the program open only its working directory.
+
+mod audio;
+mod convert;
+mod detect;
+mod error;
+mod model_file;
+mod processor;
+mod text;
+mod transcribe;
+mod whisper;
+
+use std::{
+    io::{self, Write},
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
+
+use clap::{Args, Parser};
+use serde_json::{Value, json};
+
+use crate::{
+    audio::{Audio, FRAME_MS, SECOND},
+    error::{Error, Result},
+    model_file::ModelFile,
+    whisper::{Language, Whisper},
+};
+
+/// Speech recognition for TritonTube. web-svc runs this program.
+#[derive(Parser)]
+#[command(version, after_help = "Exit codes: 3 if the model is damaged, 4 if the processor lacks instructions.")]
+enum Command {
+    /// Print where the first piece of the audio ends, as JSON.
+    Cut {
+        #[command(flatten)]
+        input: Input,
+        /// The recording ends with this audio.
+        #[arg(long)]
+        last: bool,
+        /// Also print the language, or null if nobody speaks in the piece. Reads the model from standard input.
+        #[arg(long)]
+        detect_language: bool,
+    },
+    /// Print the words of one piece with their times, as JSON. Reads the model from standard input.
+    Transcribe {
+        #[command(flatten)]
+        input: Input,
+        /// Whisper's code for the language, such as "de".
+        #[arg(long)]
+        language: String,
+    },
+    /// Convert a Whisper model from a Hugging Face folder to the file that the other commands read.
+    Convert { folder: PathBuf, out: PathBuf },
+    /// Succeed if this processor can run the program.
+    Check,
+}
+
+#[derive(Args)]
+struct Input {
+    /// A file of raw samples (s16le, mono, 16 kHz), at most 130 s long.
+    audio: PathBuf,
+    /// The number of threads, from 1 to 255. More threads than idle cores make it much slower.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
+    threads: u8,
+}
+
+#[expect(clippy::print_stderr, reason = "the worker reads the reason from standard error")]
+fn main() -> ExitCode {
+    match run(Command::parse()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::from(error.exit_code())
+        }
+    }
+}
+
+fn run(command: Command) -> Result<()> {
+    processor::check()?;
+    match command {
+        Command::Cut { input, last, detect_language } => print(&cut(&input, last, detect_language)?),
+        Command::Transcribe { input, language } => {
+            let language = Language::parse(&language)?;
+            let audio = Audio::new(audio::read(&input.audio)?);
+            let words = transcribe::transcribe(&mut load_model(input.threads)?, &audio, language)?;
+            print(&json!({ "words": words }))
+        }
+        Command::Convert { folder, out } => convert::convert(&folder, &out),
+        Command::Check => Ok(()),
+    }
+}
+
+fn cut(input: &Input, is_last: bool, detect_language: bool) -> Result<Value> {
+    let audio = Audio::new(audio::read(&input.audio)?);
+    if !is_last && audio.original_len() < SECOND {
+        return Err(Error::ShortAudio);
+    }
+    let end = audio.original_piece_end(is_last);
+    let language = if detect_language {
+        let frames = end.map_or(audio.len(), |end| audio.len_before(end));
+        detect::detect(&mut load_model(input.threads)?, &audio, frames)?
+    } else {
+        None
+    };
+    Ok(json!({ "end_ms": end.map(|end| end * FRAME_MS), "language": language.map(Language::code) }))
+}
+
+fn load_model(threads: u8) -> Result<Whisper> {
+    Whisper::load(ModelFile::read(io::stdin().lock())?, threads)
+}
+
+fn print(answer: &Value) -> Result<()> {
+    writeln!(io::stdout(), "{answer}").map_err(Error::writing(Path::new("the answer")))
+}

@@ -1,0 +1,76 @@
+//! Turns the tokens of one window into words, and leaves out everything that nobody has said.
+
+mod remarks;
+mod repetition;
+#[cfg(test)]
+pub(crate) mod tests;
+mod words;
+
+use std::ops::Range;
+
+use crate::whisper::Language;
+
+/// Below this probability of "no speech", the model is sure that somebody speaks.
+const SURELY_SPEECH: f32 = 0.1;
+/// Invented phrases, such as thanks and subtitle credits, have fewer tokens.
+const LONG_TEXT_TOKENS: usize = 30;
+
+/// The model's answer for one window.
+#[derive(Debug, Clone)]
+pub(crate) struct Hearing {
+    pub(crate) tokens: Vec<Token>,
+    /// True if decoding stopped at the limit of tokens.
+    pub(crate) is_cut_off: bool,
+    /// The probability that nobody speaks.
+    pub(crate) no_speech: f32,
+    /// The probability of the language that was asked for.
+    pub(crate) language_probability: f32,
+    pub(crate) likeliest: (Language, f32),
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Token {
+    /// A token can begin or end in the middle of a character.
+    pub(crate) bytes: Vec<u8>,
+    /// The frame at which the token ends. The alignment does not tell where it starts.
+    pub(crate) end: usize,
+    pub(crate) log_probability: f32,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Word {
+    pub(crate) text: String,
+    pub(crate) frames: Range<usize>,
+}
+
+impl Hearing {
+    /// The spoken words, in order and without overlap. Their frames count from the start of the window.
+    pub(crate) fn words(&self) -> Vec<Word> {
+        let tokens = repetition::remove(&self.tokens);
+        if !self.is_believable(&tokens) {
+            return Vec::new();
+        }
+        let mut words = words::assemble(remarks::remove(words::fragments(&tokens)));
+        if self.is_cut_off && tokens.last() == self.tokens.last() {
+            words.pop();
+        }
+        words
+    }
+
+    pub(crate) fn is_surely_speech(&self) -> bool {
+        self.no_speech < SURELY_SPEECH
+    }
+
+    pub(crate) fn may_be_speech(&self) -> bool {
+        self.no_speech < 0.5
+    }
+
+    /// For music and noise, Whisper writes phrases from the ends of subtitle files, often with high confidence.
+    /// But it cannot tell the language of such audio, so a short text needs a clear language.
+    fn is_believable(&self, tokens: &[Token]) -> bool {
+        // This means a mean logarithm above -1, which is Whisper's own limit.
+        let is_confident = tokens.iter().map(|token| token.log_probability + 1.0).sum::<f32>() > 0.0;
+        let has_clear_language = self.may_be_speech() && self.language_probability >= 0.75;
+        self.is_surely_speech() || (is_confident && (has_clear_language || tokens.len() >= LONG_TEXT_TOKENS))
+    }
+}
