@@ -4,13 +4,11 @@
 
 mod audio;
 mod convert;
-mod detect;
 mod error;
 mod model_file;
 mod processor;
+mod recognition;
 mod text;
-mod transcribe;
-mod whisper;
 
 use std::{
     io::{self, Write},
@@ -25,7 +23,7 @@ use crate::{
     audio::{Audio, FRAME_MS, SECOND},
     error::{Error, Result},
     model_file::ModelFile,
-    whisper::{Language, Whisper},
+    recognition::{Language, Whisper},
 };
 
 /// Speech recognition for TritonTube. web-svc runs this program.
@@ -84,7 +82,7 @@ fn run(command: Command) -> Result<()> {
         Command::Transcribe { input, language } => {
             let language = Language::parse(&language)?;
             let audio = Audio::new(audio::read(&input.audio)?);
-            let words = transcribe::transcribe(&mut load_model(input.threads)?, &audio, language)?;
+            let words = recognition::transcribe(&mut load_model(input.threads)?, &audio, language)?;
             print(&json!({ "words": words }))
         }
         Command::Convert { folder, out } => convert::convert(&folder, &out),
@@ -100,7 +98,7 @@ fn cut(input: &Input, is_last: bool, detect_language: bool) -> Result<Value> {
     let end = audio.original_piece_end(is_last);
     let language = if detect_language {
         let frames = end.map_or(audio.len(), |end| audio.len_before(end));
-        detect::detect(&mut load_model(input.threads)?, &audio, frames)?
+        recognition::detect(&mut load_model(input.threads)?, &audio, frames)?
     } else {
         None
     };

@@ -72,11 +72,17 @@ impl Audio {
         self.frames[range].iter().filter(|frame| frame.is_sound).count()
     }
 
+    /// The length of a range without the silence at its end. The range may reach beyond the audio.
+    pub(crate) fn trimmed_len(&self, range: Range<usize>) -> usize {
+        let frames = &self.frames[range.start..range.end.min(self.len())];
+        frames.iter().rposition(|frame| frame.is_sound).map_or(0, |last| last + 1)
+    }
+
     /// The time of a word in the original audio, without the silence around it. The range must not be empty.
     pub(crate) fn original_ms(&self, range: Range<usize>) -> Range<usize> {
-        // A word does not span a removed silence, so it belongs to the side that has more of its sound.
+        // A word does not span a removed silence, and its end is more exact than its start.
         let sides = self.frames[range].chunk_by(|before, after| before.original_index + 1 == after.original_index);
-        let side = sides.max_by_key(|side| side.iter().filter(|frame| frame.is_sound).count());
+        let side = sides.max_by_key(|side| side.iter().any(|frame| frame.is_sound));
         let side = side.expect("the range is not empty");
         let first = side.iter().find(|frame| frame.is_sound).unwrap_or(&side[0]);
         let last = side.iter().rfind(|frame| frame.is_sound).unwrap_or(&side[side.len() - 1]);

@@ -8,17 +8,21 @@ mod words;
 
 use std::ops::Range;
 
-use crate::whisper::Language;
+use crate::{audio::SECOND, recognition::Language};
 
 /// Below this probability of "no speech", the model is sure that somebody speaks.
 const SURELY_SPEECH: f32 = 0.1;
 /// Invented phrases, such as thanks and subtitle credits, have fewer tokens.
 const LONG_TEXT_TOKENS: usize = 30;
+/// In so little audio, the model is less sure of everything.
+const BRIEF: usize = 3 * SECOND;
 
 /// The model's answer for one window.
 #[derive(Debug, Clone)]
 pub(crate) struct Hearing {
     pub(crate) tokens: Vec<Token>,
+    /// The length of the window.
+    pub(crate) frames: usize,
     /// True if decoding stopped at the limit of tokens.
     pub(crate) is_cut_off: bool,
     /// The probability that nobody speaks.
@@ -70,7 +74,11 @@ impl Hearing {
     fn is_believable(&self, tokens: &[Token]) -> bool {
         // This means a mean logarithm above -1, which is Whisper's own limit.
         let is_confident = tokens.iter().map(|token| token.log_probability + 1.0).sum::<f32>() > 0.0;
-        let has_clear_language = self.may_be_speech() && self.language_probability >= 0.75;
-        self.is_surely_speech() || (is_confident && (has_clear_language || tokens.len() >= LONG_TEXT_TOKENS))
+        let speech_in_language = (1.0 - self.no_speech) * self.language_probability;
+        // Speakers quote other languages, and the model confuses related ones.
+        let has_some_language = self.likeliest.1 >= 0.75 || self.language_probability >= 0.2;
+        (is_confident && tokens.len() >= LONG_TEXT_TOKENS)
+            || speech_in_language >= if self.frames <= BRIEF { 0.5 } else { 0.65 }
+            || (self.is_surely_speech() && has_some_language)
     }
 }

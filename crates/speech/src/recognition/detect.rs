@@ -1,11 +1,10 @@
 //! Detects the language on speech, and not on the music or noise before it.
 
+use super::{Language, Listener, MIN_SOUND};
 use crate::{
     audio::{Audio, SECOND},
     error::Result,
     text::Hearing,
-    transcribe::MIN_SOUND,
-    whisper::{Language, Listener},
 };
 
 /// Whisper tells the language reliably from this much speech.

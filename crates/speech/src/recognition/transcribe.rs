@@ -4,25 +4,23 @@ use std::ops::Range;
 
 use serde::Serialize;
 
+use super::{Language, Listener, MIN_SOUND};
 use crate::{
     audio::{Audio, SECOND},
     error::Result,
     text::Word,
-    whisper::{Language, Listener},
 };
 
-/// Less sound than this is a click.
-pub(crate) const MIN_SOUND: usize = SECOND / 10;
 /// Less sound than this between two words is a breath, or an error in their times.
 const MIN_MISSED_SOUND: usize = SECOND;
 /// A piece takes at most three times as long as without retries.
 const RETRIES: u8 = 2;
 
-#[derive(Debug, PartialEq, Eq, Serialize)]
+#[derive(Debug, Serialize)]
 pub(crate) struct TimedWord {
-    text: String,
-    start_ms: usize,
-    end_ms: usize,
+    pub(super) text: String,
+    pub(super) start_ms: usize,
+    pub(super) end_ms: usize,
 }
 
 pub(crate) fn transcribe(model: &mut impl Listener, audio: &Audio, language: Language) -> Result<Vec<TimedWord>> {
@@ -49,7 +47,11 @@ impl<L: Listener> Piece<'_, L> {
         if self.audio.sound_in(range.clone()) < MIN_SOUND {
             return Ok(Vec::new());
         }
-        let hearing = self.model.listen(self.audio.samples(range.clone()), self.language)?;
+        let mut hearing = self.model.listen(self.audio.samples(range.clone()), self.language)?;
+        // The alignment lets a token reach far into the pause after it.
+        for token in &mut hearing.tokens {
+            token.end = self.audio.trimmed_len(range.start..range.start + token.end);
+        }
         let heard = place(hearing.words(), &range);
         let would_repeat = heard.is_empty() && self.audio.parts(range.clone()).len() == 1;
         if retries == 0 || would_repeat {

@@ -5,9 +5,10 @@ use whisper_rs::{
     WhisperState,
 };
 
+use super::{Language, Listener, c_int};
 use crate::{
     audio::{FRAME_SAMPLES, SECOND},
-    error::{Error, Result},
+    error::Result,
     model_file::{Dimensions, ModelFile},
     text::{Hearing, Token},
 };
@@ -18,32 +19,8 @@ const MAX_CONTEXT: usize = 1488;
 /// With less context, or with less silence after the audio, the model often repeats itself.
 const MIN_CONTEXT: usize = 384;
 const SPARE_CONTEXT: usize = 128;
-/// whisper.cpp stops at 220 tokens. Stopping before it does keeps it from treating the window as failed.
-const MAX_TOKENS: usize = 218;
-
-/// One of Whisper's languages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Language(usize);
-
-impl Language {
-    pub(crate) const ENGLISH: Self = Self(0);
-    const CHINESE: Self = Self(1);
-
-    pub(crate) fn parse(code: &str) -> Result<Self> {
-        let mut all = (0..=whisper_rs::get_lang_max_id()).enumerate().map(|(index, _)| Self(index));
-        all.find(|language| language.code() == code).ok_or_else(|| Error::UnknownLanguage(code.into()))
-    }
-
-    pub(crate) fn code(self) -> &'static str {
-        whisper_rs::get_lang_str(c_int(self.0)).expect("the id comes from whisper.cpp")
-    }
-}
-
-/// The model, as far as transcription and language detection need it. Tests replace it with a script.
-pub(crate) trait Listener {
-    /// Decodes at most 29 s of audio.
-    fn listen(&mut self, samples: Vec<f32>, language: Language) -> Result<Hearing>;
-}
+/// Aligning a token takes 0.7 MiB with `base`, so this limit keeps a job below 400 MiB. A retry gets the speech after it.
+const MAX_TOKENS: usize = 160;
 
 pub(crate) struct Whisper {
     context: WhisperContext,
@@ -128,6 +105,7 @@ impl Listener for Whisper {
         Ok(Hearing {
             is_cut_off: tokens.len() > max_tokens,
             tokens,
+            frames,
             no_speech,
             language_probability: languages[language.0],
             likeliest: (Language(likeliest), languages[likeliest]),
@@ -160,10 +138,6 @@ fn softmax(logits: &[f32]) -> Vec<f32> {
     let weights = logits.iter().map(|logit| (logit - highest).exp());
     let sum: f32 = weights.clone().sum();
     weights.map(|weight| weight / sum).collect()
-}
-
-fn c_int(number: usize) -> i32 {
-    number.try_into().expect("the number is small")
 }
 
 fn index(token: i32) -> usize {
