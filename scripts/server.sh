@@ -3,6 +3,8 @@
 
 # The clip has real motion and sound, and is long enough to seek in.
 readonly CLIP_SECONDS=20 CLIP_FPS=30
+# No test may download a speech model. `TRITON_SPEECH_MODEL=$TEST_SPEECH_MODEL start_server` turns automatic captions on.
+export TRITON_SPEECH_MODEL=off
 
 # clip SIZE FILE: makes the clip. Large ones take longer to process.
 clip() {

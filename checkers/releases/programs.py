@@ -49,7 +49,7 @@ class Programs:
         with tempfile.TemporaryFile(dir=self.folder) as log:
             process = subprocess.Popen(
                 [self.bin_dir / program, "--listen", ANY_PORT, *args],
-                env=self.env,
+                env={**self.env, "TRITON_SPEECH_MODEL": "off"},
                 cwd=self.folder,
                 stdin=subprocess.DEVNULL,
                 stdout=log,

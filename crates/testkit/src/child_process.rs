@@ -43,6 +43,12 @@ impl Program {
         Self::at(path, log)
     }
 
+    /// Runs another file instead, such as a copy of the program.
+    #[must_use]
+    pub fn moved_to(self, path: impl Into<PathBuf>) -> Self {
+        Self { path: path.into(), ..self }
+    }
+
     /// Any program, given by its path or by a name in `PATH`.
     pub fn at(path: impl Into<PathBuf>, log: impl Into<PathBuf>) -> Self {
         Self { path: path.into(), args: Vec::new(), env: Vec::new(), log: log.into() }
@@ -99,6 +105,8 @@ impl Program {
             command.env_remove(name);
         }
         command
+            // No test may download a speech model by accident. Arguments of a test take precedence.
+            .env("TRITON_SPEECH_MODEL", "off")
             .args(&self.args)
             .envs(self.env.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())
