@@ -16,6 +16,7 @@ use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
     jobs::GrowingVideos,
+    speech::Speech,
     uploads::Uploads,
     videos::{
         backlog::Beginning,
@@ -47,6 +48,8 @@ pub struct App {
     pub beginning: Beginning,
     /// Runs ffmpeg.
     pub pipeline: Pipeline,
+    /// Provides the program and the model for speech jobs.
+    pub speech: Speech,
     /// Serves originals to ffmpeg.
     pub sources: Sources,
     /// The uploads that this process is receiving.

@@ -10,6 +10,7 @@ mod leader_tasks;
 mod machines;
 pub mod service;
 mod site;
+pub mod speech;
 mod transfer;
 pub mod uploads;
 pub mod videos;

@@ -21,6 +21,8 @@ use triton_http::{
 use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
 
+use crate::speech::ModelChoice;
+
 pub use stores::{ConfigError, Metadata, Storage};
 
 /// The default port of the REST API and the web page.
@@ -102,6 +104,17 @@ pub struct Config {
     /// that support AV1 load smaller files. The service does not start if ffmpeg has no libsvtav1
     #[arg(long, global = true, env = "TRITON_AV1", value_parser = BoolishValueParser::new())]
     pub av1: bool,
+    /// The model for automatic captions. It is downloaded from huggingface.co, or the mirror in `HF_ENDPOINT`, when the
+    /// first video needs it. `auto` takes `small` with 8 processors and 8 GiB of memory, and otherwise `base`. DIR is a
+    /// folder with the files of a model, for sites without internet
+    #[arg(
+        long,
+        global = true,
+        env = "TRITON_SPEECH_MODEL",
+        default_value = "auto",
+        value_name = "auto|tiny|base|small|DIR|off"
+    )]
+    speech_model: ModelChoice,
     /// The sandbox for ffmpeg, which reads files from strangers: `auto` uses all that this machine supports and warns
     /// about the rest, `required` refuses to start if anything is missing, `off` only limits resources
     #[arg(long, global = true, env = "TRITON_SANDBOX", default_value = "auto", value_name = "MODE")]
@@ -278,6 +291,12 @@ impl Config {
         }
     }
 
+    /// The model for automatic captions, unless this process runs no jobs.
+    pub fn speech_model(&self) -> Option<&ModelChoice> {
+        let (slots, _) = self.slots_and_threads();
+        (slots > 0).then_some(&self.speech_model)
+    }
+
     /// The number of concurrent transcode jobs, and the number of threads for each.
     pub fn slots_and_threads(&self) -> (usize, u32) {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
@@ -326,6 +345,7 @@ mod tests {
             ["--replicas", "0"],
             ["--trusted-proxy", "proxy.example"],
             ["--listen", "8080"],
+            ["--speech-model", "bsae"],
             ["--embed-origins", "htps://a.example"],
         ] {
             let error = Config::try_parse_from(["web-svc"].into_iter().chain(bad)).unwrap_err().to_string();

@@ -58,6 +58,7 @@ fn services(app: &App) -> Services {
         has_slots: processes.iter().any(|process| process.slots > 0),
         obstacle: app.journal.obstacle(),
         feature_warnings: app.membership.feature_warnings(),
+        speech: processes.into_iter().filter_map(|process| process.speech).collect(),
     }
 }
 

@@ -11,7 +11,7 @@ use triton_http::private;
 use super::StartError;
 
 /// The prefixes of all names that this service creates in a data directory.
-const OWN_NAMES: [&str; 9] = [
+const OWN_NAMES: [&str; 10] = [
     "captions.db",
     "catalog.db",
     "catalog-copies",
@@ -19,6 +19,7 @@ const OWN_NAMES: [&str; 9] = [
     "replica.db",
     "degraded.json",
     "lock",
+    "models",
     "node",
     "work",
 ];

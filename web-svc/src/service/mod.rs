@@ -48,6 +48,7 @@ use crate::{
     http,
     jobs::{GrowingVideos, Worker},
     leader_tasks,
+    speech::{ModelChoice, Preparer, Speech},
     uploads::{UploadCleaner, Uploads},
     videos::{
         backlog::Beginning, caption_indexer::CaptionIndexer, job_summary::JobSummaries, original_server::Sources,
@@ -150,6 +151,7 @@ async fn build_app(
         job_summaries: JobSummaries::default(),
         beginning: Beginning::default(),
         pipeline: pipeline(config, threads).await?,
+        speech: Speech::default(),
         sources,
         uploads: Uploads::new(config.upload_expiry_hours),
         membership: metadata.membership.clone(),
@@ -201,6 +203,9 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
             uploads.wait_for_tasks().await;
         });
     }
+    if let Some(preparer) = config.speech_model().and_then(|choice| Preparer::new(&app, choice, &config.data_dir)) {
+        tasks.spawn(background::run(preparer, app.shutdown.clone()));
+    }
     let (slots, _) = config.slots_and_threads();
     tasks.spawn(Worker::new(app, slots).run());
 }
@@ -223,6 +228,7 @@ fn description(config: &Config, process: Uuid) -> cluster::Worker {
         features: Feature::ALL.map(|feature| feature.name().to_owned()).into(),
         version: Some(env!("CARGO_PKG_VERSION").to_owned()),
         commit: config.commit.map(str::to_owned),
+        speech: config.speech_model().and_then(ModelChoice::first_status),
     }
 }
 

@@ -13,6 +13,7 @@ use triton_api::rest::{
     layout::NodeState,
     rebalance::RebalancePhase,
     storage::DiskState,
+    transcription::{SpeechState, SpeechStatus},
 };
 
 use super::{
@@ -36,6 +37,7 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
     findings.extend(slowness(storage));
     findings.extend(backup(facts));
     findings.extend(videos(facts));
+    findings.extend(speech(&facts.services.speech));
     findings.extend(unfinished_work(facts));
     findings.sort_by_key(|finding| Reverse(finding.severity));
     findings
@@ -180,6 +182,24 @@ fn videos(facts: &Facts) -> Vec<Finding> {
         findings.push(counting(failed, finding(Advice, "videos-failed", &text, advice)));
     }
     findings
+}
+
+/// These are only advice, because videos play without captions. Processes with the same problem share a finding.
+fn speech(statuses: &[SpeechStatus]) -> impl Iterator<Item = Finding> {
+    let problems = [
+        (SpeechState::Failed, "speech-model-failed", "The speech model for automatic captions is not ready"),
+        (SpeechState::ProgramMissing, "speech-program-missing", "Automatic captions need the program triton-speech"),
+        (SpeechState::UnsupportedProcessor, "speech-processor", "Automatic captions need a newer processor"),
+    ];
+    problems.into_iter().filter_map(|(state, code, text)| {
+        let affected: Vec<_> = statuses.iter().filter(|status| status.state == state).collect();
+        let advice = affected.first()?.detail.as_deref().unwrap_or_default();
+        let text = match statuses.len() {
+            1 => text.to_owned(),
+            all => format!("{text} on {} of {all} workers", affected.len()),
+        };
+        Some(counting(affected.len() as u64, finding(Advice, code, &text, advice)))
+    })
 }
 
 fn unfinished_work(facts: &Facts) -> Vec<Finding> {

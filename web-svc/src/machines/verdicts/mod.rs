@@ -18,6 +18,7 @@ use triton_api::{
         backup::LastBackup,
         health::{Health, Machine, SpaceSample, VideoQueue},
         rebalance::Rebalance,
+        transcription::SpeechStatus,
     },
 };
 use triton_cluster::nodes::survey::Survey;
@@ -63,6 +64,8 @@ pub(super) struct Services {
     pub(super) obstacle: Option<String>,
     /// One text for each feature that older processes block.
     pub(super) feature_warnings: Vec<String>,
+    /// The speech recognition of each process that has it turned on.
+    pub(super) speech: Vec<SpeechStatus>,
 }
 
 /// Turns the facts into verdicts.
@@ -90,6 +93,7 @@ pub(super) fn judge(facts: &Facts) -> Health {
         queue: facts.queue.clone(),
         rebalance: facts.rebalance.clone(),
         last_backup: facts.last_backup.clone(),
+        speech: facts.services.speech.clone(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     }
 }

@@ -3,6 +3,7 @@ use triton_api::rest::{
     health::{Severity, SpaceSample},
     rebalance::RebalancePhase,
     storage::DiskState,
+    transcription::{SpeechState, SpeechStatus},
 };
 
 use super::{
@@ -195,4 +196,21 @@ fn history_has_one_sample_per_day_and_a_limit() {
     let long: Vec<_> = (1..=180).rev().map(sample).collect();
     let next = with_sample(&long, sample(0)).unwrap();
     assert_eq!((next.len(), next[0], next[179]), (180, sample(179), sample(0)));
+}
+
+#[test]
+fn problems_of_speech_recognition_are_advice_with_one_finding_for_each_kind() {
+    use SpeechState::{Downloading, Failed, Idle, ProgramMissing, Ready, UnsupportedProcessor};
+    let status = |state| SpeechStatus { state, model: "base".into(), progress: 0.0, detail: Some("Do this.".into()) };
+    let mut facts = installation(&["a", "b", "c"], 3);
+    facts.services.speech = [Idle, Downloading, Ready].map(status).into();
+    assert!(codes(&facts).is_empty());
+
+    facts.services.speech = [ProgramMissing, Ready, UnsupportedProcessor, Failed, Failed].map(status).into();
+    assert_eq!(codes(&facts), ["speech-model-failed", "speech-program-missing", "speech-processor"]);
+    let health = judge(&facts);
+    let failed = &health.findings[0];
+    assert!(failed.text.ends_with("on 2 of 5 workers."), "{failed:?}");
+    assert_eq!((failed.values.count, failed.advice.as_str()), (Some(2), "Do this."));
+    assert_eq!((health.summary.code.as_str(), health.speech.len()), ("safe", 5));
 }

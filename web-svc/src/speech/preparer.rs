@@ -1,0 +1,205 @@
+//! Background work that makes speech recognition ready, and makes it ready again after a failure.
+
+use std::{path::Path, time::Duration};
+
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+use triton_api::rest::transcription::{SpeechState, SpeechStatus};
+use triton_http::{
+    LongTimer,
+    background::{BackgroundWork, jittered},
+    process_memory,
+};
+use triton_media::speech::Engine;
+use triton_metadata::{membership::Membership, store::Store};
+
+use super::{
+    ModelChoice, Speech, Supply,
+    download::Download,
+    error::SpeechError,
+    model_store::{ModelStore, Source, StoredModel},
+    models::{Model, Published},
+    program::Program,
+};
+use crate::app::App;
+
+/// The time between two searches for the program, or for a job that needs the model.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The pause after the first failure. It doubles with each further one.
+const FAILURE_PAUSE_MIN: LongTimer = LongTimer::from_secs(10);
+const FAILURE_PAUSE_MAX: Duration = Duration::from_mins(15);
+/// The shortest time between two reports of a download's progress, because each is a write to etcd.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Checks the program, and fetches the model when the first job needs it.
+pub struct Preparer {
+    speech: Speech,
+    store: Store,
+    membership: Membership,
+    model: Model,
+    models: ModelStore,
+    program: Program,
+    /// The time before the next round, unless speech recognition is ready.
+    pause: Duration,
+    backoff: Backoff,
+    state: SpeechState,
+}
+
+impl ModelChoice {
+    /// The status with which a process starts, or `None` if speech recognition is off.
+    pub fn first_status(&self) -> Option<SpeechStatus> {
+        self.for_this_machine().map(|model| status(&model, SpeechState::Idle))
+    }
+
+    fn for_this_machine(&self) -> Option<Model> {
+        self.model(std::thread::available_parallelism().map_or(1, usize::from), process_memory::limit_bytes())
+    }
+}
+
+impl Preparer {
+    /// The work for `app.speech`, or `None` if speech recognition is off.
+    pub fn new(app: &App, choice: &ModelChoice, data_dir: &Path) -> Option<Self> {
+        Some(Self {
+            model: choice.for_this_machine()?,
+            speech: app.speech.clone(),
+            store: app.store.clone(),
+            membership: app.membership.clone(),
+            models: ModelStore::new(data_dir),
+            program: Program::beside_this_one(),
+            pause: Duration::ZERO,
+            backoff: Backoff::default(),
+            state: SpeechState::Idle,
+        })
+    }
+
+    /// Returns the model, or `None` if it would have to be downloaded and no job needs it.
+    async fn prepare(&mut self) -> Result<Option<StoredModel>, SpeechError> {
+        if let Supply::Withdrawn(error) = self.speech.supply.send_replace(Supply::Missing) {
+            return Err(error);
+        }
+        self.program.check().await?;
+        let source = self.models.source_of(&self.model).await?;
+        if let Some(stored) = self.models.find(&source).await {
+            stored.verify().await?;
+            return Ok(Some(stored));
+        }
+        // A folder is converted at once, so that the operator learns of a mistake before the first upload.
+        if let Model::Published(model) = self.model {
+            if !self.is_needed().await {
+                return Ok(None);
+            }
+            self.download(model, &source).await?;
+        }
+        self.models.add(&source, &self.program).await.map(Some)
+    }
+
+    async fn is_needed(&self) -> bool {
+        let result = self.store.has_open_jobs("speech").await;
+        result.inspect_err(|error| tracing::warn!(%error, "cannot look for speech jobs")).unwrap_or(false)
+    }
+
+    async fn download(&self, model: &'static Published, source: &Source) -> Result<(), SpeechError> {
+        let download = Download::new(model, &source.folder)?;
+        let missing_bytes = download.missing_bytes().await;
+        self.models.require_space(source, missing_bytes).await?;
+        tracing::info!(model = model.name, missing_bytes, "downloading the speech model");
+        let announce = |bytes: u64| {
+            let percent = u8::try_from(bytes * 100 / model.bytes()).unwrap_or(100);
+            let progress = f32::from(percent) / 100.0;
+            self.membership
+                .set_speech(Some(SpeechStatus { progress, ..status(&self.model, SpeechState::Downloading) }));
+        };
+        // A failure stays on the Machines page until the next attempt brings data.
+        if self.state != SpeechState::Failed {
+            announce(model.bytes() - missing_bytes);
+        }
+        let mut announced_at = Instant::now();
+        let mut report = |bytes| {
+            if announced_at.elapsed() >= PROGRESS_INTERVAL {
+                announced_at = Instant::now();
+                announce(bytes);
+            }
+        };
+        download.run(&mut report).await
+    }
+
+    fn offer(&self, stored: StoredModel) {
+        let (program, model) = (self.program.path().to_owned(), stored.path.clone());
+        let engine = Engine { program, model, memory_mib: stored.memory_mib() };
+        self.speech.supply.send_replace(Supply::Ready(engine, stored));
+        tracing::info!(model = self.model.name(), "speech recognition is ready");
+    }
+
+    fn note_failure(&mut self, error: &SpeechError) {
+        if error.state() == SpeechState::Failed {
+            self.pause = jittered(self.backoff.next_pause(Instant::now()));
+            tracing::warn!(%error, retry_seconds = self.pause.as_secs(), "speech recognition is not ready");
+        } else if error.state() != self.state {
+            tracing::info!(reason = %error, "this process makes no automatic captions for now");
+        }
+    }
+}
+
+impl BackgroundWork for Preparer {
+    const NAME: &'static str = "speech-model";
+
+    async fn wait(&mut self) {
+        if self.state == SpeechState::Ready {
+            // This cannot fail, because `self` has a sender.
+            self.speech.supply.subscribe().wait_for(|supply| !matches!(supply, Supply::Ready(..))).await.ok();
+        } else {
+            sleep(self.pause).await;
+        }
+    }
+
+    async fn work(&mut self, stop: &CancellationToken) {
+        self.pause = POLL_INTERVAL;
+        let Some(result) = stop.run_until_cancelled(Box::pin(self.prepare())).await else { return };
+        let status = match result {
+            Ok(None) => status(&self.model, SpeechState::Idle),
+            Ok(Some(stored)) => {
+                self.offer(stored);
+                SpeechStatus { progress: 1.0, ..status(&self.model, SpeechState::Ready) }
+            }
+            Err(error) => {
+                self.note_failure(&error);
+                SpeechStatus { detail: Some(error.to_string()), ..status(&self.model, error.state()) }
+            }
+        };
+        self.state = status.state;
+        self.membership.set_speech(Some(status));
+    }
+}
+
+fn status(model: &Model, state: SpeechState) -> SpeechStatus {
+    SpeechStatus { state, model: model.name(), progress: 0.0, detail: None }
+}
+
+/// The growing pause between failures. Becoming ready does not reset it, because the next job may fail in the same way.
+#[derive(Default)]
+struct Backoff {
+    /// The time of the last failure, and the pause after it.
+    last: Option<(Instant, Duration)>,
+}
+
+impl Backoff {
+    fn next_pause(&mut self, now: Instant) -> Duration {
+        let recent = self.last.filter(|(failed_at, _)| now - *failed_at < 4 * FAILURE_PAUSE_MAX);
+        let pause = recent.map_or(FAILURE_PAUSE_MIN.get(), |(_, pause)| (2 * pause).min(FAILURE_PAUSE_MAX));
+        self.last = Some((now, pause));
+        pause
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pauses_double_up_to_a_limit_and_begin_again_after_a_good_hour() {
+        let (mut backoff, now) = (Backoff::default(), Instant::now());
+        let seconds: Vec<_> = (0..9).map(|_| backoff.next_pause(now).as_secs()).collect();
+        assert_eq!(seconds, [10, 20, 40, 80, 160, 320, 640, 900, 900]);
+        assert_eq!(backoff.next_pause(now + Duration::from_hours(1)).as_secs(), 10);
+    }
+}
