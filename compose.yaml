@@ -77,6 +77,9 @@ x-web: &web
     TRITON_REPLICAS: ${TRITON_REPLICAS:-3}
     # The sandbox of ffmpeg is complete with Linux 6.7 or newer. `required` refuses to start without a complete one.
     TRITON_SANDBOX: ${TRITON_SANDBOX:-auto}
+    # Each web service and worker keeps its own copy of the model in its volume.
+    TRITON_SPEECH_MODEL: ${TRITON_SPEECH_MODEL:-auto}
+    HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
     TRITON_EMBED_ORIGINS: ${TRITON_EMBED_ORIGINS:-}
     TRITON_OIDC_ISSUER: ${TRITON_OIDC_ISSUER:-}

@@ -1,4 +1,4 @@
-# The services of TritonTube: `--target web` (also the worker, and tritonctl), `--target storage`, `--target all-in-one`.
+# The services of TritonTube: `--target web` (also the worker, tritonctl and triton-speech), `--target storage`, `--target all-in-one`.
 # The sources are one Debian image, Debian's packages, crates.io and npm. BuildKit is optional: without
 # it, Docker builds every stage before the target, so the quick ones come first.
 ARG BASE_IMAGE=debian:trixie-slim
@@ -79,8 +79,8 @@ RUN npm run build
 FROM ${BASE_IMAGE} AS rust
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
-      ca-certificates cargo-web gcc libc6-dev libprotobuf-dev libssl-dev lld make pkg-config protobuf-compiler \
-      rustc-web \
+      ca-certificates cargo-web cmake g++ gcc libc6-dev libprotobuf-dev libssl-dev lld make pkg-config \
+      protobuf-compiler rustc-web \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 COPY deploy/ca/ /tmp/ca/
 RUN find /tmp/ca -name '*.crt' -exec cat {} + >>/etc/ssl/certs/ca-certificates.crt
@@ -99,22 +99,24 @@ RUN cargo chef prepare --recipe-path /recipe.json
 
 FROM rust AS build
 COPY --from=recipe /recipe.json /recipe.json
+# It has the settings for whisper.cpp, without which the program would run only on processors like this one.
+COPY --from=source /src/.cargo/ .cargo/
 RUN cargo chef cook --release --locked --recipe-path /recipe.json \
-      --package web-svc --package storage-svc --package admin-cli
+      --package web-svc --package storage-svc --package admin-cli --package triton-speech
 COPY --from=source /src/ ./
 COPY --from=ui /src/web-svc/ui/dist/ web-svc/ui/dist/
 # The programs name this commit. The build has no .git from which to read it.
 ARG TRITON_BUILD_COMMIT
-RUN cargo build --release --locked --package web-svc --package storage-svc --package admin-cli \
+RUN cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech \
  && mkdir /out \
- && cp target/release/web-svc target/release/storage-svc target/release/tritonctl /out/ \
+ && cp target/release/web-svc target/release/storage-svc target/release/tritonctl target/release/triton-speech /out/ \
  && strip /out/*
 
 FROM storage-runtime AS storage
 COPY --from=build /out/storage-svc /usr/local/bin/
 
 FROM web-runtime AS web
-COPY --from=build /out/web-svc /out/tritonctl /usr/local/bin/
+COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /usr/local/bin/
 
 FROM all-in-one-runtime AS all-in-one
-COPY --from=build /out/web-svc /out/tritonctl /usr/local/bin/
+COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /usr/local/bin/

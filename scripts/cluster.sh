@@ -60,6 +60,14 @@ start() {
   printf 'web-svc      http://127.0.0.1:%s\n' "$WEB_PORT"
   printf 'storage-svc  %s\n' "${urls[@]}"
   printf 'logs         %s/*.log\n' "$PIDS"
+  [ "${TRITON_SPEECH_MODEL:-}" = off ] || build_speech "$profile"
+}
+
+# build_speech PROFILE: the build continues after this script, and ends with web-svc.
+build_speech() {
+  # A program that reads the output of this script must not have to wait for the build.
+  [ -t 1 ] || exec >"$PIDS/speech.log" 2>&1
+  scripts/speech.sh "$1" "127.0.0.1:$WEB_PORT" "$(cat "$PIDS/web-svc-$WEB_PORT.pid")" 2>&1 </dev/null &
 }
 
 stop() {

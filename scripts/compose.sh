@@ -254,7 +254,7 @@ test_smoke() {
   check_source
   say "Images with the programs of $TARGET/debug"
   prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl
+  prebuilt web web-svc tritonctl triton-speech
   compose build --quiet etcd-1 proxy
   # An interrupted run may have left containers.
   remove
@@ -305,7 +305,7 @@ test_upgrade() {
   TRITON_TAG=later
   cargo build --locked --workspace --bins
   prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl
+  prebuilt web web-svc tritonctl triton-speech
   export TRITON_TAG=earlier
   compose build --quiet etcd-1 proxy
   for service in etcd proxy; do docker tag "tritontube/$service:earlier" "tritontube/$service:later"; done
@@ -354,6 +354,9 @@ test_all() {
   chaos
   say "compose-test passed"
 }
+
+# No test may download a speech model.
+case "${1:-}" in test | smoke | upgrade) export TRITON_SPEECH_MODEL=off ;; esac
 
 case "${1:-}" in
   up)

@@ -11,6 +11,9 @@ readonly CHECKERS_PYTHON="$PWD/.run/checkers"
 # scripts/install.sh installs ruff and mypy here.
 # shellcheck disable=SC2034 # the scripts that source this use it
 readonly LINTERS_PYTHON="$PWD/.run/linters"
+# scripts/install.sh downloads the speech model of the tests into this folder.
+# shellcheck disable=SC2034 # the scripts that source this use it
+readonly TEST_SPEECH_MODEL="$PWD/.run/whisper-tiny"
 # scripts/install.sh puts single programs here: promtool and weed.
 readonly TOOLS="$PWD/.run/bin"
 # The directories may not exist yet: a script can call scripts/install.sh first, and these programs afterwards.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Installs missing programs, only from Debian, npm, PyPI, crates.io and conda-forge:
+# Installs missing programs, only from Debian, npm, PyPI, crates.io and conda-forge, and the tests' model from Hugging Face:
 #   install.sh run      for building and running the server
+#   install.sh speech   only for building triton-speech
 #   install.sh check    also for the fast checks
 #   install.sh test     also for the fast checks and the tests
 #   install.sh bench    also for the benchmarks
@@ -13,10 +14,22 @@ readonly NODE_OLDEST=20.19.0
 readonly NODE_FALLBACK=22.23.3
 RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 readonly RUST_OLDEST
+# web-svc/src/speech/models.rs pins the same commit.
+readonly TINY_MODEL=openai/whisper-tiny/resolve/169d4a4341b33bc18d8881c4b69c2e104e1cc0af
+readonly TINY_WEIGHTS_SHA256=7ebd0e69e78190ffe1438491fa05cc1f5c1aa3a4c4db3bc1723adbb551ea2395
 
 missing=()
 need() { command -v "$1" >/dev/null || missing+=("$2"); }
 need_file() { [ -e "$1" ] || missing+=("$2"); }
+
+# whisper.cpp is written in C++.
+speech_packages() {
+  need c++ g++
+  need make make
+  need cmake cmake
+}
+
+needs_password() { [ "$(id -u)" -ne 0 ] && ! sudo -n -k true 2>/dev/null; }
 
 packages() {
   need cc build-essential
@@ -30,6 +43,8 @@ packages() {
   # TLS for tritonctl and for identity providers.
   need pkg-config pkg-config
   need_file /usr/include/openssl/ssl.h libssl-dev
+  # `make run` installs these later, in the background. Nobody can enter a password there, so they join any other packages.
+  if [ "$1" != run ] || { [ ${#missing[@]} -gt 0 ] && needs_password; }; then speech_packages; fi
   if [ "$1" = bench ]; then
     need nginx nginx-light
     need etcd etcd-server
@@ -159,6 +174,19 @@ install_seaweedfs() {
   ln -sf ../seaweedfs/bin/weed "$TOOLS/weed"
 }
 
+install_speech_model() {
+  if [ -d "$TEST_SPEECH_MODEL" ]; then return 0; fi
+  say "Downloading the speech model of the tests into ${TEST_SPEECH_MODEL#"$PWD/"}"
+  local file folder=$TEST_SPEECH_MODEL.download hub=${HF_ENDPOINT:-https://huggingface.co}
+  mkdir -p "$folder"
+  for file in config.json preprocessor_config.json vocab.json model.safetensors; do
+    curl -sSfL --retry 5 --retry-all-errors --speed-time 60 -o "$folder/$file" "${hub%/}/$TINY_MODEL/$file" ||
+      fail "cannot download $file: set HF_ENDPOINT to a mirror, or put the files of $TINY_MODEL into $TEST_SPEECH_MODEL"
+  done
+  sha256sum --check --quiet <<<"$TINY_WEIGHTS_SHA256  $folder/model.safetensors" || fail "the download is damaged: run this again"
+  mv "$folder" "$TEST_SPEECH_MODEL"
+}
+
 # install_python LIST DIRECTORY: installs packages in a virtual environment, again after each change of the list.
 install_python() {
   local list=$1 environment=$2
@@ -178,9 +206,14 @@ if [ "${1:-}" = compose ]; then
   install_packages
   exit
 fi
+if [ "${1:-}" = speech ]; then
+  speech_packages
+  install_packages
+  exit
+fi
 command -v cargo >/dev/null || fail "please install Rust first: https://rustup.rs, or your system's rustup package"
 update_rust
-packages "${1:?run, check, test, bench, package or compose}"
+packages "${1:?run, speech, check, test, bench, package or compose}"
 install_packages
 install_node
 [ "$1" = check ] || [ "$1" = test ] || exit 0
@@ -189,4 +222,5 @@ install_python scripts/linters/requirements.txt "$LINTERS_PYTHON"
 install_nextest
 install_promtool
 install_seaweedfs
+install_speech_model
 install_python checkers/requirements.txt "$CHECKERS_PYTHON"

@@ -20,6 +20,7 @@ make_packages() {
   DIST=$SCRATCH/files/older SOURCE_DATE_EPOCH=$((now - 60)) scripts/package.sh
   DIST=$SCRATCH/files/newer SOURCE_DATE_EPOCH=$now scripts/package.sh
   cp deploy/package/test/*.sh "$SCRATCH/files"
+  install -m 0644 -D -t "$SCRATCH/files/model" "$TEST_SPEECH_MODEL"/*
 }
 
 # check_in_container CHECK OPTION... IMAGE COMMAND...: runs a part of checks.sh in a new container.
@@ -39,15 +40,17 @@ one_machine() { compose --project-name "$NAME" --file "$SCRATCH/compose.yaml" "$
 # in_image FUNCTION ARGUMENT...: runs a function of playing.sh in the all-in-one container.
 in_image() { one_machine exec -T tritontube bash -c "$(<deploy/package/test/playing.sh)"$'\n"$@"' bash "$@" </dev/null; }
 
-# Runs the compose file of the guide, on a free port.
+# Runs the compose file of the guide, on a free port and without a download of a speech model.
 check_image() {
   local video
   say "The all-in-one image"
   scripts/all-in-one.sh
   awk '/^```/ { inside = /yaml/; next } inside' docs/install.md |
-    sed "s/all-in-one:local/all-in-one:$TRITON_TAG/; s/8080:8080/127.0.0.1:0:8080/" >"$SCRATCH/compose.yaml"
+    sed "s/all-in-one:local/all-in-one:$TRITON_TAG/; s/8080:8080/127.0.0.1:0:8080/" |
+    sed '/^ *image:/a\    environment: {TRITON_SPEECH_MODEL: "off"}' >"$SCRATCH/compose.yaml"
   one_machine up --detach
   in_image serves_page
+  in_image triton-speech check
   [[ "$(one_machine logs)" == *'/setup#token='* ]] || fail "the log has no address for the first administrator"
   curl -sf -o /dev/null "http://$(one_machine port tritontube 8080)/" || fail "the published port does not answer"
   video=$(in_image upload)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a Debian package and a tarball of the optimised programs. These variables change that:
-#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl and xtask to use, such as target/debug
+#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl, triton-speech and xtask to use, such as target/debug
 #   DIST               the folder for the two files; the default is dist
 #   SOURCE_DATE_EPOCH  the time in the version, which makes later packages upgrades; the default is that of the commit
 #   MAINTAINER         the name and the e-mail address in the package
@@ -15,7 +15,7 @@ build_programs() {
   scripts/install.sh package
   scripts/ui.sh
   say "Building the optimised programs (the first time takes a while)"
-  cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package xtask
+  cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech --package xtask
   PROGRAMS=$TARGET/release
 }
 
@@ -23,11 +23,12 @@ build_programs() {
 common_files() {
   local program documents=$1/share/doc/tritontube
   mkdir -p "$1/bin" "$documents"
-  for program in web-svc storage-svc tritonctl; do
+  for program in web-svc storage-svc tritonctl triton-speech; do
     strip --remove-section .comment -o "$1/bin/$program" "$PROGRAMS/$program"
     chmod 0755 "$1/bin/$program"
   done
   "$PROGRAMS/xtask" manuals "$1/share"
+  install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1"
   install -m 0644 README.md CHANGELOG.md "$documents"
   install -m 0644 -D -t "$documents/docs" docs/*.md
 }

@@ -22,4 +22,6 @@ say "Starting: open http://${listen/#0.0.0.0/${address:-127.0.0.1}} in a browser
 if is_loopback; then
   printf 'Upload from a shell:  %s video upload FILE\n' "${TARGET#"$PWD"/}/quick/tritonctl"
 fi
+# The subshell ends at once, so that the server does not inherit a child.
+[ "${TRITON_SPEECH_MODEL:-}" = off ] || (scripts/speech.sh quick "$listen" $$ &)
 exec "$TARGET/quick/web-svc" --listen "$listen" --data-dir "${TRITON_DATA_DIR:-data}"

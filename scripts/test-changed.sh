@@ -44,6 +44,12 @@ program_changed() {
   case "$1" in
     triton-bench | triton-faults | triton-testkit | xtask) return ;;
     admin-cli) ;;
+    # web-svc starts this program, but does not depend on its crate.
+    triton-speech)
+      filters+=('package(triton-media) & test(speech)' 'package(web-svc) & binary(/^(speech_models|transcription)$/)')
+      stages+=(package)
+      return
+      ;;
     storage-svc) filters+=("$STORAGE_USERS" 'package(triton-faults)') ;;
     triton-cluster | triton-placement | triton-ring) filters+=('package(triton-faults)') ;;
     *)
@@ -73,7 +79,7 @@ path_changed() {
     compose.yaml | scripts/compose.sh) stages+=(check build containers) ;;
     deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(check build containers package) ;;
     scripts/check.sh | scripts/lint.sh | scripts/linters/*) stages+=(check) ;;
-    scripts/bench.sh | scripts/cluster.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh) stages+=(check) ;;
+    scripts/bench.sh | scripts/cluster.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh | scripts/speech.sh) stages+=(check) ;;
     openapi/*)
       rust_tests 'package(xtask)'
       stages+=(openapi promises checkers)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs in a container of scripts/package-test.sh: `checks.sh with_systemd` or `checks.sh without_systemd`.
-# /files/older and /files/newer contain two builds. SANDBOX is the mode of ffmpeg's sandbox.
+# /files/older and /files/newer contain two builds, and /files/model a speech model. SANDBOX is the mode of ffmpeg's sandbox.
 source "$(dirname "${BASH_SOURCE[0]}")/playing.sh"
 
 readonly SETTINGS=/etc/tritontube
@@ -53,6 +53,21 @@ secrets_are_private() {
   for path in "$SETTINGS"/{cluster.secret,backup.env} /var/lib/tritontube/web; do
     as_nobody test -e "$path" -a ! -r "$path" || fail "$path is missing, or every user can read it"
   done
+}
+
+has_captions() { tritonctl --json video show "$1" | jq --exit-status '.transcription.state == "done"' >/dev/null; }
+
+# The restrictions of the service and those of the sandbox both apply to triton-speech.
+automatic_captions() {
+  local video deadline=$((SECONDS + 180))
+  step "Speech gets captions"
+  ffmpeg -v error -f lavfi -i 'flite=voice=slt:text=The children are playing in the garden this morning.' /tmp/speech.wav
+  video=$(tritonctl --json video upload /tmp/speech.wav | jq --raw-output --slurp '.[0].id')
+  until has_captions "$video"; do
+    [ "$SECONDS" -lt "$deadline" ] || fail "the video has no captions: $(tritonctl doctor)"
+    sleep 0.5
+  done
+  curl -sSf "$SERVER/media/$video/captions/en.txt" | grep -i garden
 }
 
 start_storage_node() {
@@ -115,10 +130,11 @@ with_systemd() {
   first_installation
   secrets_are_private
   step "An upload plays, with the sandbox '$SANDBOX'"
-  echo "TRITON_SANDBOX=$SANDBOX" >>"$SETTINGS/web.env"
+  printf '%s\n' "TRITON_SANDBOX=$SANDBOX" TRITON_SPEECH_MODEL=/files/model >>"$SETTINGS/web.env"
   systemctl restart tritontube-web
   video=$(upload)
   plays "$video"
+  automatic_captions
   step "A storage node gets a replica"
   start_storage_node
   timeout 120 tritonctl node add http://127.0.0.1:8091
@@ -157,7 +173,8 @@ tarball() {
   step "The tarball"
   tar -xf /files/newer/*.tar.gz -C /usr/local --strip-components 1 --no-overwrite-dir
   cd "$(mktemp -d)"
-  TRITON_SANDBOX=$SANDBOX /usr/local/bin/web-svc >/tmp/log 2>&1 &
+  /usr/local/bin/triton-speech check
+  TRITON_SANDBOX=$SANDBOX TRITON_SPEECH_MODEL=off /usr/local/bin/web-svc >/tmp/log 2>&1 &
   serves_page
   video=$(upload)
   plays "$video"

@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# `speech.sh PROFILE ADDRESS PID` builds triton-speech for the web-svc with this address and process id, which finds the
+# program by itself. The build begins when the server answers, so that it does not delay the first page, and ends with the server.
+source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+
+readonly PROFILE=$1 ADDRESS=$2 SERVER_PID=$3
+readonly LOG=.run/triton-speech.log
+# The first page comes first, even if the server needs this long to start.
+readonly START_SECONDS=120
+
+server_runs() { grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$SERVER_PID/status"; }
+
+has_started_or_ended() { ! server_runs || curl -sfg -o /dev/null --noproxy '*' --max-time 2 "http://$ADDRESS/healthz"; }
+
+build() {
+  local builder priority=(nice -n 19)
+  # With this policy, the build also yields to transcoding, which has a low priority itself.
+  if chrt --idle 0 true 2>/dev/null; then priority+=(chrt --idle 0); fi
+  # An interrupted installation would leave the package manager broken, so this short step may finish.
+  nice -n 19 scripts/install.sh speech || return
+  # `timeout` passes a signal on to all compilers.
+  "${priority[@]}" timeout 1d cargo build --profile "$PROFILE" --locked --package triton-speech &
+  builder=$!
+  trap 'kill "$builder"; exit' HUP TERM
+  while kill -0 "$builder" 2>/dev/null; do
+    server_runs || kill "$builder"
+    sleep 0.1
+  done
+  wait "$builder"
+}
+
+wait_until "$START_SECONDS" has_started_or_ended || true
+server_runs || exit 0
+mkdir -p .run
+say "Building triton-speech for automatic captions in the background (the first time takes some minutes)"
+if build >"$LOG" 2>&1 </dev/null; then
+  say "triton-speech is ready"
+elif server_runs; then
+  say "The build of triton-speech has failed. Everything works except automatic captions. $LOG ends with:"
+  tail -n 5 "$LOG"
+fi
