@@ -53,7 +53,7 @@ async fn follow_events(
         return Ok(());
     }
     while let Some(event) = events.next().await? {
-        show(bar, &event);
+        advance(bar, event.video.progress, line(&event));
         *last = event;
         if is_finished(&last.video) {
             break;
@@ -67,17 +67,18 @@ fn is_finished(video: &Video) -> bool {
 }
 
 /// Draws to standard error, and only if that is a terminal.
-fn bar() -> ProgressBar {
+pub(crate) fn bar() -> ProgressBar {
     let bar = ProgressBar::new(1000);
     let style = ProgressStyle::with_template("{spinner} [{bar:24}] {msg}");
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()).progress_chars("=> "))
 }
 
-fn show(bar: &ProgressBar, event: &VideoEvent) {
-    let permille = f64::from(event.video.progress.clamp(0.0, 1.0)) * 1000.0;
+/// Shows a progress from 0 to 1 with a message.
+pub(crate) fn advance(bar: &ProgressBar, progress: f32, message: String) {
+    let permille = f64::from(progress.clamp(0.0, 1.0)) * 1000.0;
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "from 0 to 1000")]
     bar.set_position(permille as u64);
-    bar.set_message(line(event));
+    bar.set_message(message);
 }
 
 fn line(event: &VideoEvent) -> String {

@@ -90,7 +90,8 @@ fn render(session: &Session, page: &Page<Caption>) -> String {
     let mut rows = table::with_headings(&["LANGUAGE", "LABEL", "KIND", "ORIGIN", "ADDRESS"]);
     for caption in &page.items {
         let label = caption.label.clone().unwrap_or_default();
-        let (kind, origin) = (enum_name(&caption.kind), enum_name(&caption.origin));
+        let kind = enum_name(&caption.kind);
+        let origin = if caption.automatic { "automatic".to_owned() } else { enum_name(&caption.origin) };
         table::add(&mut rows, [caption.language.to_string(), label, kind, origin, session.link(&caption.url)]);
     }
     table::render(&rows, "No captions.")

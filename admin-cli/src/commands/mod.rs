@@ -15,6 +15,7 @@ pub(crate) mod node_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod token_command;
+mod transcribe_command;
 pub(crate) mod upload_command;
 pub(crate) mod user_command;
 mod user_import;

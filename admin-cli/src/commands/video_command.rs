@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Subcommand, ValueEnum};
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
-    ProblemType, VideoId,
+    Page, ProblemType, VideoId,
     rest::{
         file_notice::kind,
         share::NewShareLink,
@@ -18,6 +18,7 @@ use super::{
     captions_command::{self, CaptionsCommand},
     download_command::{self, DownloadCommand},
     poster_command::{self, PosterCommand},
+    transcribe_command::{self, TranscribeCommand},
     upload_command::{self, UploadCommand},
     video_edit_command::{self, EditCommand},
 };
@@ -76,6 +77,8 @@ pub(crate) enum VideoCommand {
     /// List, add and delete captions
     #[command(subcommand)]
     Captions(CaptionsCommand),
+    /// Create captions from the speech in a video
+    Transcribe(TranscribeCommand),
     /// Choose the picture that people see before they play a video
     Poster(PosterCommand),
     /// Allow or forbid that viewers download the original file
@@ -196,6 +199,7 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
             session.output.show(&video, |video| render(session, video))
         }
         VideoCommand::Captions(command) => captions_command::run(session, command).await,
+        VideoCommand::Transcribe(command) => transcribe_command::run(session, command).await,
         VideoCommand::Poster(command) => poster_command::run(session, command).await,
         VideoCommand::Downloads { id, state } => {
             let patch = VideoPatch { allow_download: Some(state == "on"), ..VideoPatch::default() };
@@ -232,18 +236,23 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
     }
 }
 
-async fn list(session: &Session, mut query: VideoQuery, all: bool) -> Result<(), Failure> {
-    let first = match session.client.videos(&query).await {
+/// Changes the query to public videos if the caller may not list the others.
+pub(super) async fn first_page(session: &Session, query: &mut VideoQuery) -> Result<Page<Video>, Failure> {
+    match session.client.videos(query).await {
         Err(error) if error.problem_type() == Some(ProblemType::Unauthorized) => {
             session.output.note(
                 "Only public videos are listed. To list all, sign in with `tritonctl login NAME`, or set \
                  TRITON_CLUSTER_SECRET_FILE to a file with the cluster secret.",
             );
             query.all = false;
-            session.client.videos(&query).await?
+            Ok(session.client.videos(query).await?)
         }
-        page => page?,
-    };
+        page => Ok(page?),
+    }
+}
+
+async fn list(session: &Session, mut query: VideoQuery, all: bool) -> Result<(), Failure> {
+    let first = first_page(session, &mut query).await?;
     let next = async |cursor| {
         query.cursor = Some(cursor);
         session.client.videos(&query).await
@@ -327,6 +336,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Resolution", size.unwrap_or_default()),
         ("Original", bytes(video.original_bytes)),
         ("Qualities", renditions.join(", ")),
+        ("Transcript", video.transcription.as_ref().map(transcribe_command::describe).unwrap_or_default()),
         ("Visibility", enum_name(&video.visibility)),
         ("Shared with", names(video.shared_with.as_ref())),
         ("Collection", home(video)),

@@ -19,6 +19,7 @@ use crate::{
         caption::{self, Caption, CaptionQuery},
         share::{self, NewShareLink, ShareLink},
         storage::HASH_HEADER,
+        transcription::{self, NewTranscription, Transcription},
         video::{self, PosterTime, Video, VideoPatch, VideoQuery},
     },
 };
@@ -176,6 +177,16 @@ impl WebClient {
     /// Deletes uploaded captions.
     pub async fn delete_captions(&self, id: VideoId, language: &Language) -> Result<(), ClientError> {
         self.send_delete(&caption_path(id, language)).await
+    }
+
+    /// Starts the automatic captions of a video, or starts them again.
+    pub async fn transcribe(&self, id: VideoId, new: &NewTranscription) -> Result<Transcription, ClientError> {
+        self.call(Method::POST, &video_path(transcription::route::TRANSCRIPTION, id), Some(new)).await
+    }
+
+    /// Cancels the transcription of a video. The captions so far stay.
+    pub async fn cancel_transcription(&self, id: VideoId) -> Result<(), ClientError> {
+        self.send_delete(&video_path(transcription::route::TRANSCRIPTION, id)).await
     }
 
     /// Chooses a picture as the poster. Its media type is `image/jpeg`, `image/png` or `image/webp`.

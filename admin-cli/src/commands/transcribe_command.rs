@@ -1,0 +1,183 @@
+//! `tritonctl video transcribe`: automatic captions for one video, or for all that have none.
+
+use std::time::Duration;
+
+use clap::{ArgGroup, Args};
+use serde::Serialize;
+use triton_api::{
+    ProblemType, VideoId,
+    client::ClientError,
+    rest::{
+        transcription::{NewTranscription, Transcription, TranscriptionState},
+        video::{Video, VideoQuery, VideoState},
+    },
+};
+
+use super::video_command;
+use crate::{
+    connection::Session,
+    failure::Failure,
+    processing,
+    quantities::{self, counted, percent},
+    retry_budget::RetryBudget,
+    table::{self, enum_name},
+};
+
+/// The events of a video end when it is ready, so `--wait` asks at this interval.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("videos").required(true).args(["id", "all"])))]
+pub(crate) struct TranscribeCommand {
+    /// The video
+    #[arg(value_parser = quantities::id::<VideoId>)]
+    id: Option<VideoId>,
+    /// All videos that you manage and that have sound but no captions. New uploads go first
+    #[arg(long)]
+    all: bool,
+    /// The spoken language, such as en or de [default: detect it]
+    #[arg(long, value_name = "TAG")]
+    language: Option<String>,
+    /// Stop the work. The captions so far stay
+    #[arg(long, conflicts_with_all = ["language", "wait"])]
+    cancel: bool,
+    /// Return when the captions are complete
+    #[arg(long, conflicts_with = "all")]
+    wait: bool,
+}
+
+/// The result of `--all`.
+#[derive(Debug, Default, Serialize)]
+struct Summary {
+    /// The videos whose transcription was started or cancelled.
+    changed: Vec<VideoId>,
+    /// The number of videos that needed no request.
+    skipped: usize,
+    refused: Vec<Refusal>,
+}
+
+#[derive(Debug, Serialize)]
+struct Refusal {
+    id: VideoId,
+    reason: String,
+}
+
+pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result<(), Failure> {
+    let TranscribeCommand { id, all, language, cancel, wait } = command;
+    let new = NewTranscription { language, background: all };
+    match id {
+        Some(id) if cancel => {
+            session.client.cancel_transcription(id).await?;
+            session.output.note(&format!("Cancelled the transcription of {id}. The captions so far stay."));
+            Ok(())
+        }
+        Some(id) => start(session, id, &new, wait).await,
+        None if cancel => {
+            let cancel = async |id| session.client.cancel_transcription(id).await;
+            change_all(session, "Cancelled", is_open, cancel).await
+        }
+        None => {
+            let start = async |id| session.client.transcribe(id, &new).await.map(drop);
+            change_all(session, "Started", needs_captions, start).await
+        }
+    }
+}
+
+/// The state of a transcription in one line, such as `running 40%, de`.
+pub(crate) fn describe(transcription: &Transcription) -> String {
+    let Transcription { state, progress, language, reason, .. } = transcription;
+    let progress = (*state == TranscriptionState::Running).then(|| format!(" {}", percent(*progress)));
+    let language = language.as_ref().map(|language| format!(", {language}"));
+    let reason = reason.as_ref().map(|reason| format!(": {reason}"));
+    [Some(enum_name(state)), progress, language, reason].into_iter().flatten().collect()
+}
+
+async fn start(session: &Session, id: VideoId, new: &NewTranscription, wait: bool) -> Result<(), Failure> {
+    let mut transcription = session.client.transcribe(id, new).await?;
+    if wait {
+        transcription = follow(session, id, transcription).await?;
+    }
+    session.output.show(&transcription, |one| table::fields(&[("Transcript", describe(one))]))?;
+    if transcription.state == TranscriptionState::Failed {
+        return Err(Failure::Failed(format!("The transcription of {id} has failed.")));
+    }
+    if transcription.state.is_open() {
+        session.output.note(&format!("`tritonctl video show {id}` shows the progress."));
+    }
+    Ok(())
+}
+
+/// Waits until the transcription has ended, and returns its final state.
+async fn follow(session: &Session, id: VideoId, mut last: Transcription) -> Result<Transcription, Failure> {
+    let bar = processing::bar();
+    let mut retries = RetryBudget::default();
+    while last.state.is_open() {
+        processing::advance(&bar, last.progress, describe(&last));
+        tokio::time::sleep(POLL_INTERVAL).await;
+        match session.client.video(id).await {
+            Ok(Video { state: VideoState::Failed, .. }) => {
+                return Err(Failure::Failed(format!("{id} could not be processed, so it gets no captions.")));
+            }
+            Ok(video) => {
+                retries.reset();
+                let cancelled = || Failure::Failed(format!("The transcription of {id} was cancelled."));
+                last = video.transcription.ok_or_else(cancelled)?;
+            }
+            Err(error) => retries.spend(error)?,
+        }
+    }
+    bar.finish_and_clear();
+    Ok(last)
+}
+
+/// Sends a request for each wanted video that the caller manages. Continues after a refusal that concerns one video.
+async fn change_all(
+    session: &Session,
+    verb: &str,
+    is_wanted: fn(&Video) -> bool,
+    change: impl AsyncFn(VideoId) -> Result<(), ClientError>,
+) -> Result<(), Failure> {
+    let mut summary = Summary::default();
+    let mut query = VideoQuery { all: true, limit: Some(100), ..VideoQuery::default() };
+    let mut page = video_command::first_page(session, &mut query).await?;
+    loop {
+        for video in page.items.iter().filter(|video| video.can_manage) {
+            if !is_wanted(video) {
+                summary.skipped += 1;
+                continue;
+            }
+            match change(video.id).await {
+                Ok(()) => summary.changed.push(video.id),
+                Err(error) if concerns_one_video(&error) => {
+                    session.output.note(&table::plain(&format!("{} ({}): {error}", video.id, video.title)));
+                    summary.refused.push(Refusal { id: video.id, reason: error.to_string() });
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+        let Some(cursor) = page.next_cursor else { break };
+        query.cursor = Some(cursor);
+        page = session.client.videos(&query).await?;
+    }
+    session.output.show(&summary, |Summary { changed, skipped, .. }| {
+        format!("{verb} {}, and skipped {}.", counted(changed.len(), "transcription"), counted(*skipped, "video"))
+    })?;
+    match summary.refused.len() {
+        0 => Ok(()),
+        count => Err(Failure::Failed(format!("The server refused {}.", counted(count, "video")))),
+    }
+}
+
+fn concerns_one_video(error: &ClientError) -> bool {
+    error.is_not_found() || matches!(error.problem_type(), Some(ProblemType::Conflict | ProblemType::Forbidden))
+}
+
+fn is_open(video: &Video) -> bool {
+    video.transcription.as_ref().is_some_and(|transcription| transcription.state.is_open())
+}
+
+fn needs_captions(video: &Video) -> bool {
+    let has_sound = video.renditions.iter().any(|rendition| rendition.name.starts_with("audio-"));
+    let is_untried = video.transcription.as_ref().is_none_or(|last| last.state == TranscriptionState::Failed);
+    has_sound && is_untried && video.captions.is_empty() && video.state != VideoState::Failed
+}
