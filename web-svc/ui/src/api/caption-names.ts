@@ -30,15 +30,16 @@ export function languageName(tag: string, locale = regionalLocale()): string {
   }
 }
 
-/** All languages of the form, by their names. */
-export function languages(locale = regionalLocale()): Named[] {
-  const named = LANGUAGES.split(' ').map((language) => ({ language, name: languageName(language, locale) }));
+/** The languages of the form, or these, by their names. */
+export function languages(locale = regionalLocale(), tags = LANGUAGES.split(' ')): Named[] {
+  const named = tags.map((language) => ({ language, name: languageName(language, locale) }));
   return named.sort((a, b) => a.name.localeCompare(b.name, locale));
 }
 
 /** The name of captions in a menu. */
 export function captionName(caption: Caption, locale = regionalLocale()): string {
   const language = languageName(caption.language, locale);
+  if (caption.automatic) return m.player_captions_automatic({ language });
   const { label } = caption;
   if (label && withoutTrackNumber(caption.language) === 'und') return label;
   if (!label || language.toLowerCase().includes(label.toLowerCase())) return language;

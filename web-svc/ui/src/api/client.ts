@@ -140,24 +140,40 @@ export interface NewCaption {
   file: Blob;
 }
 
-/** Adds captions; returns sentences about everything that was left out of the file or guessed. */
-export async function putCaption(id: string, caption: NewCaption): Promise<string[]> {
+/**
+ * Adds captions; returns sentences about everything that was left out of the file or guessed. With `etag`, it replaces only that
+ * version, and otherwise fails with status 412.
+ */
+export async function putCaption(id: string, caption: NewCaption, etag?: string): Promise<string[]> {
   const params = new URLSearchParams({ kind: caption.kind });
   if (caption.label) params.set('label', caption.label);
   const url = `${captionUrl(id, caption.language)}?${params}`;
-  const response = await request(url, { method: 'PUT', body: caption.file });
+  const response = await request(url, { method: 'PUT', headers: ifMatch(etag), body: caption.file });
   return captionWarnings((await response.json()) as Caption);
 }
 
-/** The WebVTT file with the captions of this language as they are now, or nothing if somebody has deleted them. */
-export async function getCaptionFile(id: string, language: string): Promise<string> {
-  const { video } = await getVideo(id);
-  const caption = video.captions.find((one) => one.language === language);
-  return caption ? (await request(caption.url, {})).text() : '';
+/** The captions of one language at one moment. */
+export interface CaptionVersion {
+  video: Video;
+  /** Undefined if somebody has deleted them. */
+  caption: Caption | undefined;
+  /** The WebVTT file. It is never older than `caption.etag`. */
+  file: string;
 }
 
-export async function deleteCaption(id: string, language: string): Promise<void> {
-  await request(captionUrl(id, language), { method: 'DELETE' });
+export async function getCaptionVersion(id: string, language: string): Promise<CaptionVersion> {
+  const { video } = await getVideo(id);
+  const caption = video.captions.find((one) => one.language === language);
+  return { video, caption, file: caption ? await (await request(caption.url, {})).text() : '' };
+}
+
+export async function deleteCaption(id: string, language: string, etag?: string): Promise<void> {
+  await request(captionUrl(id, language), { method: 'DELETE', headers: ifMatch(etag) });
+}
+
+/** During an upgrade, an older web service may answer, which sends no tags for captions. */
+function ifMatch(etag: string | undefined): Record<string, string> {
+  return etag ? { 'if-match': etag } : {};
 }
 
 function captionUrl(id: string, language: string): string {

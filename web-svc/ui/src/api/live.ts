@@ -41,6 +41,11 @@ export function followVideo(id: string, follower: Follower): () => void {
   };
 }
 
+/** Like `followVideo`, for changes after a video is ready, when its events have ended. `collection` is as for `getVideo`. */
+export function pollVideo(id: string, follower: Follower, collection?: string): () => void {
+  return poll(id, follower, POLL_MS, collection);
+}
+
 function stream(id: string, follower: Follower, onRefused: () => void): () => void {
   streams += 1;
   const source = new EventSource(videoUrl(id, 'events'));
@@ -59,11 +64,11 @@ function stream(id: string, follower: Follower, onRefused: () => void): () => vo
   };
 }
 
-function poll(id: string, follower: Follower): () => void {
+function poll(id: string, follower: Follower, first_ms = 0, collection?: string): () => void {
   const abort = new AbortController();
   const ask = async (): Promise<void> => {
     try {
-      follower.onChange({ video: (await getVideo(id, abort.signal)).video, waiting_for: null });
+      if (!document.hidden) follower.onChange({ video: (await getVideo(id, abort.signal, collection)).video, waiting_for: null });
     } catch (error) {
       if (isAborted(error)) return;
       if (error instanceof RequestFailed && error.problem.status === 404) {
@@ -72,9 +77,10 @@ function poll(id: string, follower: Follower): () => void {
       }
       // Unanswered or 5xx: the next round asks again, as the event stream would reconnect.
     }
-    timer = setTimeout(ask, POLL_MS);
+    // The follower may have stopped following when it saw the change.
+    if (!abort.signal.aborted) timer = setTimeout(ask, POLL_MS);
   };
-  let timer = setTimeout(ask, 0);
+  let timer = setTimeout(ask, first_ms);
   return () => {
     clearTimeout(timer);
     abort.abort();

@@ -7,6 +7,7 @@ type Schemas = components['schemas'];
 export type Caption = Schemas['Caption'];
 export type Playback = Schemas['Playback'];
 export type Rendition = Schemas['Rendition'];
+export type Transcription = Schemas['Transcription'];
 export type VideoState = Schemas['VideoState'];
 export type Visibility = Schemas['Visibility'];
 export type SharedWith = Schemas['SharedWith'];
@@ -34,6 +35,17 @@ export function dateOf(video: Pick<Video, 'recorded_at' | 'created_at'>): string
 /** True while the server still works on the video, so that its state will change by itself. */
 export function isActive(video: Video): boolean {
   return video.state === 'uploading' || video.state === 'queued' || video.state === 'processing';
+}
+
+/** True while more automatic captions may follow. */
+export function isTranscribing({ state, transcription }: Video): boolean {
+  return state !== 'failed' && (transcription?.state === 'queued' || transcription?.state === 'running');
+}
+
+/** True while speech recognition still writes the captions in this language. Saving or deleting them ends that. */
+export function areCaptionsGrowing(video: Video, language: string): boolean {
+  const isAutomatic = video.captions.some((caption) => caption.language === language && caption.automatic);
+  return isAutomatic && isTranscribing(video) && (video.transcription?.language ?? language) === language;
 }
 
 /** True when the player has something to show, which may be before the transcode has ended. */

@@ -1,34 +1,40 @@
 <script lang="ts">
   import { captionName } from '../api/caption-names';
-  import { getCaptionFile, getVideo, putCaption } from '../api/client';
+  import { getCaptionVersion, getVideo, putCaption, type CaptionVersion } from '../api/client';
+  import { pollVideo } from '../api/live';
+  import { isOutdated } from '../api/problem';
+  import { areCaptionsGrowing } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
-  import { formatDuration } from '../lib/format';
+  import { formatDuration, formatPercent } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
+  import { getLocale } from '../paraglide/runtime';
   import { textFilter } from '../search/marked-words';
+  import { isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
   import { readTexts, replaceTexts } from './caption-texts';
-  import type { Correction, Draft } from './correct-captions';
+  import type { Correction } from './correct-captions';
 
   interface Props extends Correction {
-    /** The WebVTT file. */
-    file: string;
-    /** Texts that somebody has corrected before. */
-    texts?: string[];
+    version: CaptionVersion;
+    /** Corrections from an earlier visit of the dialog. */
+    kept?: Draft;
     /** Gets the corrections that are not saved. */
     onClose(unsaved: Draft | null): void;
   }
-  const { id, caption, start_s, onChange, file, texts: typed, onClose }: Props = $props();
+  const { id, caption, start_s, onChange, version, kept, onClose }: Props = $props();
+
+  /** The captions can change again between the check and the request that saves them. */
+  const TRIES_MAX = 5;
 
   // The dialog is made anew for every file.
   // svelte-ignore state_referenced_locally
-  const cues = readTexts(file);
+  let draft = $state(kept ?? newDraft(version));
+  const cues = $derived(readTexts(draft.file));
   // svelte-ignore state_referenced_locally
-  const texts = $state(typed ?? cues.map(({ text }) => text));
-  // svelte-ignore state_referenced_locally
-  const first = start_s === undefined ? -1 : cues.findLastIndex(({ start_ms }) => start_ms <= Math.round(start_s * 1000));
+  const first = start_s === undefined ? null : cues.findLast(({ start_ms }) => start_ms <= Math.round(start_s * 1000))?.key;
 
   const formId = $props.id();
   const { path } = navigation;
@@ -36,10 +42,11 @@
   let open = $state(true);
   /** Nothing is left to keep: the person has saved or cancelled. */
   let isSettled = false;
-  /** The file on the server when somebody was last told about it. */
+  /** The change on the server that has stopped the last attempt to save. */
+  let news: string | null = $state(null);
   // svelte-ignore state_referenced_locally
-  let known = file;
-  let isReplaced = $state(false);
+  let video = $state.raw(version.video);
+  const isGrowing = $derived(areCaptionsGrowing(video, caption.language));
 
   let words = $state('');
   const found = $derived(words.trim() ? find(words) : null);
@@ -47,12 +54,10 @@
   $effect(() => {
     // The back button leads to another page.
     if (navigation.path !== path) open = false;
-    if (!open) onClose(isUnsaved() ? { file, texts: [...texts] } : null);
+    if (!open) onClose(!isSettled && isUnsaved(draft) ? $state.snapshot(draft) : null);
   });
 
-  function isUnsaved(): boolean {
-    return !isSettled && cues.some(({ text }, i) => text !== texts[i]);
-  }
+  $effect(() => (isGrowing ? pollVideo(id, { onChange: (change) => (video = change.video), onDeleted: () => undefined }) : undefined));
 
   /** Sentences often go on in the next text, so words that no single text contains are searched in two. */
   function find(words: string): Set<number> {
@@ -66,21 +71,46 @@
 
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    const isDone = !isUnsaved() || ((await saving.run(saveUnlessReplaced)) && !isReplaced);
-    if (!isDone) return;
+    if (saving.busy) return;
+    isSettled = !isUnsaved(draft);
+    if (!isSettled && !((await saving.run(saveUnlessChanged)) && isSettled)) return;
     open = false;
     toaster.show(m.edit_text_saved());
   }
 
-  async function saveUnlessReplaced(): Promise<void> {
-    const current = await getCaptionFile(id, caption.language);
-    isReplaced = current !== known;
-    known = current;
-    if (isReplaced) return;
-    const { language, kind, label } = caption;
-    await putCaption(id, { language, kind, label: label ?? '', file: new Blob([replaceTexts(file, texts)], { type: 'text/vtt' }) });
-    isSettled = true;
+  /** Saves, unless there is news that the person has to see first. */
+  async function saveUnlessChanged(): Promise<void> {
+    const knowsOfGrowth = isGrowing;
+    news = null;
+    for (let attempt = 1; !isSettled; attempt += 1) {
+      take(await getCaptionVersion(id, caption.language));
+      if (news || (isGrowing && !knowsOfGrowth)) return;
+      const { language, kind, label } = draft.version.caption ?? caption;
+      const file = new Blob([replaceTexts(draft.file, draft.texts)], { type: 'text/vtt' });
+      try {
+        await putCaption(id, { language, kind, label: label ?? '', file }, draft.version.caption?.etag);
+        isSettled = true;
+      } catch (error) {
+        if (!isOutdated(error) || attempt >= TRIES_MAX) throw error;
+      }
+    }
     onChange((await getVideo(id)).video);
+  }
+
+  /** Merges the server's version into the draft. Automatic captions that have only grown are no news. */
+  function take(latest: CaptionVersion): void {
+    const known = draft.version;
+    video = latest.video;
+    if (latest.file === known.file) {
+      draft.version = latest;
+    } else if (!latest.caption) {
+      draft.version = latest;
+      news = m.edit_text_deleted();
+    } else {
+      draft = mergeDraft(draft, latest);
+      const hasOnlyGrown = known.caption?.automatic && latest.caption.automatic && Object.keys(draft.theirs).length === 0;
+      if (!hasOnlyGrown) news = m.edit_text_replaced();
+    }
   }
 
   function cancel(): void {
@@ -89,7 +119,7 @@
   }
 
   function warnBeforeClosing(event: BeforeUnloadEvent): void {
-    if (isUnsaved()) event.preventDefault();
+    if (!isSettled && isUnsaved(draft)) event.preventDefault();
   }
 </script>
 
@@ -103,14 +133,16 @@
     {#if found?.size === 0}<p class="muted" role="status">{m.watch_found_none()}</p>{/if}
     <form id={formId} onsubmit={save}>
       <ol lang={caption.language}>
-        {#each cues as cue, i (i)}
+        {#each cues as cue, i (cue.key)}
+          {@const theirs = draft.theirs[cue.key]}
           <li hidden={found !== null && !found.has(i)}>
             <label>
               <span class="muted number">{formatDuration(cue.start_ms)}</span>
-              <span class="text" data-text={texts[i]}>
-                <textarea class="input" rows="1" placeholder={m.edit_text_removed()} data-focus={i === first || undefined} bind:value={texts[i]}></textarea>
+              <span class="text" data-text={draft.texts[i]}>
+                <textarea class="input" rows="1" placeholder={m.edit_text_removed()} data-focus={cue.key === first || undefined} bind:value={draft.texts[i]}></textarea>
               </span>
             </label>
+            {#if theirs !== undefined}<p class="theirs" lang={getLocale()}>{theirs ? m.edit_text_theirs({ text: theirs }) : m.edit_text_theirs_removed()}</p>{/if}
           </li>
         {/each}
       </ol>
@@ -119,10 +151,15 @@
 </Dialog>
 
 {#snippet footer()}
-  {#if isReplaced}<p class="notice warning" role="alert">{m.edit_text_replaced()}</p>{/if}
+  {#if news}<p class="notice warning" role="alert">{news}</p>{/if}
+  {#if isGrowing}
+    <p class="notice">
+      <span><span role="alert">{m.edit_text_growing()}</span> <span class="number">({formatPercent(video.transcription?.progress ?? 0)})</span> {m.edit_text_growing_hint()}</span>
+    </p>
+  {/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   <button class="button" type="button" onclick={cancel}>{m.edit_cancel()}</button>
-  <button class="button primary" type="submit" form={formId} disabled={saving.busy}>{saving.busy ? m.edit_saving() : m.edit_save()}</button>
+  <button class="button primary" type="submit" form={formId} disabled={saving.busy}>{#if saving.busy}{m.edit_saving()}{:else if isGrowing}{m.edit_save_and_stop()}{:else}{m.edit_save()}{/if}</button>
 {/snippet}
 
 <style>
@@ -164,6 +201,13 @@
   label > .number {
     padding-top: 0.625rem;
     font-size: var(--text-s);
+  }
+
+  .theirs {
+    margin: var(--space-1) 0 0 3rem;
+    color: var(--warning);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
   }
 
   /* The copy of the text gives the field its height. */

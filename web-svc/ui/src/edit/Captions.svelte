@@ -1,15 +1,18 @@
 <script lang="ts">
   import { Download, Pencil, Plus, Trash2 } from 'lucide';
+  import { captionDownloads } from '../api/caption-downloads';
   import { captionName } from '../api/caption-names';
+  import { canTranscribe } from '../api/transcription';
   import type { Caption, Video } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
+  import Menu from '../components/Menu.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
-  import { followRenewed } from '../lib/navigation.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import type { WatchedVideo } from '../watch/watched-video.svelte';
+  import AutomaticCaptions from './AutomaticCaptions.svelte';
   import CaptionForm from './CaptionForm.svelte';
   import { correctCaptions } from './correct-captions';
 
@@ -29,7 +32,8 @@
   async function remove(caption: Caption): Promise<void> {
     await deleting.run(async () => {
       const restore = await watched.deleteCaption(caption);
-      toaster.show(m.edit_caption_deleted({ name: captionName(caption) }), restore);
+      // Restored captions would count as a person's own. Automatic ones can be created again instead.
+      toaster.show(m.edit_caption_deleted({ name: captionName(caption) }), caption.automatic ? null : restore);
     });
   }
 
@@ -55,15 +59,7 @@
           <button class="icon-button" type="button" aria-label={m.edit_caption_correct({ name })} onclick={() => correct(caption)}>
             <Icon icon={Pencil} />
           </button>
-          <a
-            class="icon-button"
-            href={caption.url}
-            download={`${caption.language}.vtt`}
-            aria-label={m.edit_caption_download({ name })}
-            onclick={(event) => void followRenewed(event, () => watched.renew())}
-          >
-            <Icon icon={Download} />
-          </a>
+          <Menu label={m.edit_caption_download({ name })} entries={captionDownloads(video, caption.language)}><Icon icon={Download} /></Menu>
           {#if caption.origin === 'uploaded'}
             <button
               class="icon-button"
@@ -78,6 +74,7 @@
         </li>
       {/each}
     </ul>
+    {#if canTranscribe(video)}<AutomaticCaptions {video} onChange={() => watched.renew()} />{/if}
   </section>
 {/if}
 

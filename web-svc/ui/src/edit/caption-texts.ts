@@ -1,12 +1,14 @@
 /** Corrects the texts in a WebVTT file. Everything else in the file stays byte for byte. */
 
 export interface CaptionText {
+  /** Identifies the cue in other versions of the file: its start, and its place among the cues with that start. */
+  key: string;
   start_ms: number;
   /** The text as people read it, without tags. */
   text: string;
 }
 
-interface Cue extends CaptionText {
+interface Cue extends Omit<CaptionText, 'key'> {
   /** An identifier, and the times with their settings. */
   head: string;
   /** The text with its tags. */
@@ -34,7 +36,41 @@ const REFERENCES: Record<string, string> = {
 const TOKEN = new RegExp(String.raw`<[^>]*>?|${Object.keys(REFERENCES).join('|')}|\r\n?|[^]`, 'gu');
 
 export function readTexts(file: string): CaptionText[] {
-  return blocks(file).flatMap((block) => parseCue(block) ?? []);
+  return keyedBlocks(file).flatMap(({ cue }) => cue ?? []);
+}
+
+/** Returns `file` with the cues of `other` that have these keys. They replace its own, or are inserted at their time. */
+export function takeCues(file: string, other: string, keys: Set<string>): string {
+  const merged = keyedBlocks(file);
+  const offered = keyedBlocks(other);
+  const starts = new Set(offered.flatMap(({ cue }) => (cue && keys.has(cue.key) ? [cue.start_ms] : [])));
+  for (const taken of offered) {
+    if (!taken.cue || !starts.has(taken.cue.start_ms)) continue;
+    const { key, start_ms } = taken.cue;
+    const same = merged.findIndex(({ cue }) => cue?.key === key);
+    // Missing cues with the same start come along, because the keys count them.
+    if (same >= 0 && !keys.has(key)) continue;
+    const later = merged.findIndex(({ cue }) => cue && cue.start_ms > start_ms);
+    if (same >= 0) merged[same] = taken;
+    else merged.splice(later >= 0 ? later : merged.length, 0, taken);
+  }
+  // The last block of a file may lack the empty line that ends it.
+  return merged.map(({ block }, i) => (block && i < merged.length - 1 ? withEmptyLine(block) : block)).join('');
+}
+
+function withEmptyLine(block: string): string {
+  return new RegExp(`${LINE_END}{2}$`).test(block) ? block : `${block.replace(/[\r\n]+$/, '')}\n\n`;
+}
+
+function keyedBlocks(file: string): { block: string; cue: CaptionText | null }[] {
+  const counts = new Map<number, number>();
+  return blocks(file).map((block) => {
+    const cue = parseCue(block);
+    if (!cue) return { block, cue };
+    const { start_ms, text } = cue;
+    counts.set(start_ms, (counts.get(start_ms) ?? 0) + 1);
+    return { block, cue: { key: `${start_ms} ${counts.get(start_ms)}`, start_ms, text } };
+  });
 }
 
 /** Replaces the texts that `readTexts` has returned. A cue with an empty text is removed. */

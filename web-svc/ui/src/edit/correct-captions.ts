@@ -1,10 +1,11 @@
 import { mount, unmount } from 'svelte';
-import { getCaptionFile } from '../api/client';
+import { getCaptionVersion } from '../api/client';
 import { explain } from '../api/problem';
 import type { Caption, Video } from '../api/video';
 import { loadOrExplain } from '../lib/load-code';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
+import type { Draft } from './caption-draft';
 
 export interface Correction {
   /** The id of the video. */
@@ -16,12 +17,6 @@ export interface Correction {
   onChange(video: Video): void;
 }
 
-/** Texts that are not saved yet, and the file that they belong to. */
-export interface Draft {
-  file: string;
-  texts: string[];
-}
-
 /** Corrections that are not saved, by video and language. The message that offers them disappears. */
 const drafts = new Map<string, Draft>();
 
@@ -31,9 +26,9 @@ export async function correctCaptions(correction: Correction): Promise<void> {
     const { id, caption } = correction;
     const key = `${id} ${caption.language}`;
     const draft = drafts.get(key);
-    const [code, file] = await Promise.all([
+    const [code, version] = await Promise.all([
       loadOrExplain(() => import('./CaptionEditor.svelte')),
-      draft?.file ?? getCaptionFile(id, caption.language),
+      draft?.version ?? getCaptionVersion(id, caption.language),
     ]);
     if (!code) return;
     const onClose = (unsaved: Draft | null): void => {
@@ -44,7 +39,7 @@ export async function correctCaptions(correction: Correction): Promise<void> {
       drafts.set(key, unsaved);
       toaster.offer(m.edit_unsaved(), m.edit_continue(), () => void correctCaptions(correction));
     };
-    const editor = mount(code.default, { target: document.body, props: { ...correction, file, texts: draft?.texts, onClose } });
+    const editor = mount(code.default, { target: document.body, props: { ...correction, version, kept: draft, onClose } });
   } catch (error) {
     toaster.show(explain(error).what);
   }

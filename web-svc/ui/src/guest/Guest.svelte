@@ -9,6 +9,7 @@
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
   import { pageTitle, site } from '../site/site.svelte';
+  import CaptionProgress from '../watch/CaptionProgress.svelte';
   import Description from '../watch/Description.svelte';
   import Pending from '../watch/Pending.svelte';
   import Progress from '../watch/Progress.svelte';
@@ -50,6 +51,7 @@
             {#if video.link_expires_at}{m.guest_until({ date: formatDate(video.link_expires_at) })}{/if}
           </p>
           <Progress {video} />
+          <CaptionProgress {video} />
         </div>
         {#if video.download}
           <a class="button" href={video.download} download onclick={(event) => void followRenewed(event, () => guest.renew())}>

@@ -2,9 +2,12 @@
 
 import { isAborted } from '../api/client';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
+import { isActive, isTranscribing, type Video } from '../api/video';
 
 /** Guests get no live events, so the page asks again. */
 const POLL_MS = 4_000;
+/** Captions can take hours, and the server checks the link's password for every request. */
+const CAPTIONS_POLL_MS = 15_000;
 
 export abstract class GuestLink<Content> {
   content: Content | null = $state.raw(null);
@@ -20,8 +23,7 @@ export abstract class GuestLink<Content> {
 
   protected abstract request(password: string | null, signal: AbortSignal): Promise<Content>;
 
-  /** Returns true if the content will change by itself. */
-  protected abstract isChanging(content: Content): boolean;
+  protected abstract videosOf(content: Content): Video[];
 
   async load(): Promise<void> {
     this.error = null;
@@ -67,9 +69,10 @@ export abstract class GuestLink<Content> {
 
   #pollLater(): void {
     clearTimeout(this.#timer);
-    if (!this.#abort.signal.aborted && this.content && this.isChanging(this.content)) {
-      this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
-    }
+    if (this.#abort.signal.aborted || !this.content) return;
+    const videos = this.videosOf(this.content);
+    if (videos.some(isActive)) this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
+    else if (videos.some(isTranscribing)) this.#timer = setTimeout(() => void this.#poll(), CAPTIONS_POLL_MS);
   }
 
   async #poll(): Promise<void> {

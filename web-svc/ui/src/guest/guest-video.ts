@@ -1,7 +1,7 @@
 /** The video behind a guest link. */
 
 import { openShareLink, type SharedVideo } from '../api/share-urls';
-import { isActive } from '../api/video';
+import type { Video } from '../api/video';
 import { GuestLink } from './guest-link.svelte';
 
 export class GuestVideo extends GuestLink<SharedVideo> {
@@ -16,7 +16,7 @@ export class GuestVideo extends GuestLink<SharedVideo> {
     return openShareLink(this.#token, password, signal);
   }
 
-  protected isChanging(video: SharedVideo): boolean {
-    return isActive(video);
+  protected videosOf(video: SharedVideo): Video[] {
+    return [video];
   }
 }

@@ -2,7 +2,7 @@
 
 import { getCollection, listCollectionVideos } from '../api/collections';
 import { openCollectionLink, type SharedCollection } from '../api/share-urls';
-import { isActive, isPlayable, type Video } from '../api/video';
+import { isPlayable, type Video } from '../api/video';
 import { appendPage } from '../cards/video-pages';
 import { GuestLink } from './guest-link.svelte';
 
@@ -80,8 +80,8 @@ export class Playlist extends GuestLink<SharedCollection> {
     return all;
   }
 
-  protected isChanging({ items }: SharedCollection): boolean {
-    return items.some(isActive);
+  protected videosOf({ items }: SharedCollection): Video[] {
+    return items;
   }
 
   async #loadPage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {

@@ -15,6 +15,7 @@
   import { health } from './health.svelte';
   import MachineList from './MachineList.svelte';
   import Queue from './Queue.svelte';
+  import Speech from './Speech.svelte';
   import { describeFinding } from './verdict-texts';
 
   const INTERVAL_MS = 3_000;
@@ -35,7 +36,7 @@
 {:else if health.refusal === 404}
   <EmptyState title={m.machines_title()} icon={Server}><p>{m.machines_too_old()}</p></EmptyState>
 {:else if health.current && !health.refusal}
-  {@const { summary, findings, machines, rebalance, queue } = health.current}
+  {@const { summary, findings, machines, rebalance, queue, speech } = health.current}
   {@const texts = describeFinding(summary)}
   {@const isTrouble = summary.severity !== 'good'}
   {@const isMoving = rebalance.phase !== 'stable'}
@@ -83,7 +84,11 @@
     {#if isMoving}<Move {rebalance} {machines} />{/if}
     {#if !isSingle}<MachineList current={health.current} />{/if}
     <div class="lower">
-      <Queue {queue} />
+      <div class="work">
+        <Queue {queue} />
+        <!-- During an upgrade, an older web service may answer, which knows nothing about speech. -->
+        {#if speech}<Speech {speech} />{/if}
+      </div>
       <Figures current={health.current} />
     </div>
   </div>
@@ -100,6 +105,7 @@
 <style>
   .page,
   .findings,
+  .work,
   .lower {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
@@ -108,6 +114,10 @@
 
   .findings {
     gap: var(--space-2);
+  }
+
+  .work {
+    align-content: start;
   }
 
   .summary {

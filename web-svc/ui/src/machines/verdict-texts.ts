@@ -30,6 +30,9 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'backup-old': [m.machines_old_backup, m.machines_old_backup_hint],
   'lost-originals': [m.machines_lost, m.machines_lost_hint],
   'videos-failed': [m.machines_failed, m.machines_failed_hint],
+  'speech-program-missing': [m.machines_no_speech_program, m.machines_no_speech_program_hint],
+  'speech-processor': [m.machines_speech_processor, m.machines_speech_processor_hint],
+  'speech-model-failed': [m.machines_no_speech_model, m.machines_no_speech_model_hint],
   'move-paused': [m.machines_paused, m.machines_paused_hint],
   'changes-staged': [m.machines_staged, m.machines_staged_hint],
 };

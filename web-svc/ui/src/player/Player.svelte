@@ -8,6 +8,7 @@
   import { m } from '../paraglide/messages';
   import { getLocale } from '../paraglide/runtime';
   import { CaptionChoice } from './captions.svelte';
+  import CaptionTrack from './CaptionTrack.svelte';
   import { addChapterTrack, chapterAt } from './chapters';
   import { isForFocusedControl, perform } from './controls/actions';
   import Controls from './controls/Controls.svelte';
@@ -165,9 +166,7 @@
       <track kind="metadata" label="thumbnails" src={playback.storyboard} default />
     {/if}
     {#if loader.hasOwnTracks}
-      {#each captions as caption (caption.url)}
-        <track kind={caption.kind} src={caption.url} srclang={caption.language} label={captionName(caption)} />
-      {/each}
+      {#each captions as caption (caption.language)}<CaptionTrack {caption} />{/each}
     {/if}
   </video>
   {#if playback.poster && !player.hasPicture}

@@ -1,5 +1,18 @@
 <script lang="ts">
-  import { ChevronDown, ChevronUp, Clapperboard, Download, FolderInput, RotateCw, Tags, Trash2, UserRoundPen, Users, X } from 'lucide';
+  import {
+    Captions,
+    ChevronDown,
+    ChevronUp,
+    Clapperboard,
+    Download,
+    FolderInput,
+    RotateCw,
+    Tags,
+    Trash2,
+    UserRoundPen,
+    Users,
+    X,
+  } from 'lucide';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import { SELECTION_MAX } from '../api/collections';
@@ -70,6 +83,7 @@
     ...(selected.some(({ state }) => state === 'failed')
       ? [{ label: m.shell_try_again(), icon: RotateCw, run: () => void changes.retry(selected) }]
       : []),
+    { label: m.edit_speech_start(), icon: Captions, run: () => void changes.transcribe(selected) },
     { label: m.watch_download(), icon: Download, run: () => download(selected) },
     { label: m.home_delete(), icon: Trash2, run: () => void changes.delete(selected) },
   ]);

@@ -3,8 +3,9 @@
 import { audienceOf, type AudienceChoice } from '../api/audiences';
 import { deleteVideo, restoreVideo, retryVideo } from '../api/client';
 import { changeVideos, SELECTION_MAX } from '../api/collections';
-import { explain } from '../api/problem';
-import type { SharedWith, Video, VideoPatch } from '../api/video';
+import { explain, RequestFailed } from '../api/problem';
+import { canTranscribe, startTranscription } from '../api/transcription';
+import { isTranscribing, type SharedWith, type Video, type VideoPatch } from '../api/video';
 import type { VideoList } from '../home/video-list.svelte';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
@@ -124,6 +125,29 @@ export class VideoChanges {
     // The list follows videos that are being processed.
     this.#list().follow();
     toaster.show(failure ?? m.studio_retried({ count: failed.length }));
+  }
+
+  /** Creates captions for the videos that have sound and no captions. Several videos wait behind new uploads. */
+  async transcribe(videos: Video[]): Promise<void> {
+    const wanted = videos.filter((video) => canTranscribe(video) && video.captions.length === 0 && !isTranscribing(video));
+    let [started, refused] = [0, 0];
+    const failure = await this.#each(wanted, async (video) => {
+      try {
+        this.#list().replace({ ...video, transcription: await startTranscription(video.id, undefined, wanted.length > 1) });
+        started += 1;
+      } catch (error) {
+        if (!(error instanceof RequestFailed && error.problem.status === 409)) throw error;
+        refused += 1;
+      }
+    });
+    const skipped = videos.length - wanted.length;
+    const parts = [
+      started > 0 && m.studio_transcribing({ count: started }),
+      skipped > 0 && m.studio_transcribe_skipped({ count: skipped }),
+      refused > 0 && `${m.studio_transcribe_refused({ count: refused })} ${m.edit_speech_refused_hint()}`,
+      failure,
+    ];
+    toaster.show(parts.filter(Boolean).join(' '));
   }
 
   /** Stops at the first error, and returns its text. */

@@ -19,6 +19,7 @@
   import { isWithheld, widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
   import { whoCanWatch } from '../sharing/who-can-watch';
+  import CaptionProgress from './CaptionProgress.svelte';
   import Description from './Description.svelte';
   import FileNotices from './FileNotices.svelte';
   import Progress from './Progress.svelte';
@@ -107,6 +108,7 @@
       </time>
       {#if video.can_manage && !hasReasons}{@render badge()}{/if}
       {#if isGrowing}<Progress {video} />{/if}
+      <CaptionProgress {video} />
     </div>
     <div class="actions">
       <button class="button" type="button" onclick={share}><Icon icon={Share2} />{m.watch_share()}</button>

@@ -5,7 +5,7 @@ import {
   choosePoster,
   deleteCaption,
   deleteVideo,
-  getCaptionFile,
+  getCaptionVersion,
   getVideo,
   isAborted,
   putCaption,
@@ -14,9 +14,9 @@ import {
   type PosterChoice,
   type TaggedVideo,
 } from '../api/client';
-import { followVideo } from '../api/live';
+import { followVideo, pollVideo, type Follower } from '../api/live';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
-import { isActive, type Caption, type Video } from '../api/video';
+import { isActive, isTranscribing, type Caption, type Video } from '../api/video';
 import { session } from '../lib/session.svelte';
 import { resumeAt_s } from './resume';
 
@@ -36,6 +36,7 @@ export class WatchedVideo {
   readonly #id: string;
   readonly #abort = new AbortController();
   #unfollow: (() => void) | null = null;
+  #isPolling = false;
   #first: Promise<TaggedVideo> | null;
 
   /** `first` is the answer of a request that has begun earlier. */
@@ -99,11 +100,16 @@ export class WatchedVideo {
   }
 
   /** Returns a function that restores the captions. The server keeps no deleted ones, so the page keeps their file. */
-  async deleteCaption({ language, kind, label }: Caption): Promise<() => Promise<void>> {
-    const file = new Blob([await getCaptionFile(this.#id, language)], { type: 'text/vtt' });
-    await deleteCaption(this.#id, language);
-    // This reports no errors, because the captions can be restored even if it fails.
-    await this.renew();
+  async deleteCaption({ language, kind, label, etag }: Caption): Promise<() => Promise<void>> {
+    const latest = await getCaptionVersion(this.#id, language);
+    const file = new Blob([latest.file], { type: 'text/vtt' });
+    try {
+      // Automatic captions may have grown since the page saw them, but they contain nobody's work.
+      await deleteCaption(this.#id, language, latest.caption?.automatic ? latest.caption.etag : etag);
+    } finally {
+      // This reports no errors, because the captions can be restored even if it fails.
+      await this.renew();
+    }
     return async () => {
       await putCaption(this.#id, { language, kind, label: label ?? '', file });
       // The person may have gone on from the form to the video.
@@ -133,14 +139,23 @@ export class WatchedVideo {
     // Only the answer to a GET says whether the video is saved.
     this.video = { ...video, saved: video.saved ?? this.video?.saved ?? null };
     this.gone = Boolean(video.deleted_at);
-    if (!isActive(video)) return this.#stopFollowing();
-    this.#unfollow ??= followVideo(this.#id, {
+    this.#follow(video);
+  }
+
+  /** The events end when the video is ready. After that, the page polls while captions are being created. */
+  #follow(video: Video): void {
+    const isPolling = !isActive(video);
+    if (isPolling && !isTranscribing(video)) return this.#stopFollowing();
+    if (isPolling !== this.#isPolling) this.#stopFollowing();
+    this.#isPolling = isPolling;
+    const follower: Follower = {
       onChange: (change) => this.#set(change.video),
       onDeleted: () => {
         this.#stopFollowing();
         this.gone = true;
       },
-    });
+    };
+    this.#unfollow ??= isPolling ? pollVideo(this.#id, follower, this.collection) : followVideo(this.#id, follower);
   }
 
   #stopFollowing(): void {

@@ -1,6 +1,7 @@
 <script lang="ts">
-  import { ArrowDown, ArrowUp, Check, Download, Ellipsis, Pencil, Search } from 'lucide';
+  import { ArrowDown, ArrowUp, Check, Ellipsis, Pencil, Search } from 'lucide';
   import { tick, untrack } from 'svelte';
+  import { captionDownloads } from '../../api/caption-downloads';
   import { captionName, preferred, rememberedLanguage } from '../../api/caption-names';
   import { getVideo } from '../../api/client';
   import type { Video } from '../../api/video';
@@ -15,7 +16,7 @@
   import { textFilter } from '../../search/marked-words';
   import Marked from '../../search/Marked.svelte';
   import { jumpTo } from './jump';
-  import { joinCues, lineEnd_s, loadCues, spoken, type CueText } from './transcript-lines';
+  import { joinCues, lineEnd_s, lineKeys, loadCues, spoken, type CueText } from './transcript-lines';
 
   interface Props {
     video: Video;
@@ -31,6 +32,9 @@
   const caption = $derived(preferred(video.captions, language, navigator.languages));
   const address = $derived(caption?.url);
   let lines: CueText[] = $state.raw([]);
+  const keys = $derived(lineKeys(lines));
+  /** The language of the lines. */
+  let loaded: string | undefined;
   let isBroken = $state(false);
   /** True after a new address was requested, until captions have loaded. */
   let isRenewed = false;
@@ -50,7 +54,7 @@
     ...video.captions.map((one) => ({ label: captionName(one), icon: one === caption ? Check : undefined, onSelect: () => (language = one.language) })),
     'line',
     ...(video.can_manage ? [{ label: m.watch_transcript_correct(), icon: Pencil, onSelect: correct }] : []),
-    { label: m.watch_transcript_download(), icon: Download, onSelect: () => void download() },
+    ...(caption ? captionDownloads(video, caption.language) : []),
   ]);
 
   $effect(() => {
@@ -59,10 +63,15 @@
     loadCues(address).then(
       async (cues) => {
         if (isOver) return;
+        const found = keys[matches[match] ?? -1];
+        const isUpdate = loaded === caption?.language;
+        loaded = caption?.language;
         lines = joinCues(cues);
         isBroken = isRenewed = false;
+        // Captions that have grown or were corrected must not move the list away from the line that somebody reads.
+        if (isUpdate) match = Math.max(0, matches.findIndex((line) => keys[line] === found));
         await tick();
-        if (words) show(firstMatch());
+        if (words && !isUpdate) show(firstMatch());
       },
       () => {
         if (!isOver) void renew();
@@ -131,16 +140,6 @@
     await getVideo(video.id).then((latest) => onChange(latest.video), () => undefined);
   }
 
-  async function download(): Promise<void> {
-    // The address may have expired.
-    await loadVideo();
-    if (!caption) return;
-    const link = document.createElement('a');
-    link.href = caption.url;
-    link.download = `${video.title || video.id}.${caption.language}.vtt`;
-    link.click();
-  }
-
   /** The heading of a chapter stands before its first line. */
   function chapterBefore(index: number): string | undefined {
     const from_s = lines[index - 1]?.start_s ?? -1;
@@ -174,6 +173,7 @@
   <Menu label={m.watch_transcript_menu()} {entries}><Icon icon={Ellipsis} /></Menu>
 </div>
 
+{#if caption?.automatic}<p class="automatic">{m.watch_transcript_automatic()}</p>{/if}
 {#if isBroken}
   <p class="broken" role="alert">{m.watch_transcript_failed()}</p>
 {/if}
@@ -189,7 +189,7 @@
   ontouchmove={() => (follows = false)}
   onkeydown={(event) => (follows &&= !/^(Arrow|Page|Home|End)/.test(event.key))}
 >
-  {#each lines as line, i (i)}
+  {#each lines as line, i (keys[i])}
     {@const chapter = chapterBefore(i)}
     {#if chapter}<h2>{chapter}</h2>{/if}
     <a
@@ -236,6 +236,12 @@
     background: var(--surface);
     font-size: var(--text-xs);
     transform: translateY(-50%);
+  }
+
+  .automatic {
+    padding: var(--space-1) 1.125rem;
+    color: var(--text-muted);
+    font-size: var(--text-xs);
   }
 
   .broken {

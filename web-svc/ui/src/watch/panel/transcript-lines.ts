@@ -1,5 +1,7 @@
 /** The transcript of a video: the texts of its captions, joined to sentences. */
 
+import { loadTrackCues } from '../../player/caption-cues';
+
 export interface CueText {
   start_s: number;
   end_s: number;
@@ -51,17 +53,17 @@ export function lineEnd_s(lines: CueText[], index: number): number {
   return Math.min((lines[index]?.end_s ?? 0) + READING_S, lines[index + 1]?.start_s ?? Infinity);
 }
 
-/** Lets the browser read a WebVTT file, with its markup and character references. */
-export function loadCues(address: string): Promise<CueText[]> {
-  const element = document.createElement('track');
-  // Browsers load a track only for a media element, which need not be in the page.
-  document.createElement('video').append(element);
-  return new Promise((resolve, reject) => {
-    element.onload = () => resolve([...(element.track.cues ?? [])].flatMap((cue) => textsOf(cue as VTTCue)));
-    element.onerror = () => reject(new Error(`the captions at ${address} did not load`));
-    element.src = address;
-    element.track.mode = 'hidden';
+/** Keys that stay the same when captions grow, so that the browser keeps the scroll position and the focus. */
+export function lineKeys(lines: CueText[]): string[] {
+  const counts = new Map<number, number>();
+  return lines.map(({ start_s }) => {
+    counts.set(start_s, (counts.get(start_s) ?? 0) + 1);
+    return `${start_s} ${counts.get(start_s)}`;
   });
+}
+
+export async function loadCues(address: string): Promise<CueText[]> {
+  return (await loadTrackCues(address)).flatMap(textsOf);
 }
 
 /** One text for each voice in a cue. Browsers turn a voice tag into an element whose title is the name. */
