@@ -46,6 +46,7 @@ impl Costs {
             JobKind::Audio { .. } => self.audio_frame * count(plan.info.video.frames),
             JobKind::Poster => self.poster,
             JobKind::Finalize | JobKind::FinalizeExtra => self.finalize,
+            JobKind::Speech(_) => 0.0,
         }
     }
 }

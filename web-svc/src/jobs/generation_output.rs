@@ -118,7 +118,7 @@ fn has_beginning(jobs: impl Iterator<Item = (JobKind, bool)>) -> bool {
     let is_needed = |kind: JobKind| match kind {
         JobKind::Chunk { index } => index == 0,
         JobKind::Audio { .. } => true,
-        JobKind::Extra { .. } | JobKind::Poster | JobKind::Finalize | JobKind::FinalizeExtra => false,
+        _ => false,
     };
     let mut needed = jobs.filter(|(kind, _)| is_needed(*kind)).peekable();
     needed.peek().is_some() && needed.all(|(_, has_begun)| has_begun)

@@ -14,7 +14,7 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{JobRecord, JobResult, Lease},
+    records::{Ability, JobRecord, JobResult, Lease},
 };
 
 use super::WorkError;
@@ -36,14 +36,18 @@ pub(super) struct Leased {
     /// The record as it was when the lease began.
     pub(super) job: JobRecord,
     pub(super) progress: watch::Sender<f32>,
-    /// Cancelled when the lease is lost or the service stops.
+    /// Cancelled when the lease is lost, the service stops, or the job has to yield.
     pub(super) cancel: CancellationToken,
 }
 
-/// Leases the most urgent job that is due and has a priority number below `priority_end`, if there is one.
-pub(super) async fn lease_next(app: &App, worker: &str, priority_end: i64) -> Result<Option<Arc<Leased>>, WorkError> {
-    let now = Timestamp::now();
-    for (key, stored) in app.store.runnable_jobs(now, priority_end, CANDIDATES).await? {
+/// Leases the most urgent job that is due, has a priority number below `priority_end` and needs no other ability.
+pub(super) async fn lease_next(
+    app: &App,
+    priority_end: i64,
+    abilities: &[Ability],
+) -> Result<Option<Arc<Leased>>, WorkError> {
+    let (now, worker) = (Timestamp::now(), &*app.process_id);
+    for (key, stored) in app.store.runnable_jobs(now, priority_end, abilities, CANDIDATES).await? {
         let mut job = stored.value;
         job.leases += 1;
         job.state = JobState::Running;
@@ -132,6 +136,14 @@ impl Leased {
             job.result = result;
         })
         .await
+    }
+
+    /// Deletes the job together with `change`, if the lease still holds. For jobs whose result no other job needs.
+    pub(super) async fn delete(&self, app: &App, change: Change) -> Result<(), WorkError> {
+        let mut current = self.current.lock().await;
+        self.adopt_own_write(app, &mut current).await?;
+        app.journal.commit(change.delete(self.key.clone(), Expect::At(current.1))).await?;
+        Ok(())
     }
 
     /// Adopts the stored revision if this lease wrote it. When the work ends during a renewal, the renewal may be

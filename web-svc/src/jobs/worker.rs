@@ -6,11 +6,12 @@ use tokio::{
     task::{Id, JoinError, JoinSet},
     time::sleep,
 };
+use tokio_util::sync::CancellationToken;
 use triton_api::RecordKind;
 use triton_media::Grid;
 use triton_metadata::{
     journal::RecordKey,
-    records::{JobKind, JobRecord},
+    records::{Ability, JobKind, JobRecord},
     store::wait_for_change,
 };
 
@@ -44,8 +45,8 @@ pub struct Worker {
 struct Running {
     /// One task for each job and each pause. It returns true if a slot has to pause.
     tasks: JoinSet<bool>,
-    /// The jobs among these tasks.
-    jobs: HashMap<Id, JobKind>,
+    /// The jobs among these tasks, and the tokens that cancel them.
+    jobs: HashMap<Id, (JobKind, CancellationToken)>,
 }
 
 impl Worker {
@@ -61,7 +62,8 @@ impl Worker {
         while !self.app.shutdown.is_cancelled() {
             self.fill_slots(&mut running).await;
             let occupied = running.occupied_slots();
-            self.app.membership.set_occupied_slots(u32::try_from(occupied).unwrap_or(u32::MAX));
+            let announced = occupied + running.count(|job| job.rules().yields);
+            self.app.membership.set_occupied_slots(u32::try_from(announced).unwrap_or(u32::MAX));
             // Cancel safe: a join set, a broadcast receiver, a token and a sleep.
             tokio::select! {
                 Some(joined) = running.tasks.join_next_with_id() => running.ended(&self.app, joined),
@@ -76,10 +78,11 @@ impl Worker {
     }
 
     async fn fill_slots(&self, running: &mut Running) {
-        let has_av1 = self.app.pipeline.toolchain().has_av1();
-        while let Some(priority_end) = running.priority_end(self.slots, has_av1) {
-            match lease_next(&self.app, &self.app.process_id, priority_end).await {
-                Ok(Some(leased)) => running.start(leased.job.kind, run(self.app.clone(), leased)),
+        while let Some(priority_end) = running.priority_end(self.slots) {
+            match lease_next(&self.app, priority_end, &self.abilities(running)).await {
+                Ok(Some(leased)) => {
+                    running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased))
+                }
                 Ok(None) => return,
                 Err(error) => {
                     tracing::warn!(%error, "cannot lease a job");
@@ -87,6 +90,15 @@ impl Worker {
                 }
             }
         }
+    }
+
+    /// The abilities that this worker offers now. It begins no job that would have to yield at once.
+    fn abilities(&self, running: &Running) -> Vec<Ability> {
+        let has = |ability: &Ability| match ability {
+            Ability::Av1 => self.app.pipeline.toolchain().has_av1(),
+            Ability::Speech => self.app.speech.is_ready() && running.count(|job| job.rules().is_needed) == 0,
+        };
+        Ability::ALL.into_iter().filter(has).collect()
     }
 }
 
@@ -96,25 +108,35 @@ fn all_slots(slots: usize) -> usize {
 }
 
 impl Running {
-    fn start(&mut self, job: JobKind, task: impl Future<Output = bool> + Send + 'static) {
+    fn start(&mut self, job: JobKind, cancel: CancellationToken, task: impl Future<Output = bool> + Send + 'static) {
+        if job.rules().is_needed {
+            // A low priority is not enough, because the threads of one core and the memory bus are shared.
+            self.jobs.values().filter(|(other, _)| other.rules().yields).for_each(|(_, cancel)| cancel.cancel());
+        }
         let task = self.tasks.spawn(task);
-        self.jobs.insert(task.id(), job);
+        self.jobs.insert(task.id(), (job, cancel));
     }
 
+    fn count(&self, is_counted: impl Fn(JobKind) -> bool) -> usize {
+        self.jobs.values().filter(|(job, _)| is_counted(*job)).count()
+    }
+
+    /// The slots that a video cannot get.
     fn occupied_slots(&self) -> usize {
-        let audio = self.jobs.values().filter(|job| matches!(job, JobKind::Audio { .. })).count();
-        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT)
+        let audio = self.count(|job| matches!(job, JobKind::Audio { .. }));
+        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT) - self.count(|job| job.rules().yields)
     }
 
     /// The priority below which another job may start, or `None` while there is no slot for any.
-    fn priority_end(&self, slots: usize, has_av1: bool) -> Option<i64> {
+    fn priority_end(&self, slots: usize) -> Option<i64> {
         let occupied = self.occupied_slots();
         let encodes_one_of_first =
-            |chunks: u32| self.jobs.values().any(|job| matches!(job, JobKind::Chunk { index } if *index < chunks));
+            |chunks: u32| self.count(|job| matches!(job, JobKind::Chunk { index } if index < chunks)) > 0;
         if occupied >= all_slots(slots) {
             None
         } else if occupied < slots && !encodes_one_of_first(1) {
-            Some(if has_av1 { i64::MAX } else { JobRecord::EXTRA_PRIORITY })
+            let is_free = occupied + self.count(|job| job.rules().yields) < slots;
+            Some(if is_free { i64::MAX } else { JobRecord::OPTIONAL_PRIORITY })
         } else if occupied == slots && !encodes_one_of_first(Grid::BEGINNING_CHUNKS) {
             Some(JobRecord::BEGINNING_PRIORITY_END)
         } else {
@@ -150,6 +172,7 @@ fn may_make_job_due(key: &RecordKey) -> bool {
 #[cfg(test)]
 mod tests {
     use triton_api::{Generation, VideoId};
+    use triton_metadata::records::Piece;
 
     use super::*;
 
@@ -157,9 +180,9 @@ mod tests {
     fn priority_end(jobs: &[JobKind]) -> Option<i64> {
         let mut running = Running::default();
         for job in jobs {
-            running.start(*job, std::future::pending());
+            running.start(*job, CancellationToken::new(), std::future::pending());
         }
-        running.priority_end(2, true)
+        running.priority_end(2)
     }
 
     #[tokio::test]
@@ -170,8 +193,22 @@ mod tests {
         assert_eq!(priority_end(&[later; 2]), Some(JobRecord::BEGINNING_PRIORITY_END));
         assert_eq!((priority_end(&[later, second]), priority_end(&[later; 3])), (urgent, urgent));
         assert_eq!(priority_end(&[later; 4]), None);
-        let idle = Running::default();
-        assert_eq!((idle.priority_end(0, true), idle.priority_end(1, false)), (None, Some(JobRecord::EXTRA_PRIORITY)));
+        assert_eq!(Running::default().priority_end(0), None);
+    }
+
+    #[tokio::test]
+    async fn speech_takes_only_free_slots_and_yields_to_any_job_that_a_video_needs() {
+        let speech = JobKind::Speech(Piece { run: 1, index: 0, start_ms: 0, end_ms: None });
+        assert_eq!(
+            (priority_end(&[speech]), priority_end(&[speech; 2])),
+            (Some(i64::MAX), Some(JobRecord::OPTIONAL_PRIORITY))
+        );
+        let (mut running, cancel) = (Running::default(), CancellationToken::new());
+        running.start(speech, cancel.clone(), std::future::pending());
+        running.start(JobKind::Extra { index: 0 }, CancellationToken::new(), std::future::pending());
+        assert!(!cancel.is_cancelled());
+        running.start(JobKind::Chunk { index: 9 }, CancellationToken::new(), std::future::pending());
+        assert!(cancel.is_cancelled());
     }
 
     #[tokio::test]

@@ -129,15 +129,11 @@ async fn write_jobs(
     for batch in JobRecord::of_plan(id, generation, plan).chunks(CHANGE_OPS_MAX) {
         let mut change = Change::new();
         for job in batch {
-            change = change.put(key(job), expect, job)?;
+            change = change.put(job.key(), expect, job)?;
         }
         commit(change).await?;
     }
     Ok(())
-}
-
-fn key(job: &JobRecord) -> RecordKey {
-    RecordKey::job(job.video_id, job.generation, &job.kind.to_string())
 }
 
 /// Deletes the jobs of a generation. Workers lose their leases on them.

@@ -1,73 +1,12 @@
-//! The record of a job: one part of the transcode of a generation, which is leased and retried.
-
-use std::fmt;
+//! The record of a job: one part of the work on a generation, which is leased and retried.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{Generation, UnknownFields, VideoId, keeps_unknown_fields, rest::job::JobState};
 use triton_media::{Grid, Plan};
 
-use super::{Encoding, JobResult, Stills};
-
-/// The task of a job.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", tag = "name")]
-pub enum JobKind {
-    /// Encodes one chunk of the video track into all renditions of the ladder.
-    Chunk {
-        /// The position in the plan.
-        index: u32,
-    },
-    /// Encodes one chunk of the video track into the renditions of the extra set.
-    Extra {
-        /// The position in the plan.
-        index: u32,
-    },
-    /// Encodes one audio track.
-    Audio {
-        /// The position in the plan.
-        index: u32,
-    },
-    /// Creates the poster and extracts the captions.
-    Poster,
-    /// Creates the storyboard and publishes the video, after all other jobs except those of the extra set.
-    Finalize,
-    /// Publishes the renditions of the extra set, when all of them are complete and the video plays.
-    FinalizeExtra,
-}
-
-impl JobKind {
-    /// The kind alone, as the API shows it.
-    pub const fn label(self) -> &'static str {
-        match self {
-            Self::Chunk { .. } => "chunk",
-            Self::Extra { .. } => "extra",
-            Self::Audio { .. } => "audio",
-            Self::Poster => "poster",
-            Self::Finalize => "finalize",
-            Self::FinalizeExtra => "finalize-extra",
-        }
-    }
-
-    /// Returns true if the job belongs to the extra set, which the video does not need to be ready.
-    pub const fn is_extra(self) -> bool {
-        matches!(self, Self::Extra { .. } | Self::FinalizeExtra)
-    }
-}
-
-/// The name of the job, unique within its generation.
-impl fmt::Display for JobKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Chunk { index } => write!(f, "chunk-{index:05}"),
-            Self::Extra { index } => write!(f, "extra-{index:05}"),
-            Self::Audio { index } => write!(f, "audio-{index}"),
-            Self::Poster => f.write_str("poster"),
-            Self::Finalize => f.write_str("finalize"),
-            Self::FinalizeExtra => f.write_str("finalize-extra"),
-        }
-    }
-}
+use super::{Encoding, JobKind, JobResult, Stills};
+use crate::journal::RecordKey;
 
 /// The temporary claim of a worker on a job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,9 +73,14 @@ impl JobRecord {
     /// players need soon, and the poster.
     pub const BEGINNING_PRIORITY_END: i64 = 2 * Grid::BEGINNING_CHUNKS as i64;
 
-    /// The lowest priority number of jobs in the extra set; all other jobs have smaller numbers. They come after the
-    /// ladders of all videos, and need an encoder that not every worker has.
+    /// The lowest priority number of jobs that no video needs. They come after the ladders of all videos.
+    pub const OPTIONAL_PRIORITY: i64 = 1 << 39;
+
+    /// The lowest priority number of jobs in the extra set. They come after the captions of new videos.
     pub const EXTRA_PRIORITY: i64 = 1 << 40;
+
+    /// The priority number of work on a whole library, which comes last.
+    pub const BACKGROUND_PRIORITY: i64 = 1 << 41;
 
     /// After this many failures, the job gives up. Attempts that an outage ended do not count. The API calls it
     /// `attempts_max`.
@@ -166,16 +110,20 @@ impl JobRecord {
         format!("{}/{}/{}", self.video_id, self.generation, self.kind)
     }
 
-    /// The jobs of a plan in their initial state.
-    pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan) -> Vec<Self> {
-        let now = Timestamp::now();
-        let job = |kind, priority, cost_frames| Self {
+    /// The key of the record.
+    pub fn key(&self) -> RecordKey {
+        RecordKey::job(self.video_id, self.generation, &self.kind.to_string())
+    }
+
+    /// A job in its initial state.
+    pub fn new(video_id: VideoId, generation: Generation, kind: JobKind, priority: i64) -> Self {
+        Self {
             v: 1,
             video_id,
             generation,
             kind,
             priority,
-            cost_frames,
+            cost_frames: 0,
             state: JobState::Waiting,
             failures: 0,
             lost_leases: 0,
@@ -186,8 +134,18 @@ impl JobRecord {
             progress: 0.0,
             last_error: None,
             result: None,
-            created_at: now,
+            created_at: Timestamp::now(),
             rest: UnknownFields::new(),
+        }
+    }
+
+    /// The jobs of a plan in their initial state.
+    pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan) -> Vec<Self> {
+        let created_at = Timestamp::now();
+        let job = |kind, priority, cost_frames| Self {
+            cost_frames,
+            created_at,
+            ..Self::new(video_id, generation, kind, priority)
         };
         // Lower numbers run first. All first chunks come before all second chunks, and so on, so that a long video does
         // not starve a short one.

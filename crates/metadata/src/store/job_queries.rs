@@ -1,5 +1,7 @@
 //! Queries over jobs.
 
+use std::sync::LazyLock;
+
 use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, VideoId, rest::video::VideoState};
@@ -8,39 +10,70 @@ use super::{
     During, Store, StoreError, Stored, decode_row,
     projection::{UNKNOWN_FORMAT, enum_name},
 };
-use crate::{journal::RecordKey, records::JobRecord};
+use crate::{
+    journal::RecordKey,
+    records::{Ability, After, JobRecord, JobRules},
+};
 
 /// A job with its record's key and revision.
 pub type JobRow = (RecordKey, Stored<JobRecord>);
 
-/// The jobs that a worker may lease now: waiting, due, and of the current generation of an unfinished video. `finalize`
-/// comes after all other jobs. Jobs of the extra set also run after the video is ready; they are published after the
-/// ladder.
-const RUNNABLE: &str = "
-    SELECT r.key, r.revision, r.value FROM jobs j JOIN records r ON r.key = j.record_key
-    JOIN videos v ON v.id = j.video_id AND v.generation = j.generation
-      AND (v.state IN ('queued', 'processing') OR (v.state = 'ready' AND j.kind IN ('extra', 'finalize-extra')))
-    WHERE j.state = 'waiting' AND j.priority < ?2 AND j.not_before_ms <= ?1
-      AND (j.kind <> 'finalize' OR NOT EXISTS (
-          SELECT 1 FROM jobs other
-          WHERE other.video_id = j.video_id AND other.generation = j.generation
-            AND other.kind NOT IN ('finalize', 'extra', 'finalize-extra') AND other.state <> 'done'))
-      AND (j.kind <> 'finalize-extra' OR (v.state = 'ready' AND NOT EXISTS (
-          SELECT 1 FROM jobs other
-          WHERE other.video_id = j.video_id AND other.generation = j.generation
-            AND other.kind = 'extra' AND other.state <> 'done')))
-    ORDER BY j.priority, j.created_ms, j.id LIMIT ?3";
+/// The jobs that a worker may lease now: waiting, due, of the current generation of their video, and permitted by the rules
+/// of their kind. `?4` lists the kinds that the worker can run.
+static RUNNABLE: LazyLock<String> = LazyLock::new(|| {
+    let cases = JobRules::ALL.map(|rules| format!("WHEN '{}' THEN {}", rules.label, condition(rules))).join(" ");
+    format!(
+        "SELECT r.key, r.revision, r.value FROM jobs j JOIN records r ON r.key = j.record_key
+         JOIN videos v ON v.id = j.video_id AND v.generation = j.generation
+         WHERE j.state = 'waiting' AND j.priority < ?2 AND j.not_before_ms <= ?1
+           AND j.kind IN (SELECT value FROM json_each(?4)) AND CASE j.kind {cases} END
+         ORDER BY j.priority, j.created_ms, j.id LIMIT ?3"
+    )
+});
+
+/// The rules of one kind as a condition on the job `j` and its video `v`.
+fn condition(rules: JobRules) -> String {
+    let states = match rules.after {
+        After::Ready(_) => "'ready'",
+        _ if rules.is_needed => "'queued', 'processing'",
+        _ => "'queued', 'processing', 'ready'",
+    };
+    let others = |is_awaited: bool| {
+        let others = JobRules::ALL.into_iter().filter(|other| rules.waits_for(*other) == is_awaited);
+        others.map(|other| format!("'{}'", other.label)).collect::<Vec<_>>().join(", ")
+    };
+    let awaited = match rules.after {
+        After::Nothing => return format!("v.state IN ({states})"),
+        After::NeededJobs => format!("NOT IN ({})", others(false)),
+        After::Ready(_) => format!("IN ({})", others(true)),
+    };
+    format!(
+        "v.state IN ({states}) AND NOT EXISTS (
+             SELECT 1 FROM jobs other WHERE other.video_id = j.video_id AND other.generation = j.generation
+               AND other.kind {awaited} AND other.state <> 'done')"
+    )
+}
 
 impl Store {
-    /// The jobs with a priority below `priority_end` that a worker may lease at `now`, the most urgent first.
+    /// The jobs with a priority below `priority_end` that a worker with these abilities may lease at `now`, the most urgent
+    /// first.
     pub async fn runnable_jobs(
         &self,
         now: Timestamp,
         priority_end: i64,
+        abilities: &[Ability],
         limit: u32,
     ) -> Result<Vec<JobRow>, StoreError> {
-        let query = sqlx::query(RUNNABLE).bind(now.as_millisecond()).bind(priority_end).bind(limit);
-        Ok(rows(&query.fetch_all(&self.readers).await.during("looking for work")?))
+        let can_run = |rules: &JobRules| rules.ability.is_none_or(|ability| abilities.contains(&ability));
+        let kinds: serde_json::Value = JobRules::ALL.into_iter().filter(can_run).map(|rules| rules.label).collect();
+        let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(priority_end).bind(limit);
+        Ok(rows(&query.bind(kinds.to_string()).fetch_all(&self.readers).await.during("looking for work")?))
+    }
+
+    /// Returns true if a job with this label waits or runs.
+    pub async fn has_open_jobs(&self, label: &str) -> Result<bool, StoreError> {
+        let query = sqlx::query("SELECT 1 FROM jobs WHERE state IN ('waiting', 'running') AND kind = ? LIMIT 1");
+        Ok(query.bind(label.to_owned()).fetch_optional(&self.readers).await.during("looking for open jobs")?.is_some())
     }
 
     /// All jobs of one generation of a video.

@@ -9,7 +9,7 @@ use triton_api::{
 use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, Journal, RecordKey, SqliteJournal},
-    records::{JobKind, JobRecord, VideoRecord},
+    records::{Ability, JobKind, JobRecord, VideoRecord},
     store::{Durability, Store},
 };
 
@@ -59,7 +59,7 @@ impl Queue {
 
     /// Completes the next job. `finalize` makes the video ready.
     async fn run_next(&self) -> (VideoId, JobKind) {
-        let runnable = self.store.runnable_jobs(Timestamp::now(), i64::MAX, 1).await.unwrap();
+        let runnable = self.store.runnable_jobs(Timestamp::now(), i64::MAX, &Ability::ALL, 1).await.unwrap();
         let (key, stored) = runnable.into_iter().next().unwrap();
         let mut job = stored.value;
         job.state = JobState::Done;
@@ -105,7 +105,7 @@ async fn worker_whose_clock_is_behind_starts_new_jobs() {
     let queue = Queue::new().await;
     queue.upload(60).await;
     let behind = Timestamp::now() - SignedDuration::from_mins(5);
-    assert_eq!(queue.store.runnable_jobs(behind, i64::MAX, 1).await.unwrap().len(), 1);
+    assert_eq!(queue.store.runnable_jobs(behind, i64::MAX, &Ability::ALL, 1).await.unwrap().len(), 1);
 }
 
 #[tokio::test]
@@ -131,7 +131,7 @@ async fn extra_set_runs_after_the_ladders_of_all_videos() {
     while ladders.iter().filter(|(_, kind)| *kind == JobKind::Finalize).count() < 2 {
         ladders.push(queue.run_next().await);
     }
-    assert!(ladders.iter().all(|(_, kind)| !kind.is_extra()), "{ladders:?}");
+    assert!(ladders.iter().all(|(_, kind)| kind.rules().is_needed), "{ladders:?}");
     assert!(ladders.contains(&(with_av1, JobKind::Finalize)) && ladders.contains(&(without_av1, JobKind::Finalize)));
     while rest.last() != Some(&JobKind::FinalizeExtra) {
         let (video, kind) = queue.run_next().await;
@@ -148,8 +148,11 @@ async fn worker_without_av1_skips_the_extra_set_and_keeps_its_inputs() {
     let with_av1 = queue.upload_as(&plan(60).with_extra()).await;
     while queue.run_next().await.1 != JobKind::Finalize {}
     let now = Timestamp::now();
-    let below = async |priority_end| queue.store.runnable_jobs(now, priority_end, 100).await.unwrap().len();
-    assert_eq!((below(JobRecord::EXTRA_PRIORITY).await, below(i64::MAX).await), (0, plan(60).grid.chunks.len()));
+    let for_worker = async |abilities| queue.store.runnable_jobs(now, i64::MAX, abilities, 100).await.unwrap().len();
+    assert_eq!(
+        (for_worker(&[Ability::Speech]).await, for_worker(&[Ability::Av1]).await),
+        (0, plan(60).grid.chunks.len())
+    );
     let later = now + SignedDuration::from_hours(1);
     let idle = async || queue.store.idle_jobs(later, 100).await.unwrap().len();
     assert_eq!(idle().await, 0, "the publication of the extra set needs the results of finished jobs");

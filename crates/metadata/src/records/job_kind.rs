@@ -1,0 +1,151 @@
+//! The kinds of jobs, and the rules by which each one runs.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// The task of a job.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "name")]
+pub enum JobKind {
+    /// Encodes one chunk of the video track into all renditions of the ladder.
+    Chunk {
+        /// The position in the plan.
+        index: u32,
+    },
+    /// Encodes one chunk of the video track into the renditions of the extra set.
+    Extra {
+        /// The position in the plan.
+        index: u32,
+    },
+    /// Encodes one audio track.
+    Audio {
+        /// The position in the plan.
+        index: u32,
+    },
+    /// Creates the poster and extracts the captions.
+    Poster,
+    /// Creates the storyboard and publishes the video.
+    Finalize,
+    /// Publishes the renditions of the extra set.
+    FinalizeExtra,
+    /// Transcribes one piece of the audio, and creates the job for the next one.
+    Speech(Piece),
+}
+
+/// The part of the audio that one job transcribes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Piece {
+    /// The transcription that it belongs to.
+    pub run: u64,
+    /// Its position among the pieces, from 0.
+    pub index: u32,
+    /// Its start in the video.
+    pub start_ms: u64,
+    /// Its end. The job finds a pause for it, and stores it together with the next job, so a retry cuts at the same place.
+    #[serde(default)]
+    pub end_ms: Option<u64>,
+}
+
+/// Something that not every worker can do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Ability {
+    /// Its ffmpeg encodes AV1.
+    Av1,
+    /// It has the speech engine and a model.
+    Speech,
+}
+
+impl Ability {
+    pub const ALL: [Self; 2] = [Self::Av1, Self::Speech];
+}
+
+/// The conditions that a job waits for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum After {
+    /// It runs as soon as its video is queued.
+    Nothing,
+    /// It runs after all other jobs that the video needs, including those of kinds that only a newer version knows.
+    NeededJobs,
+    /// It runs when the video is ready, and after all jobs with these labels.
+    Ready(&'static [&'static str]),
+}
+
+/// The rules of one kind of job.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct JobRules {
+    /// The name of the kind in records, metrics and the API.
+    pub label: &'static str,
+    /// Only workers with this ability lease it.
+    pub ability: Option<Ability>,
+    /// True if the video is not ready without it, and fails with it. Other jobs also run for a ready video.
+    pub is_needed: bool,
+    pub after: After,
+    /// True if a worker returns it to the queue as soon as there is a job that a video needs.
+    pub yields: bool,
+}
+
+impl JobRules {
+    pub const CHUNK: Self = Self::needed("chunk");
+    pub const AUDIO: Self = Self::needed("audio");
+    pub const POSTER: Self = Self::needed("poster");
+    pub const FINALIZE: Self = Self { after: After::NeededJobs, ..Self::needed("finalize") };
+    pub const EXTRA: Self = Self { ability: Some(Ability::Av1), ..Self::optional("extra") };
+    pub const FINALIZE_EXTRA: Self =
+        Self { after: After::Ready(&[Self::EXTRA.label]), ..Self::optional("finalize-extra") };
+    pub const SPEECH: Self =
+        Self { ability: Some(Ability::Speech), after: After::Ready(&[]), yields: true, ..Self::optional("speech") };
+
+    /// The rules of all kinds. Workers lease only these.
+    pub const ALL: [Self; 7] =
+        [Self::CHUNK, Self::AUDIO, Self::POSTER, Self::FINALIZE, Self::EXTRA, Self::FINALIZE_EXTRA, Self::SPEECH];
+
+    const fn needed(label: &'static str) -> Self {
+        Self { label, ability: None, is_needed: true, after: After::Nothing, yields: false }
+    }
+
+    const fn optional(label: &'static str) -> Self {
+        Self { is_needed: false, ..Self::needed(label) }
+    }
+
+    /// Returns true if a job with these rules waits for an unfinished job with the `other` rules.
+    pub fn waits_for(self, other: Self) -> bool {
+        match self.after {
+            After::Nothing => false,
+            After::NeededJobs => other.is_needed && other != self,
+            After::Ready(labels) => other == Self::FINALIZE || labels.contains(&other.label),
+        }
+    }
+}
+
+impl JobKind {
+    pub const fn rules(self) -> JobRules {
+        match self {
+            Self::Chunk { .. } => JobRules::CHUNK,
+            Self::Extra { .. } => JobRules::EXTRA,
+            Self::Audio { .. } => JobRules::AUDIO,
+            Self::Poster => JobRules::POSTER,
+            Self::Finalize => JobRules::FINALIZE,
+            Self::FinalizeExtra => JobRules::FINALIZE_EXTRA,
+            Self::Speech(_) => JobRules::SPEECH,
+        }
+    }
+
+    /// The kind alone, as the API shows it.
+    pub const fn label(self) -> &'static str {
+        self.rules().label
+    }
+}
+
+/// The name of the job, unique within its generation.
+impl fmt::Display for JobKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let label = self.label();
+        match self {
+            Self::Chunk { index } | Self::Extra { index } => write!(f, "{label}-{index:05}"),
+            Self::Audio { index } => write!(f, "{label}-{index}"),
+            Self::Speech(Piece { run, index, .. }) => write!(f, "{label}-{run}-{index:05}"),
+            Self::Poster | Self::Finalize | Self::FinalizeExtra => f.write_str(label),
+        }
+    }
+}
