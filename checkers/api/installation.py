@@ -68,6 +68,8 @@ class Installation:
             "--replicas": "2",
             "--reclaim-grace-seconds": "0",
             "--x264-preset": "ultrafast",
+            # Transcriptions can be started, but they wait for a model.
+            "--speech-model": str(self.folder / "no-model"),
         }
         command = [str(programs / "web-svc"), *(word for option in options.items() for word in option)]
         self.web = self._service("web-svc", *command, PATH=f"{self.folder}/bin:{os.environ['PATH']}")

@@ -124,6 +124,8 @@ def complete(operation: str, case, kwargs: dict):
     case.query.pop("cursor", None)
     if "if-match" in case.headers:
         case.headers["if-match"] = "*"
+        if operation in ("putCaption", "postCaption"):
+            api.send("PUT", f"{VIDEO_PATH}/captions/{case.path_parameters['language']}", data=CAPTIONS)
     match operation:
         case "createVideo":
             send_form(case, kwargs, CLIP)

@@ -13,6 +13,8 @@ const CAPTIONS: &str = "/api/v1/videos/AZqxJ2QkcYuS5T3mVb0aXw/captions";
 
 fn caption() -> Caption {
     Caption {
+        automatic: false,
+        etag: String::new(),
         language: "pt-BR".parse().unwrap(),
         label: Some("Legendas".to_owned()),
         kind: CaptionKind::Captions,

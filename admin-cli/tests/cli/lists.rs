@@ -48,6 +48,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         hand_in: None,
         saved: None,
         duplicate_of: None,
+        transcription: None,
         visibility: Visibility::Public,
         created_at: "2026-11-23T02:30:00Z".parse().unwrap(),
         captions: Vec::new(),

@@ -29,6 +29,7 @@ mod package;
 mod plan;
 pub mod probe;
 pub mod sandbox;
+pub mod speech;
 
 pub use discontinuities::Discontinuity;
 pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file};

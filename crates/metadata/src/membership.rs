@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use thiserror::Error;
 use tokio::sync::watch;
-use triton_api::rest::{cluster::Worker, feature::Feature};
+use triton_api::rest::{cluster::Worker, feature::Feature, transcription::SpeechStatus};
 
 use crate::journal::Term;
 
@@ -106,6 +106,16 @@ impl Membership {
     /// Follows the term in which this process leads.
     pub fn term(&self) -> watch::Receiver<Option<Term>> {
         self.term.subscribe()
+    }
+
+    /// Publishes the state of this process's speech recognition.
+    pub fn set_speech(&self, speech: Option<SpeechStatus>) {
+        self.own.send_if_modified(|own| std::mem::replace(&mut own.speech, speech) != own.speech);
+    }
+
+    /// Returns true if any process transcribes, or will when it has its model.
+    pub fn has_speech(&self) -> bool {
+        self.processes().iter().any(|process| process.speech.is_some())
     }
 
     /// Publishes the number of occupied slots.

@@ -1,4 +1,4 @@
-//! `ETag` and `If-Match` (RFC 9110): clients name the version of a video that they want to change.
+//! `ETag` and `If-Match` (RFC 9110): clients name the version of a video or of captions that they want to change.
 
 use axum::{
     extract::FromRequestParts,
@@ -41,6 +41,19 @@ impl Precondition {
             Some(expected) if !expected.precondition_passes(&tag(revision)) => Err(ApiError::new(
                 ProblemType::PreconditionFailed,
                 "The video has a newer version. Get it again, and repeat the change with the new ETag in If-Match.",
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns an error if the change does not apply to the captions with this tag, or to absent ones.
+    pub(super) fn check_captions(&self, tag: Option<String>) -> Result<(), ApiError> {
+        let tag = tag.and_then(|tag| tag.parse::<ETag>().ok());
+        match &self.0 {
+            Some(expected) if !tag.is_some_and(|tag| expected.precondition_passes(&tag)) => Err(ApiError::new(
+                ProblemType::PreconditionFailed,
+                "The captions have changed, or were deleted. Get them again, and repeat the change with the new ETag in \
+                 If-Match.",
             )),
             _ => Ok(()),
         }

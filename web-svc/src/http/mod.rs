@@ -32,7 +32,10 @@ use triton_http::{
 use utoipa::openapi::OpenApi;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use self::viewing::{history_routes, search_routes};
+use self::{
+    captions::transcription_routes,
+    viewing::{history_routes, search_routes},
+};
 use crate::{access::with_grants_in_paths, app::App, machines, transfer};
 
 /// The service's name in metrics and logs.
@@ -132,6 +135,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(captions::put))
         .routes(routes!(captions::post))
         .routes(routes!(captions::delete))
+        .routes(routes!(transcription_routes::start, transcription_routes::cancel))
         .routes(routes!(site_routes::show, site_routes::edit))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
         .merge(tus::routes())

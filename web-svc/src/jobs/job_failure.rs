@@ -5,16 +5,17 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use triton_api::rest::{
     job::JobState,
+    transcription::TranscriptionCause,
     video::{FailureCause, VideoState},
 };
 use triton_http::{background::jittered, error_chain};
 use triton_media::{PipelineError, Plan};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::{JobRecord, TrashRecord, VideoRecord},
+    records::{JobKind, JobRecord, TrashRecord, VideoRecord},
 };
 
-use super::{WorkError, lease::Leased};
+use super::{WorkError, lease::Leased, speech_job};
 use crate::{
     app::App,
     videos::{
@@ -55,11 +56,10 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
         };
     }
     if error.is_permanent() || failures >= JobRecord::FAILED_ATTEMPTS_MAX {
-        // A missing extra rendition must not fail the video.
-        return if leased.job.kind.is_extra() {
-            skip_extra(app, leased, &error_chain(error)).await
-        } else {
-            fail_video(app, leased, error).await
+        return match leased.job.kind {
+            kind if kind.rules().is_needed => fail_video(app, leased, error).await,
+            JobKind::Speech(piece) => speech_job::fail(app, leased, piece, TranscriptionCause::Server).await,
+            _ => skip(app, leased, &error_chain(error)).await,
         };
     }
     retry(app, leased, failures, pause_after(failures), &error_chain(error)).await
@@ -84,9 +84,10 @@ async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_
         .await
 }
 
-/// Ends an extra job without a result. Manifests list only complete renditions, so they omit the one with this gap.
-async fn skip_extra(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
-    tracing::error!(last_error, "the video will have no renditions in AV1");
+/// Ends a job that the video does not need, without a result. Manifests list only complete renditions, so they omit an
+/// extra one with this gap.
+async fn skip(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
+    tracing::error!(last_error, "the job gives up, and the video goes without its result");
     leased
         .write(app, Change::new(), |job| {
             job.state = JobState::Done;

@@ -56,7 +56,7 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
 }
 
 /// Publishes the complete ladder of the generation. The generation that played before goes to the trash. The extra
-/// renditions follow later.
+/// renditions and the automatic captions follow later.
 pub(super) async fn publish(app: &App, leased: &Leased) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
@@ -82,7 +82,10 @@ pub(super) async fn publish(app: &App, leased: &Leased) -> Result<(), WorkError>
         change = change.put(RecordKey::trash(id, former.generation), Expect::Anything, &trash)?;
     }
     let (state, published) = (VideoState::Ready, Some(published));
-    let record = VideoRecord { state, reason: None, cause: None, published, ..video.value };
+    let mut record = VideoRecord { state, reason: None, cause: None, published, ..video.value };
+    if let Some(job) = record.begin_transcription() {
+        change = change.put(job.key(), Expect::Anything, &job)?;
+    }
     let change = change.put(RecordKey::video(id), Expect::At(video.revision), &record)?;
     leased.finish(app, change, None).await
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tracing::Instrument as _;
-use triton_media::Plan;
+use triton_media::{PipelineError, Plan};
 use triton_metadata::{
     journal::{Change, RecordKey},
     records::{JobKind, JobRecord},
@@ -14,7 +14,7 @@ use super::{
     job_failure::failed,
     lease::Leased,
     publish::{self, publish, publish_extra},
-    stills_job,
+    speech_job, stills_job,
 };
 use crate::app::App;
 
@@ -41,12 +41,15 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
         tracing::info!(kind, seconds, outcome = label, "job ended");
         match outcome {
             Ok(()) => {
-                publish::publish_beginning(&app, &leased).await;
+                if leased.job.kind.rules().is_needed {
+                    publish::publish_beginning(&app, &leased).await;
+                }
                 false
             }
             Err(error) => {
                 record_failure(&app, &leased, &error).await;
-                error.blames_machines()
+                // A job that yields must not keep videos from their slots.
+                error.blames_machines() && !leased.job.kind.rules().yields
             }
         }
     }
@@ -55,7 +58,8 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
 }
 
 async fn record_failure(app: &App, leased: &Leased, error: &WorkError) {
-    let ended = if app.shutdown.is_cancelled() {
+    let has_yielded = matches!(error, WorkError::Pipeline(PipelineError::Cancelled));
+    let ended = if app.shutdown.is_cancelled() || has_yielded {
         leased.release(app).await
     } else if error.is_cancelled() {
         return;
@@ -83,6 +87,7 @@ async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
         JobKind::Poster => stills_job::make(app, leased, &plan, source).await,
         JobKind::Finalize => return publish(app, leased).await,
         JobKind::FinalizeExtra => return publish_extra(app, leased).await,
+        JobKind::Speech(piece) => return Box::pin(speech_job::run(app, leased, piece)).await,
     };
     let result = result.map_err(|error| match error {
         WorkError::Pipeline(_) if source.is_away() && !error.is_cancelled() => WorkError::SourceUnavailable,

@@ -41,6 +41,7 @@ pub(super) async fn queue(
             details.apply(record);
         }
         record.recorded_at = record.recorded_at.or(recorded_at);
+        crate::videos::transcription::queue_for_upload(app, record, &plan);
     };
     Box::pin(generation::create(app, video, complete, &plan)).await.map_err(UploadError::Journal)
 }

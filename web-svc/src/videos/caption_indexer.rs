@@ -25,6 +25,7 @@ use triton_metadata::{
     },
 };
 
+use super::captions::STORED_BYTES_MAX;
 use crate::app::App;
 
 /// The pause after a change, so that several changes cause only one search for new captions.
@@ -37,8 +38,6 @@ const BATCH: u32 = 32;
 const READS: usize = 4;
 /// The number of captions that cannot be searched yet.
 const UNINDEXED: &str = "triton_captions_unindexed";
-/// The maximum size of a caption file. Uploads are smaller, but conversion can make them longer.
-const TEXT_BYTES_MAX: u64 = 16 * 1024 * 1024;
 
 /// Adds new captions to the index, the latest ones first, and removes old ones.
 pub(crate) struct CaptionIndexer {
@@ -138,7 +137,7 @@ impl BackgroundWork for CaptionIndexer {
 
 /// Reads a caption file and prepares its text. `None` if it cannot be read now.
 async fn read(app: &App, blob: &BlobKey) -> Option<CaptionText> {
-    let text = match app.ring.read_all(blob, TEXT_BYTES_MAX).await {
+    let text = match app.ring.read_all(blob, STORED_BYTES_MAX).await {
         Ok(text) => text,
         Err(error) => {
             tracing::warn!(%blob, %error, "captions cannot be searched until they can be read");

@@ -13,11 +13,14 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{deletion::end_of_grace, find_received};
+use super::{deletion::end_of_grace, find_received, transcription::delete_old_jobs};
 use crate::{
     access::{Manage, Permit},
     app::App,
 };
+
+/// The maximum size of stored captions. Uploads are smaller, but conversion can make them longer.
+pub(crate) const STORED_BYTES_MAX: u64 = 16 * 1024 * 1024;
 
 /// Captions that a client uploaded, converted to `WebVTT`.
 pub(crate) struct NewCaption {
@@ -30,14 +33,21 @@ pub(crate) struct NewCaption {
 
 impl NewCaption {
     /// Saves the captions and replaces earlier ones in this language. Returns true if there were none, and the video.
+    /// `check` gets the `ETag` of the captions that viewers see in this language.
     ///
     /// The text becomes durable before the record refers to it. If the process dies in between, the text is an orphan,
     /// which the search for orphans finds.
-    pub(crate) async fn save(&self, app: &App, permit: &Permit<Manage>) -> Result<(bool, VideoRecord), ApiError> {
+    pub(crate) async fn save(
+        &self,
+        app: &App,
+        permit: &Permit<Manage>,
+        check: impl Fn(Option<String>) -> Result<(), ApiError>,
+    ) -> Result<(bool, VideoRecord), ApiError> {
         let id = permit.id();
         let stored = OnceCell::new();
         let saved = decide(&*app.journal, || async {
             let Stored { mut value, revision } = find_received(app, id).await?;
+            check(etag(&value, &self.language))?;
             let former = value.captions.iter().find(|caption| caption.language == self.language).cloned();
             if former.is_none() && value.captions.len() >= CAPTIONS_MAX {
                 return Err(full());
@@ -48,6 +58,7 @@ impl NewCaption {
             }
             value.captions.retain(|caption| caption.language != self.language);
             value.captions.push(record.clone());
+            value.give_way_to_captions(&self.language);
             let dropped = former.as_ref().map(|former| &former.file).filter(|file| **file != record.file);
             let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
             Ok(((former.is_none(), value), Some(with_trash(change, id, dropped)?)))
@@ -56,12 +67,15 @@ impl NewCaption {
         let is_unused = |file: &String| match &saved {
             Ok((_, video)) => video.captions.iter().all(|caption| caption.file != *file),
             // After any other error, the record may refer to the text.
-            Err(error) => matches!(error.kind(), ProblemType::Conflict | ProblemType::NotFound),
+            Err(error) => {
+                matches!(error.kind(), ProblemType::Conflict | ProblemType::NotFound | ProblemType::PreconditionFailed)
+            }
         };
-        if let Some(key) = stored.into_inner().filter(is_unused).and_then(|file| key(id, &file))
-            && let Err(error) = app.ring.delete(&key).await
-        {
-            tracing::warn!(%key, %error, "unused captions stay until the next search for orphans");
+        if let Some(file) = stored.into_inner().filter(is_unused) {
+            discard(app, id, &file).await;
+        }
+        if let Ok((_, video)) = &saved {
+            delete_old_jobs(app, id, video.generation).await;
         }
         saved
     }
@@ -82,7 +96,8 @@ impl NewCaption {
             Ok::<_, ApiError>(file)
         };
         let file = match former {
-            Some(former) if former.blake3 == self.blake3 => former.file.clone(),
+            // Saved captions are no longer automatic, even if the person has changed nothing.
+            Some(former) if former.blake3 == self.blake3 && !former.is_automatic() => former.file.clone(),
             _ => stored.get_or_try_init(store).await?.clone(),
         };
         let rest = former.map_or_else(UnknownFields::new, |former| former.rest.clone());
@@ -91,23 +106,52 @@ impl NewCaption {
     }
 }
 
-/// Deletes uploaded captions. Embedded ones of the same language are offered again.
-pub(crate) async fn delete(app: &App, permit: &Permit<Manage>, language: &Language) -> Result<(), ApiError> {
+/// Deletes uploaded or automatic captions, if `check` accepts their `ETag`. Embedded ones of the same language are offered
+/// again.
+pub(crate) async fn delete(
+    app: &App,
+    permit: &Permit<Manage>,
+    language: &Language,
+    check: impl Fn(Option<String>) -> Result<(), ApiError>,
+) -> Result<(), ApiError> {
     let id = permit.id();
-    decide(&*app.journal, || async {
+    let generation = decide(&*app.journal, || async {
         let Stored { mut value, revision } = find_received(app, id).await?;
         let Some(at) = value.captions.iter().position(|caption| caption.language == *language) else {
             return Err(absent(&value, language));
         };
-        let dropped = value.captions.remove(at).file;
+        check(etag(&value, language))?;
+        let dropped = value.captions.remove(at);
+        if dropped.is_automatic() {
+            // The run that wrote them would bring back a part of them, or claim that they exist.
+            value.transcription.take_if(|transcription| transcription.language.as_ref() == Some(language));
+        }
         let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
-        Ok(((), Some(with_trash(change, id, Some(&dropped))?)))
+        Ok((value.generation, Some(with_trash(change, id, Some(&dropped.file))?)))
     })
-    .await
+    .await?;
+    delete_old_jobs(app, id, generation).await;
+    Ok(())
+}
+
+/// Deletes a text to which no record has ever referred.
+pub(crate) async fn discard(app: &App, id: VideoId, file: &str) {
+    if let Some(key) = key(id, file)
+        && let Err(error) = app.ring.delete(&key).await
+    {
+        tracing::warn!(%key, %error, "unused captions stay until the next search for orphans");
+    }
+}
+
+fn etag(video: &VideoRecord, language: &Language) -> Option<String> {
+    AvailableCaption::of(video)
+        .iter()
+        .find(|caption| caption.record.language == *language)
+        .map(|caption| caption.record.etag())
 }
 
 /// Adds the deletion of a text to a change.
-fn with_trash(change: Change, id: VideoId, dropped: Option<&String>) -> Result<Change, JournalError> {
+pub(crate) fn with_trash(change: Change, id: VideoId, dropped: Option<&String>) -> Result<Change, JournalError> {
     let Some(file) = dropped else { return Ok(change) };
     let trash = TrashRecord::of_captions(id, vec![file.clone()], end_of_grace());
     change.put(RecordKey::file_trash(id, file), Expect::Anything, &trash)

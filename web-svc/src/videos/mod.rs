@@ -14,6 +14,7 @@ pub mod original_server;
 pub(crate) mod posters;
 pub(crate) mod presentation;
 pub(crate) mod share_links;
+pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 
 use triton_api::{ProblemType, VideoId, rest::video::VideoState};

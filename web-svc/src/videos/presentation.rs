@@ -1,12 +1,12 @@
 //! Reads which renditions of a video play, and their segments.
 
-use triton_api::VideoId;
+use triton_api::{Generation, VideoId};
 use triton_http::ApiError;
 use triton_media::{Growth, Presentation};
 use triton_metadata::{
     journal::RecordKey,
     records::{Published, RENDITIONS_MAX, StoredRendition, TrackRecord},
-    store::StoreError,
+    store::{Store, StoreError},
 };
 
 use crate::app::App;
@@ -18,13 +18,18 @@ pub(crate) async fn read(app: &App, id: VideoId, published: &Published) -> Resul
         let grown = grown.map_err(StoreError::into_api_error)?;
         return Ok(grown.map(|presentation| Presentation::clone(&presentation)));
     }
-    let prefix = RecordKey::tracks_prefix(id, published.generation);
+    Ok(Some(complete(&app.store, id, published.generation).await?))
+}
+
+/// The presentation of a generation that has been published completely.
+pub(crate) async fn complete(store: &Store, id: VideoId, generation: Generation) -> Result<Presentation, StoreError> {
+    let prefix = RecordKey::tracks_prefix(id, generation);
     let (mut video, mut audio) = (Vec::new(), Vec::new());
-    for (_, track) in app.store.list::<TrackRecord>(&prefix, RENDITIONS_MAX).await? {
+    for (_, track) in store.list::<TrackRecord>(&prefix, RENDITIONS_MAX).await? {
         match track.value.into_rendition() {
             StoredRendition::Video(rendition) => video.push(rendition),
             StoredRendition::Audio(rendition) => audio.push(rendition),
         }
     }
-    Ok(Some(Presentation::new(published.generation, Growth::Complete, video, audio)))
+    Ok(Presentation::new(generation, Growth::Complete, video, audio))
 }

@@ -12,7 +12,7 @@ pub mod route {
     pub const CAPTIONS: &str = "/api/v1/videos/{id}/captions";
     /// Upload or delete the captions in one language.
     pub const CAPTION: &str = "/api/v1/videos/{id}/captions/{language}";
-    /// The text (`{language}.vtt`), and its HLS playlist (`{language}.m3u8`).
+    /// The text (`{language}.vtt`, `.srt` or `.txt`), and its HLS playlist (`{language}.m3u8`).
     pub const CAPTION_FILE: &str = "/media/{id}/captions/{file}";
 }
 
@@ -111,6 +111,14 @@ pub struct Caption {
     /// The origin.
     #[serde(deserialize_with = "super::open_enum::one")]
     pub origin: CaptionOrigin,
+    /// True if speech recognition wrote them, and no person has saved them since. Their origin is `uploaded`.
+    #[serde(default)]
+    #[schema(required)]
+    pub automatic: bool,
+    /// The version of the text, in quotes. Send it in `If-Match` to change only this version.
+    #[serde(default)]
+    #[schema(required)]
+    pub etag: String,
     /// Path of the `WebVTT` file on the web service. It changes with the content.
     #[schema(example = "/media/AZqxJ2QkcYuS5T3mVb0aXw/captions/pt-BR.vtt?v=5d0c1f7e")]
     pub url: String,

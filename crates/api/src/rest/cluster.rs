@@ -185,6 +185,9 @@ pub struct Worker {
     /// The commit from which the program was built. Absent if it is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commit: Option<String>,
+    /// Its speech recognition. Absent if the process never transcribes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub speech: Option<super::transcription::SpeechStatus>,
 }
 
 impl Worker {

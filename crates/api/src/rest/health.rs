@@ -4,7 +4,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{backup::LastBackup, cluster::Node, open_enum::OpenEnum, rebalance::Rebalance, video::VideoState};
+use super::{
+    backup::LastBackup, cluster::Node, open_enum::OpenEnum, rebalance::Rebalance, transcription::SpeechStatus,
+    video::VideoState,
+};
 use crate::VideoId;
 
 /// Paths of the verdicts, and of the actions that the Machines page offers.
@@ -40,6 +43,10 @@ pub struct Health {
     /// The last complete backup. Absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_backup: Option<LastBackup>,
+    /// The speech recognition of each process that transcribes. Empty if it is turned off everywhere.
+    #[serde(default)]
+    #[schema(required)]
+    pub speech: Vec<SpeechStatus>,
     /// The version of the web service that answers.
     pub version: String,
 }

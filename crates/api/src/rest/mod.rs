@@ -21,6 +21,7 @@ pub mod schema;
 pub mod share;
 pub mod site;
 pub mod storage;
+pub mod transcription;
 pub mod upload;
 pub mod video;
 pub mod viewing;

@@ -8,7 +8,7 @@ use super::{
 };
 
 /// How long a cue is shown if neither its end nor a later cue is known. Few captions need more time.
-const CUE_MS_MAX: u64 = 7000;
+pub(super) const CUE_MS_MAX: u64 = 7000;
 
 /// A text and the time at which it is shown.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

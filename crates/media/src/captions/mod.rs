@@ -6,6 +6,7 @@
 //!
 //! The rule for all formats: every word of a caption is shown, or a warning names its line.
 
+mod automatic;
 mod charset;
 mod cue;
 mod cue_times;
@@ -16,6 +17,7 @@ mod scrolling;
 mod sentences;
 #[cfg(test)]
 mod tests;
+mod transcript;
 mod warnings;
 
 use thiserror::Error;
@@ -24,8 +26,10 @@ use triton_api::{Language, rest::caption::CaptionWarning};
 use cue::Captions;
 use warnings::Warnings;
 
+pub use automatic::{Word, with_words};
 pub use cue::Cue;
 pub use sentences::{Sentence, sentences};
+pub use transcript::{to_subrip, to_text};
 
 const FORMATS: &str = "WebVTT (.vtt), SubRip (.srt), ASS (.ass), TTML (.ttml, .dfxp), SBV (.sbv) or LRC (.lrc)";
 const NO_LENGTH: &str = "the caption ends when it begins, so nobody could read it.";

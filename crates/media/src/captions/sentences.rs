@@ -64,7 +64,7 @@ fn continues(before: &Sentence, cue: &Sentence) -> bool {
         && before.text.len() + cue.text.len() < JOINED_CHARS_MAX
 }
 
-fn ends_sentence(text: &str) -> bool {
+pub(super) fn ends_sentence(text: &str) -> bool {
     let text = text.trim_end_matches(['"', '\'', '”', '’', '»', ')', ']', '♪', ' ']);
     text.ends_with(['.', '?', '!', '…', ':', ';', '。', '？', '！', '؟', '۔', '।'])
 }

@@ -1,5 +1,5 @@
-//! Runs ffmpeg and ffprobe with limits and bounded output. Each run has its own process group, which is killed as a
-//! whole.
+//! Runs ffmpeg, ffprobe and the speech engine with limits and bounded output. Each run has its own process group, which
+//! is killed as a whole.
 
 use std::ffi::OsString;
 use std::io;
@@ -168,6 +168,16 @@ pub(crate) async fn capture(
     cancel: &CancellationToken,
     bytes_max: usize,
 ) -> Result<(Vec<u8>, String), RunError> {
+    capture_with_input(Stdio::null(), invocation, cancel, bytes_max).await
+}
+
+/// Like [`capture`], with a standard input.
+pub(crate) async fn capture_with_input(
+    input: Stdio,
+    invocation: &Invocation,
+    cancel: &CancellationToken,
+    bytes_max: usize,
+) -> Result<(Vec<u8>, String), RunError> {
     let mut output = Vec::new();
     let mut sink = |piece: &[u8]| {
         if output.len() + piece.len() > bytes_max {
@@ -176,7 +186,7 @@ pub(crate) async fn capture(
         output.extend_from_slice(piece);
         Ok(true)
     };
-    let stderr = run(invocation, cancel, &mut sink).await?;
+    let stderr = run_with_input(input, invocation, cancel, &mut sink).await?;
     Ok((output, stderr))
 }
 

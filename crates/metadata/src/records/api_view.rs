@@ -5,7 +5,7 @@ use triton_api::rest::{
     video::{Chapter, Playback, Video, VideoState, route},
 };
 
-use super::{AvailableCaption, JobKind, JobRecord, VideoRecord, chapters::chapters};
+use super::{Ability, AvailableCaption, JobKind, JobRecord, Piece, VideoRecord, chapters::chapters};
 
 /// Converts a video to its API type; `progress` is that of its current generation. The addresses of media begin with
 /// `prefix`. The fields that depend on the caller are empty.
@@ -40,6 +40,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         allow_download: !record.downloads_off,
         notices: Vec::new(),
         captions: AvailableCaption::of(record).iter().map(|caption| caption.view(record.id, prefix)).collect(),
+        transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
         chapters: chapters_of(record),
         visibility: record.visibility,
         owner: None,
@@ -71,7 +72,7 @@ fn chapters_of(record: &VideoRecord) -> Vec<Chapter> {
 /// The progress of a generation, from 0 to 1. It covers the work that the video needs to be ready.
 #[expect(clippy::cast_precision_loss, reason = "a ratio for people")]
 pub fn progress(jobs: &[JobRecord]) -> f32 {
-    let required = || jobs.iter().filter(|job| !job.kind.is_extra());
+    let required = || jobs.iter().filter(|job| job.kind.rules().is_needed);
     let total: u64 = required().map(|job| job.cost_frames).sum();
     let done: f32 = required()
         .map(|job| match job.state {
@@ -90,7 +91,7 @@ pub fn waiting_for(record: &VideoRecord, jobs: &[JobRecord]) -> Option<String> {
         VideoState::Uploading => Some("the rest of the upload".to_owned()),
         VideoState::Queued => Some("a free transcode slot".to_owned()),
         VideoState::Processing => {
-            let required = || jobs.iter().filter(|job| !job.kind.is_extra());
+            let required = || jobs.iter().filter(|job| job.kind.rules().is_needed);
             let waiting = || required().filter(|job| job.state == JobState::Waiting);
             let runs = required().any(|job| job.state == JobState::Running);
             (!runs).then(|| waiting().find_map(|job| waits_for(job, jobs))).flatten()
@@ -127,6 +128,9 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
         JobKind::Poster => "poster and captions".to_owned(),
         JobKind::Finalize => "storyboard and publication".to_owned(),
         JobKind::FinalizeExtra => "publication of AV1".to_owned(),
+        JobKind::Speech(Piece { start_ms, .. }) => {
+            format!("speech, from {}:{:02}", start_ms / 60_000, start_ms / 1000 % 60)
+        }
     }
 }
 
@@ -134,7 +138,8 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
     if record.state != JobState::Waiting {
         return None;
     }
-    let open = siblings.iter().filter(|other| comes_before(other.kind, record.kind) && other.state != JobState::Done);
+    let rules = record.kind.rules();
+    let open = siblings.iter().filter(|other| rules.waits_for(other.kind.rules()) && other.state != JobState::Done);
     let open = open.count();
     if open > 0 {
         return Some(format!("{open} other jobs of this video"));
@@ -142,19 +147,12 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
     if record.not_before > jiff::Timestamp::now() {
         return Some(format!("another attempt at {}", record.not_before.strftime("%H:%M:%S UTC")));
     }
-    Some(match record.kind {
-        JobKind::Extra { .. } => "a free transcode slot of a worker with libsvtav1, after all videos' H.264".to_owned(),
-        _ => "a free transcode slot".to_owned(),
-    })
-}
-
-/// Returns true if one job must be complete before the other one can start.
-fn comes_before(one: JobKind, other: JobKind) -> bool {
-    match other {
-        JobKind::Finalize => one != JobKind::Finalize && !one.is_extra(),
-        JobKind::FinalizeExtra => one == JobKind::Finalize || matches!(one, JobKind::Extra { .. }),
-        _ => false,
-    }
+    let slot = match rules.ability {
+        Some(Ability::Av1) => "a free transcode slot of a worker with libsvtav1, after all videos' H.264",
+        Some(Ability::Speech) => "a worker with a speech model that has no video to encode",
+        None => "a free transcode slot",
+    };
+    Some(slot.to_owned())
 }
 
 #[cfg(test)]

@@ -12,6 +12,10 @@ use super::VideoRecord;
 /// The folder of captions. In a blob's key it takes the place of the rendition's name.
 const FOLDER: &str = "captions";
 
+/// The ending of the names of automatic captions. A field of the record would be wrong after an older version has stored a
+/// person's text, because it keeps unknown fields. The name also survives a recovery from the storage nodes.
+const AUTOMATIC_ENDING: &str = ".auto.vtt";
+
 /// The record of the captions in one language.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CaptionRecord {
@@ -34,6 +38,22 @@ impl CaptionRecord {
     /// Creates the name for a new upload. It is always new, because the key of a deleted blob must not be used again.
     pub fn new_file(language: &Language) -> String {
         format!("{language}-{}.vtt", uuid::Uuid::now_v7().simple())
+    }
+
+    /// Creates the record for a new version of automatic captions.
+    pub fn automatic(language: Language, blake3: BlobHash) -> Self {
+        let file = format!("{language}-{}{AUTOMATIC_ENDING}", uuid::Uuid::now_v7().simple());
+        Self { language, label: None, kind: CaptionKind::Subtitles, file, blake3, rest: UnknownFields::new() }
+    }
+
+    /// Returns true if speech recognition wrote the text.
+    pub fn is_automatic(&self) -> bool {
+        self.file.ends_with(AUTOMATIC_ENDING)
+    }
+
+    /// The strong validator of the text, as HTTP writes it.
+    pub fn etag(&self) -> String {
+        format!("\"{}\"", self.blake3)
     }
 
     /// The name of an embedded track, by its position among the tracks that the plan extracts.
@@ -110,6 +130,8 @@ impl AvailableCaption {
             label: label.clone(),
             kind: *kind,
             origin: self.origin,
+            automatic: self.record.is_automatic(),
+            etag: self.record.etag(),
             url,
             warnings: Vec::new(),
             warning_details: Vec::new(),

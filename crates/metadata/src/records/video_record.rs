@@ -11,7 +11,7 @@ use triton_api::{
     },
 };
 
-use super::{CaptionRecord, title_of_file};
+use super::{CaptionRecord, TranscriptionRecord, title_of_file};
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -45,9 +45,12 @@ pub struct VideoRecord {
     /// The generation that plays.
     #[serde(default)]
     pub published: Option<Published>,
-    /// Uploaded captions, which are independent of the generation.
+    /// Uploaded and automatic captions, which are independent of the generation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<CaptionRecord>,
+    /// The latest transcription.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transcription: Option<TranscriptionRecord>,
     /// The name of the poster that somebody chose. Without one, viewers see the poster of the generation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chosen_poster: Option<String>,
@@ -235,6 +238,7 @@ impl VideoRecord {
             generation: Generation::new(0),
             published: None,
             captions: Vec::new(),
+            transcription: None,
             chosen_poster: None,
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,

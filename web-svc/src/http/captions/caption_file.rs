@@ -1,4 +1,4 @@
-//! Serves captions to players, as `WebVTT` or as an HLS playlist that refers to it.
+//! Serves captions to players, as `WebVTT` or as an HLS playlist that refers to it, and to people as a transcript.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use http::HeaderMap;
 use serde::Deserialize;
 use triton_api::{Language, VideoId, rest::caption::route};
 use triton_http::{ApiError, request::extract::Path};
+use triton_media::captions::{to_subrip, to_text};
 use triton_metadata::records::AvailableCaption;
 
 use super::super::media::{presentation, serve_cached, text};
@@ -14,7 +15,7 @@ use crate::{
     access::{Freshness, Playable},
     app::App,
     http::immutable_content::ContentMeta,
-    videos::find,
+    videos::{captions::STORED_BYTES_MAX, find},
 };
 
 #[derive(Debug, Deserialize)]
@@ -25,15 +26,16 @@ pub(in crate::http) struct CaptionFile {
 /// Get captions.
 ///
 /// The file `en.vtt` contains the English captions as WebVTT. The file `en.m3u8` is an HLS playlist for them.
+/// `en.srt` has them as `SubRip`, and `en.txt` as paragraphs without times.
 #[utoipa::path(
     get, path = route::CAPTION_FILE, tag = "media", operation_id = "captionFile",
     params(
         ("id" = VideoId, Path, description = "The id of the video."),
-        ("file" = String, Path, description = "The language, followed by `.vtt` or `.m3u8`."),
+        ("file" = String, Path, description = "The language, followed by `.vtt`, `.srt`, `.txt` or `.m3u8`."),
     ),
     responses(
         (status = 200, description = "The captions, or their playlist.",
-         content((String = "text/vtt"), (String = "application/vnd.apple.mpegurl"))),
+         content((String = "text/vtt"), (String = "application/x-subrip"), (String = "text/plain"), (String = "application/vnd.apple.mpegurl"))),
         (status = 304, description = "The client already has the current version."),
         (status = 404, description = "The video does not exist, or has no captions in this language.", body = triton_api::Problem, content_type = "application/problem+json"),
     )
@@ -48,17 +50,27 @@ pub(in crate::http) async fn file(
     let (name, kind) = file.rsplit_once('.').ok_or_else(absent)?;
     let language: Language = name.parse().map_err(|_| absent())?;
     let id = playable.id();
+    let blob = async || {
+        let captions = AvailableCaption::of(&find(&app, id).await?.value);
+        let available = captions.into_iter().find(|available| available.record.language == language);
+        available.and_then(|available| available.blob(id)).ok_or_else(absent)
+    };
     match kind {
+        "srt" | "txt" => {
+            let (media_type, convert): (_, fn(&str) -> String) = match kind {
+                "srt" => ("application/x-subrip; charset=utf-8", to_subrip),
+                _ => ("text/plain; charset=utf-8", to_text),
+            };
+            let webvtt = app.ring.read_all(&blob().await?, STORED_BYTES_MAX).await?;
+            let converted = tokio::task::spawn_blocking(move || convert(&String::from_utf8_lossy(&webvtt)));
+            text(&playable, &headers, media_type, converted.await.map_err(ApiError::internal)?)
+        }
         "vtt" => {
-            let video = find(&app, id).await?.value;
-            let available =
-                AvailableCaption::of(&video).into_iter().find(|available| available.record.language == language);
-            let blob = available.and_then(|available| available.blob(id)).ok_or_else(absent)?;
             let meta = ContentMeta {
                 media_type: "text/vtt; charset=utf-8",
                 cache_control: playable.cache_control(Freshness::Revalidate),
             };
-            serve_cached(&app, &playable, &blob, meta, &headers).await
+            serve_cached(&app, &playable, &blob().await?, meta, &headers).await
         }
         "m3u8" => {
             let (presentation, published) = presentation(&app, &playable).await?;

@@ -2,6 +2,7 @@
 
 mod caption_body;
 pub(crate) mod caption_file;
+pub(super) mod transcription_routes;
 
 use axum::extract::{Request, State};
 use bytes::Bytes;
@@ -19,6 +20,7 @@ use triton_media::captions::{CaptionError, Converted, to_webvtt_for_video};
 use triton_metadata::records::AvailableCaption;
 
 use self::caption_body::ReceivedFile;
+use super::etag::Precondition;
 use crate::{
     access::{Authorized, Manage, Watch, media_prefix},
     app::App,
@@ -67,13 +69,15 @@ pub(super) async fn list(
 /// The service converts the captions to WebVTT. It omits lines that it cannot read, and lists them in `warnings`. If
 /// the times begin at a later hour, as on the timeline of an editor, it moves them into the video and says so.
 ///
-/// Earlier uploaded captions in the same language are replaced. Uploading the same captions again changes nothing.
+/// Earlier uploaded or automatic captions in the same language are replaced, and a transcription in this language ends.
+/// Uploading the same captions again changes nothing.
 #[utoipa::path(
     put, path = route::CAPTION, tag = "videos", operation_id = "putCaption",
     params(
         ("id" = VideoId, Path, description = "The id of the video."),
         ("language" = Language, Path, description = "A BCP 47 tag, such as `en`, `pt-BR` or `zh-Hant`."),
         CaptionQuery,
+        ("if-match" = Option<String>, Header, description = "The `etag` of the captions that you want to change. A list of ETags and `*` are allowed, too."),
     ),
     request_body(content((String = "text/vtt"), (String = "application/x-subrip"), (CaptionForm = "multipart/form-data"))),
     responses(
@@ -82,6 +86,7 @@ pub(super) async fn list(
         (status = 400, description = "The language tag is invalid, or the form is incomplete.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 409, description = "The video is still being uploaded, or has too many captions.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line.", body = triton_api::Problem, content_type = "application/problem+json"),
     )
@@ -91,6 +96,7 @@ pub(super) async fn put(
     Authorized { permit, video, home, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     Query(query): Query<CaptionQuery>,
+    precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
     // Report this before reading the captions.
@@ -105,7 +111,7 @@ pub(super) async fn put(
         converted.await.map_err(ApiError::internal)?.map_err(|error| unreadable(&error))?;
     let text = Bytes::from(text);
     let new = NewCaption { language, label, kind: query.kind.unwrap_or_default(), blake3: BlobHash::of(&text), text };
-    let (is_first, record) = new.save(&app, &permit).await?;
+    let (is_first, record) = new.save(&app, &permit, |tag| precondition.check_captions(tag)).await?;
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
     let caption = AvailableCaption::of(&record).into_iter().find(|available| available.record.language == new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
@@ -123,6 +129,7 @@ pub(super) async fn put(
         ("id" = VideoId, Path, description = "The id of the video."),
         ("language" = Language, Path, description = "A BCP 47 tag, such as `en`, `pt-BR` or `zh-Hant`."),
         CaptionQuery,
+        ("if-match" = Option<String>, Header, description = "The `etag` of the captions that you want to change. A list of ETags and `*` are allowed, too."),
     ),
     request_body(content = CaptionForm, content_type = "multipart/form-data"),
     responses(
@@ -131,6 +138,7 @@ pub(super) async fn put(
         (status = 400, description = "The language tag is invalid, or the form is incomplete.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 409, description = "The video is still being uploaded, or has too many captions.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line.", body = triton_api::Problem, content_type = "application/problem+json"),
     )
@@ -140,12 +148,13 @@ pub(super) async fn post(
     authorized: Authorized<Manage>,
     path: Path<CaptionPath>,
     query: Query<CaptionQuery>,
+    precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
-    put(app, authorized, path, query, request).await
+    put(app, authorized, path, query, precondition, request).await
 }
 
-/// Delete uploaded captions.
+/// Delete uploaded or automatic captions.
 ///
 /// If the video file contains captions in the same language, players can select those again.
 #[utoipa::path(
@@ -153,19 +162,22 @@ pub(super) async fn post(
     params(
         ("id" = VideoId, Path, description = "The id of the video."),
         ("language" = Language, Path, description = "A BCP 47 tag, such as `en`."),
+        ("if-match" = Option<String>, Header, description = "The `etag` of the captions that you want to change. A list of ETags and `*` are allowed, too."),
     ),
     responses(
         (status = 204, description = "The captions are deleted."),
         (status = 404, description = "The video does not exist, or has no captions in this language.", body = triton_api::Problem, content_type = "application/problem+json"),
         (status = 409, description = "The captions are embedded in the video file and cannot be deleted.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, .. }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
+    precondition: Precondition,
 ) -> Result<StatusCode, ApiError> {
-    captions::delete(&app, &permit, &language).await?;
+    captions::delete(&app, &permit, &language, |tag| precondition.check_captions(tag)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -108,8 +108,13 @@ impl Records<'_> {
             self.encode_again(&mut video, files).await?;
         }
         take_uploaded_files(&mut video, files);
+        let mut change = Change::new();
+        // The pieces that were finished after the copy are unknown.
+        if let Some(job) = video.begin_transcription() {
+            change = change.put(job.key(), Expect::Anything, &job)?;
+        }
         if video != before {
-            self.journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, &video)?).await?;
+            self.journal.commit(change.put(RecordKey::video(video.id), Expect::Anything, &video)?).await?;
         }
         Ok(())
     }

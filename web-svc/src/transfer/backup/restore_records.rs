@@ -2,7 +2,10 @@
 
 use std::collections::HashSet;
 
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::{
+    Serialize,
+    de::{DeserializeOwned, IgnoredAny},
+};
 use serde_json::{Value, value::to_raw_value};
 use triton_api::{
     BlobKey, Generation, ProblemType, RecordKind,
@@ -32,13 +35,15 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
         let (mut records, mut batch) = (spool.records().await?, Batch::default());
         while let Some(record) = records.next().await.map_err(ImportError::from)? {
             if RecordKind::of(&record.key).admits_people() == admits_people
-                && let Some(record) = files.adapt(record, &mut restored)?
+                && let Some((record, job)) = files.adapt(record, &mut restored)?
                 && is_needed(app, &record).await?
             {
-                if !batch.fits(&record) {
+                // A video and its job are one change, because a repeated restore skips the video.
+                let has_job = job.is_some();
+                if has_job || !batch.fits(&record) {
                     write(app, &mut batch).await?;
                 }
-                batch.push(record);
+                std::iter::once(record).chain(job).for_each(|record| batch.push(record));
             }
         }
         write(app, &mut batch).await?;
@@ -85,19 +90,25 @@ impl RestoredFiles {
         }
     }
 
-    /// The record as it has to be written here, or `None` if its content is missing.
-    fn adapt(&self, record: MetadataRecord, restored: &mut Restored) -> Result<Option<MetadataRecord>, ApiError> {
+    /// The record as it has to be written here, or `None` if its content is missing. Backups have no jobs, so a video with an
+    /// unfinished transcription gets one that begins it again.
+    fn adapt(
+        &self,
+        record: MetadataRecord,
+        restored: &mut Restored,
+    ) -> Result<Option<(MetadataRecord, Option<MetadataRecord>)>, ApiError> {
         let kind = RecordKind::of(&record.key);
         restored.people += u64::from(kind == RecordKind::User);
         if kind == RecordKind::Video {
-            let Some(video) = self.adapt_video(read(&record)?) else { return Ok(None) };
+            let Some(mut video) = self.adapt_video(read(&record)?) else { return Ok(None) };
             restored.videos += 1;
             restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
-            return Ok(Some(MetadataRecord { value: to_raw_value(&video).map_err(ApiError::internal)?, ..record }));
+            let job = video.begin_transcription().map(|job| written(job.key().to_string(), &job)).transpose()?;
+            return Ok(Some((written(record.key, &video)?, job)));
         }
         let is_of_generation = matches!(kind, RecordKind::Plan | RecordKind::Track);
         let is_missing = is_of_generation && !self.generations.contains(&generation_in(&record.key));
-        Ok((!is_missing && kind != RecordKind::BackupFile).then_some(record))
+        Ok((!is_missing && kind != RecordKind::BackupFile).then_some((record, None)))
     }
 
     fn adapt_video(&self, mut video: VideoRecord) -> Option<VideoRecord> {
@@ -128,6 +139,10 @@ fn read<T: DeserializeOwned>(record: &MetadataRecord) -> Result<T, ImportError> 
         key: RecordKey::from_stored(record.key.clone()),
         reason: error.to_string(),
     })
+}
+
+fn written(key: String, value: &impl Serialize) -> Result<MetadataRecord, ApiError> {
+    Ok(MetadataRecord { key, value: to_raw_value(value).map_err(ApiError::internal)? })
 }
 
 async fn is_needed(app: &App, record: &MetadataRecord) -> Result<bool, ApiError> {

@@ -11,7 +11,7 @@ pub use self::requests::{
 };
 use super::{
     account::GroupName, caption::Caption, collection::VideoHome, file_notice::FileNotice, hand_in::HandedIn,
-    schema::Name,
+    schema::Name, transcription::Transcription,
 };
 use crate::{CollectionId, VideoId};
 
@@ -195,6 +195,10 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub captions: Vec<Caption>,
+    /// The work on the automatic captions. Null if there has been none, or if it was cancelled.
+    #[serde(default)]
+    #[schema(required)]
+    pub transcription: Option<Transcription>,
     /// The chapters, from the time stamps in the description, or else from the file. Empty if there are none.
     #[serde(default)]
     #[schema(required)]

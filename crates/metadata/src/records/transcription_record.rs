@@ -1,0 +1,154 @@
+//! The state of a video's transcription, which is a part of the video's record.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use triton_api::{
+    Language, UnknownFields,
+    rest::{
+        transcription::{Transcription, TranscriptionCause, TranscriptionState},
+        video::VideoState,
+    },
+};
+
+use super::{AvailableCaption, JobKind, JobRecord, Piece, VideoRecord};
+
+/// The cause of a transcription, which decides how urgent it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Occasion {
+    /// A new upload. The transcription is dropped if the video gets captions before it begins.
+    Upload,
+    /// A request for many videos.
+    Background,
+    /// A request for this video.
+    #[serde(other)]
+    Request,
+}
+
+/// One run of speech recognition over a video.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TranscriptionRecord {
+    /// Distinguishes its jobs from those of earlier runs.
+    pub run: u64,
+    pub occasion: Occasion,
+    pub state: TranscriptionState,
+    /// The language that was chosen or detected.
+    #[serde(default)]
+    pub language: Option<Language>,
+    /// The length of all finished pieces together.
+    pub done_ms: u64,
+    /// True once any piece had words.
+    #[serde(default)]
+    pub has_words: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<TranscriptionCause>,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    pub rest: UnknownFields,
+}
+
+impl TranscriptionRecord {
+    /// A run that has not begun.
+    pub fn queued(occasion: Occasion, language: Option<Language>) -> Self {
+        Self {
+            run: Timestamp::now().as_microsecond().unsigned_abs(),
+            occasion,
+            state: TranscriptionState::Queued,
+            language,
+            done_ms: 0,
+            has_words: false,
+            cause: None,
+            rest: UnknownFields::new(),
+        }
+    }
+
+    /// Counts a finished piece. The run ends when the pieces cover the video.
+    pub fn add_piece(&mut self, piece_ms: u64, has_words: bool, duration_ms: u64) {
+        self.done_ms += piece_ms;
+        self.has_words |= has_words;
+        self.state = match (self.done_ms >= duration_ms, self.has_words) {
+            (false, _) => TranscriptionState::Running,
+            (true, true) => TranscriptionState::Done,
+            (true, false) => TranscriptionState::NoSpeech,
+        };
+    }
+
+    /// Ends the run early.
+    pub fn fail(&mut self, cause: TranscriptionCause) {
+        (self.state, self.cause) = (TranscriptionState::Failed, Some(cause));
+    }
+
+    /// The priority of the job for a piece. The first pieces of all videos come before the second ones, so a long video
+    /// does not starve a short one. In the background, one video is finished before the next one begins.
+    pub fn priority(&self, piece: Piece) -> i64 {
+        match self.occasion {
+            Occasion::Background => JobRecord::BACKGROUND_PRIORITY,
+            Occasion::Upload | Occasion::Request => JobRecord::OPTIONAL_PRIORITY + i64::from(piece.index),
+        }
+    }
+
+    /// Converts it to the API type.
+    #[expect(clippy::cast_precision_loss, reason = "a ratio for people")]
+    pub fn view(&self, duration_ms: u64) -> Transcription {
+        let reason = self.cause.map(|cause| match cause {
+            TranscriptionCause::CaptionsExist => {
+                "The video already has captions in its spoken language. Automatic captions never replace them."
+            }
+            TranscriptionCause::Server => {
+                "The speech could not be transcribed on this server. Try again. If it fails again, ask the operator to \
+                 search the log for the cause."
+            }
+        });
+        Transcription {
+            state: self.state,
+            progress: (self.done_ms as f32 / duration_ms.max(1) as f32).min(1.0),
+            language: self.language.clone(),
+            reason: reason.map(str::to_owned),
+            cause: self.cause,
+        }
+    }
+}
+
+impl VideoRecord {
+    /// The transcription, if it is queued or running.
+    pub fn open_transcription(&self) -> Option<&TranscriptionRecord> {
+        self.transcription.as_ref().filter(|transcription| transcription.state.is_open())
+    }
+
+    /// Returns true if the video has captions in this language that speech recognition did not write.
+    pub fn has_own_captions(&self, language: &Language) -> bool {
+        let captions = AvailableCaption::of(self);
+        captions.iter().any(|caption| caption.record.language == *language && !caption.record.is_automatic())
+    }
+
+    /// Returns true if the video plays with sound.
+    pub fn has_sound(&self) -> bool {
+        self.published.iter().flat_map(|published| &published.renditions).any(|rendition| rendition.width == 0)
+    }
+
+    /// Lets an open transcription begin anew if the video is ready. Returns the first job, which must be committed together
+    /// with this record.
+    pub fn begin_transcription(&mut self) -> Option<JobRecord> {
+        let former = self.open_transcription().filter(|_| self.state == VideoState::Ready)?;
+        let is_captioned = AvailableCaption::of(self).iter().any(|caption| !caption.record.is_automatic());
+        let is_unwanted =
+            former.occasion == Occasion::Upload && former.state == TranscriptionState::Queued && is_captioned;
+        let transcription = TranscriptionRecord::queued(former.occasion, former.language.clone());
+        self.transcription = (self.has_sound() && !is_unwanted).then_some(transcription);
+        let transcription = self.transcription.as_ref()?;
+        let piece = Piece { run: transcription.run, index: 0, start_ms: 0, end_ms: None };
+        Some(JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece)))
+    }
+
+    /// Ends a transcription that captions from a person make pointless: one in their language, or that of a new upload
+    /// before its language is known.
+    pub fn give_way_to_captions(&mut self, language: &Language) {
+        self.transcription.take_if(|transcription| {
+            let is_pointless = match &transcription.language {
+                Some(spoken) => spoken == language,
+                None => transcription.occasion == Occasion::Upload,
+            };
+            is_pointless && transcription.state.is_open()
+        });
+    }
+}

@@ -1,0 +1,239 @@
+//! Transcribes one piece of a video, and adds its words to the automatic captions.
+//!
+//! A job first finds the end of its piece and creates the job for the next one, so other workers join in at once, however
+//! long the video is. The commit that adds the words also deletes the job. So no crash can lose or double a word.
+
+use std::{ops::Range, time::Duration};
+
+use bytes::Bytes;
+use triton_api::{
+    BlobHash, Generation, Language,
+    rest::{
+        caption::CAPTIONS_MAX,
+        transcription::{TranscriptionCause, TranscriptionState},
+    },
+};
+use triton_http::background::jittered;
+use triton_media::{
+    INIT_FILE, PipelineError,
+    captions::{Word, with_words},
+    segment_file,
+    speech::{AUDIO_MS_MAX, Audio, segments_of},
+};
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey},
+    records::{CaptionRecord, JobKind, JobRecord, Piece, TranscriptionRecord, VideoRecord},
+    store::Stored,
+};
+
+use super::{WorkError, lease::Leased};
+use crate::{
+    app::App,
+    videos::{captions, presentation, transcription::delete_old_jobs},
+};
+
+/// The number of attempts to change the video's record while the jobs of other pieces do the same.
+const ATTEMPTS_MAX: u32 = 30;
+const ATTEMPT_PAUSE: Duration = Duration::from_millis(100);
+/// The largest segment of audio that is read.
+const SEGMENT_BYTES_MAX: u64 = 8 << 20;
+
+/// A leased job with its piece.
+#[derive(Clone, Copy)]
+struct SpeechJob<'a> {
+    app: &'a App,
+    leased: &'a Leased,
+    piece: Piece,
+}
+
+/// The video while the job's transcription is open.
+struct Open {
+    video: Stored<VideoRecord>,
+    transcription: TranscriptionRecord,
+    duration_ms: u64,
+}
+
+pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
+    let job = SpeechJob { app, leased, piece };
+    let Some(open) = job.open().await? else { return leased.delete(app, Change::new()).await };
+    let engine = app.speech.engine().await?;
+    let audio = job.decode(piece.end_ms.unwrap_or(piece.start_ms + AUDIO_MS_MAX)).await?;
+    let known = open.transcription.language;
+    let (end_ms, language) = match (piece.end_ms, &audio) {
+        (Some(end_ms), _) => (end_ms, known),
+        (None, None) => (open.duration_ms, known),
+        (None, Some(audio)) => {
+            let is_last = piece.start_ms + AUDIO_MS_MAX >= open.duration_ms;
+            let cut = app.pipeline.cut_speech(&engine, audio, is_last, known.is_none(), &leased.cancel).await;
+            let cut = cut.inspect_err(|error| job.blame_engine(error))?;
+            let end_ms = cut.len_ms.map_or(open.duration_ms, |len_ms| open.duration_ms.min(piece.start_ms + len_ms));
+            let language = known.or(cut.language);
+            job.repeat(|| job.split(end_ms, language.clone())).await?;
+            (end_ms, language)
+        }
+    };
+    let mut words = Vec::new();
+    if let (Some(audio), Some(language)) = (audio, &language) {
+        if open.video.value.has_own_captions(language) {
+            return fail(app, leased, piece, TranscriptionCause::CaptionsExist).await;
+        }
+        let heard = app.pipeline.transcribe(&engine, audio, end_ms - piece.start_ms, language, &leased.cancel).await;
+        words = heard.inspect_err(|error| job.blame_engine(error))?;
+    }
+    job.repeat(|| job.add_words(piece.start_ms..end_ms, &words)).await
+}
+
+/// Ends the transcription. The captions so far stay.
+pub(super) async fn fail(app: &App, leased: &Leased, piece: Piece, cause: TranscriptionCause) -> Result<(), WorkError> {
+    let job = SpeechJob { app, leased, piece };
+    job.repeat(|| job.end_with(cause)).await
+}
+
+impl SpeechJob<'_> {
+    /// Returns `None` if the transcription has ended, or was started again.
+    async fn open(self) -> Result<Option<Open>, WorkError> {
+        let video = self.app.store.video(self.leased.job.video_id).await?.ok_or(WorkError::Gone)?;
+        let transcription = video.value.open_transcription().filter(|one| one.run == self.piece.run).cloned();
+        let duration_ms = video.value.published.as_ref().map_or(0, |published| published.duration_ms);
+        Ok(transcription.map(|transcription| Open { video, transcription, duration_ms }))
+    }
+
+    /// Decodes the audio from the start of the piece. Returns `None` if the audio has ended before it.
+    async fn decode(self, end_ms: u64) -> Result<Option<Audio>, WorkError> {
+        let Self { app, leased, piece } = self;
+        let (id, generation) = (leased.job.video_id, leased.job.generation);
+        let presentation = presentation::complete(&app.store, id, generation).await?;
+        // An audio description is not what the video says.
+        let Some(rendition) = presentation.audio().iter().min_by_key(|audio| audio.describes_video) else {
+            return Ok(None);
+        };
+        let (numbers, first_ms) = segments_of(&rendition.track, &(piece.start_ms..end_ms));
+        if numbers.is_empty() {
+            return Ok(None);
+        }
+        let mut segments: Vec<Bytes> = Vec::new();
+        for file in std::iter::once(INIT_FILE.to_owned()).chain(numbers.into_iter().map(segment_file)) {
+            let key = VideoRecord::media_file(id, generation, rendition.track.name.as_str(), &file);
+            segments.push(app.ring.read_all(&key.ok_or(WorkError::Gone)?, SEGMENT_BYTES_MAX).await?);
+        }
+        let part_ms = piece.start_ms - first_ms..end_ms - first_ms;
+        Ok(Some(app.pipeline.decode_for_speech(&segments, part_ms, &app.work_dir, &leased.cancel).await?))
+    }
+
+    /// Keeps this worker from leasing further speech jobs while its engine is unusable.
+    fn blame_engine(self, error: &PipelineError) {
+        if let PipelineError::Environment(detail) = error {
+            self.app.speech.refuse(detail.clone());
+        }
+    }
+
+    /// Stores the end of the piece and the language, and creates the next job.
+    async fn split(self, end_ms: u64, language: Option<Language>) -> Result<(), WorkError> {
+        let Some(Open { video, transcription, duration_ms }) = self.open().await? else { return Ok(()) };
+        let (job, mut change) = (&self.leased.job, Change::new());
+        if end_ms < duration_ms {
+            let next = Piece { index: self.piece.index + 1, start_ms: end_ms, end_ms: None, ..self.piece };
+            let next =
+                JobRecord::new(job.video_id, job.generation, JobKind::Speech(next), transcription.priority(next));
+            // Jobs with the same priority run in the order of this time, so one video is finished before the next begins.
+            let next = JobRecord { created_at: job.created_at, ..next };
+            change = change.put(next.key(), Expect::Anything, &next)?;
+        }
+        let running = TranscriptionRecord { state: TranscriptionState::Running, language, ..transcription.clone() };
+        if running != transcription {
+            change = with_transcription(change, video, running)?;
+        }
+        let piece = Piece { end_ms: Some(end_ms), ..self.piece };
+        self.leased.write(self.app, change, |job| job.kind = JobKind::Speech(piece)).await
+    }
+
+    async fn add_words(self, piece_ms: Range<u64>, words: &[Word]) -> Result<(), WorkError> {
+        let Self { app, leased, .. } = self;
+        let Some(Open { mut video, mut transcription, duration_ms }) = self.open().await? else {
+            return leased.delete(app, Change::new()).await;
+        };
+        transcription.add_piece(piece_ms.end.saturating_sub(piece_ms.start), !words.is_empty(), duration_ms);
+        let (id, mut change, mut stored) = (video.value.id, Change::new(), None);
+        if let Some(language) = &transcription.language {
+            let own = video.value.captions.iter().filter(|caption| !caption.is_automatic()).count();
+            if video.value.has_own_captions(language) || own >= CAPTIONS_MAX {
+                return self.end_with(TranscriptionCause::CaptionsExist).await;
+            }
+            // Automatic captions in another language come from a run with the wrong one.
+            let former: Vec<_> = video.value.captions.extract_if(.., |caption| caption.is_automatic()).collect();
+            let grown =
+                self.grow(former.iter().find(|one| one.language == *language), language, &piece_ms, words).await?;
+            for dropped in former.iter().filter(|former| Some(*former) != grown.as_ref()) {
+                change = captions::with_trash(change, id, Some(&dropped.file))?;
+            }
+            stored = grown.clone().filter(|grown| !former.contains(grown));
+            video.value.captions.extend(grown);
+        }
+        let added = leased.delete(app, with_transcription(change, video, transcription)?).await;
+        // After any other error, the record may refer to the text.
+        if let (Err(WorkError::Journal(JournalError::Conflict { .. })), Some(unused)) = (&added, stored) {
+            captions::discard(app, id, &unused.file).await;
+        }
+        added
+    }
+
+    /// Stores the captions with the words of this piece. Returns `None` if they have no cue.
+    async fn grow(
+        self,
+        former: Option<&CaptionRecord>,
+        language: &Language,
+        piece_ms: &Range<u64>,
+        words: &[Word],
+    ) -> Result<Option<CaptionRecord>, WorkError> {
+        let blob = |caption: &CaptionRecord| {
+            CaptionRecord::blob(self.leased.job.video_id, Generation::new(0), &caption.file).ok_or(WorkError::Gone)
+        };
+        let before = match former {
+            Some(former) => self.app.ring.read_all(&blob(former)?, captions::STORED_BYTES_MAX).await?,
+            None => Bytes::new(),
+        };
+        let Some(text) = with_words(&String::from_utf8_lossy(&before), piece_ms, words) else { return Ok(None) };
+        if text.as_bytes() == before {
+            return Ok(former.cloned());
+        }
+        let grown = CaptionRecord::automatic(language.clone(), BlobHash::of(text.as_bytes()));
+        self.app.ring.put(&blob(&grown)?, text.into()).await?;
+        Ok(Some(grown))
+    }
+
+    async fn end_with(self, cause: TranscriptionCause) -> Result<(), WorkError> {
+        let mut change = Change::new();
+        if let Some(Open { video, mut transcription, .. }) = self.open().await? {
+            transcription.fail(cause);
+            change = with_transcription(change, video, transcription)?;
+        }
+        self.leased.delete(self.app, change).await?;
+        delete_old_jobs(self.app, self.leased.job.video_id, self.leased.job.generation).await;
+        Ok(())
+    }
+
+    /// Repeats a step while others change the video first. A new attempt of the job would transcribe its piece again.
+    async fn repeat<F: Future<Output = Result<(), WorkError>>>(self, step: impl Fn() -> F) -> Result<(), WorkError> {
+        for _ in 1..ATTEMPTS_MAX {
+            match step().await {
+                Err(WorkError::Journal(JournalError::Conflict { key })) if key == self.leased.key => {
+                    return Err(WorkError::LeaseLost);
+                }
+                Err(WorkError::Journal(JournalError::Conflict { .. })) => {
+                    tokio::time::sleep(jittered(ATTEMPT_PAUSE)).await
+                }
+                ended => return ended,
+            }
+        }
+        step().await
+    }
+}
+
+fn with_transcription(
+    change: Change,
+    video: Stored<VideoRecord>,
+    transcription: TranscriptionRecord,
+) -> Result<Change, JournalError> {
+    let record = VideoRecord { transcription: Some(transcription), ..video.value };
+    change.put(RecordKey::video(record.id), Expect::At(video.revision), &record)
+}
