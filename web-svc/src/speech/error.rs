@@ -61,8 +61,8 @@ pub(super) enum SpeechError {
     )]
     ModelDamaged(PathBuf),
     #[error(
-        "Speech recognition has stopped: {}. If this lasts, delete the folder `models` in the data directory, and \
-         install triton-speech again.",
+        "A job has failed on this machine: {}. If this lasts, check the disk, delete the folder `models` in the data \
+         directory, and install triton-speech again.",
         clause(.0)
     )]
     Refused(String),

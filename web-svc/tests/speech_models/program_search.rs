@@ -31,7 +31,13 @@ async fn missing_or_unusable_program_is_explained_and_a_good_one_is_found_withou
     install_script(&program, "echo 'libstdc++.so.6 is missing' >&2; exit 127");
     await_finding(&web, "speech-model-failed", "does not run: libstdc++.so.6 is missing").await;
 
+    // Only a job notices this fault.
+    let real = built.with_file_name("triton-speech");
+    let passes_checks = format!(r#"case $1 in check | convert) exec '{}' "$@" ;; esac"#, real.display());
+    install_script(&program, &format!("{passes_checks}; echo 'The model is damaged.' >&2; exit 3"));
+    await_finding(&web, "speech-model-failed", "The model is damaged. If this lasts").await;
+
     fs::remove_file(&program).unwrap();
-    fs::hard_link(built.with_file_name("triton-speech"), &program).unwrap();
+    fs::hard_link(real, &program).unwrap();
     await_transcription(&web, id).await;
 }
