@@ -24,7 +24,7 @@ serves_page() {
 
 # Uploads a clip, waits until it is encoded, and prints its id.
 upload() {
-  ffmpeg -v error -f lavfi -i "testsrc2=size=320x180:rate=30:duration=$((FRAMES / 30))" -f lavfi -i sine \
+  ffmpeg -v error -f lavfi -i "testsrc2=size=320x180:rate=30:duration=$((FRAMES / 30))" -f lavfi -i "sine=duration=$((FRAMES / 30))" \
     -c:v libx264 -preset ultrafast -pix_fmt yuv420p -c:a aac -shortest -y /tmp/clip.mp4
   await_server
   timeout 120 tritonctl --json video upload /tmp/clip.mp4 | grep -o '"id":"[^"]*"' | sed -n 1p | cut -d '"' -f 4
