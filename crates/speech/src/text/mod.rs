@@ -75,6 +75,10 @@ impl Hearing {
         // This means a mean logarithm above -1, which is Whisper's own limit.
         let is_confident = tokens.iter().map(|token| token.log_probability + 1.0).sum::<f32>() > 0.0;
         let speech_in_language = (1.0 - self.no_speech) * self.language_probability;
+        // A loop is the surest sign of invention.
+        if tokens.len() * 2 < self.tokens.len() {
+            return speech_in_language >= 0.8;
+        }
         // Speakers quote other languages, and the model confuses related ones.
         let has_some_language = self.likeliest.1 >= 0.75 || self.language_probability >= 0.2;
         (is_confident && tokens.len() >= LONG_TEXT_TOKENS)

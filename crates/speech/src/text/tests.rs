@@ -83,6 +83,7 @@ fn a_short_text_needs_evidence_of_speech() {
     assert!(!judged(thanks, 20, 0.25, 0.7), "music");
     assert!(!judged(thanks, 20, 0.05, 0.01), "music that a small model takes for speech");
     assert!(!judged(thanks, 1, 0.8, 0.4), "noise");
+    assert!(!judged(&" red| pepper|".repeat(20), 20, 0.07, 0.7), "a loop in music");
     assert!(judged(thanks, 20, 0.2, 0.9), "speech after music");
     assert!(judged(thanks, 1, 0.2, 0.7), "a brief clip");
     assert!(judged(thanks, 5, 0.02, 0.4), "a language with close relatives");
