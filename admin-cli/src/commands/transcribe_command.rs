@@ -68,7 +68,7 @@ pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result
     match id {
         Some(id) if cancel => {
             session.client.cancel_transcription(id).await?;
-            session.output.note(&format!("Cancelled the transcription of {id}. The captions so far stay."));
+            session.output.note(&format!("{id} is no longer being transcribed. The captions so far stay."));
             Ok(())
         }
         Some(id) => start(session, id, &new, wait).await,

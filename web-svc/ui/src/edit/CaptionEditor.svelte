@@ -154,7 +154,7 @@
   {#if news}<p class="notice warning" role="alert">{news}</p>{/if}
   {#if isGrowing}
     <p class="notice">
-      <span><span role="alert">{m.edit_text_growing()}</span> <span class="number">({formatPercent(video.transcription?.progress ?? 0)})</span> {m.edit_text_growing_hint()}</span>
+      <span><span role="alert">{m.edit_text_growing()}</span> {m.edit_text_growing_hint({ share: formatPercent(video.transcription?.progress ?? 0) })}</span>
     </p>
   {/if}
   {#if saving.error}<Notice error={saving.error} />{/if}

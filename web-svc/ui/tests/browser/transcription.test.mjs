@@ -144,10 +144,10 @@ test('the owner starts again in a chosen language, and a title typed meanwhile i
   await session.visit(`/v/${id}/edit`);
   await page.getByLabel('Title').fill('Elephants');
   await page.getByLabel('Spoken language').selectOption('English');
-  const [request] = await Promise.all([page.waitForRequest('**/transcription'), button('Create again').click()]);
-  assert.deepEqual(request.postDataJSON(), { language: 'en', background: false });
-  await button('Stop').waitFor();
-  await page.getByText('The captions are complete').waitFor({ timeout: SPEECH_MS });
+  const [response] = await Promise.all([page.waitForResponse('**/transcription'), button('Create again').click()]);
+  assert.deepEqual(response.request().postDataJSON(), { language: 'en', background: false });
+  while (['queued', 'running'].includes((await getVideo()).transcription.state)) await sleep(250);
+  await page.getByText('The captions are complete').waitFor();
   await session.audit('edit with automatic captions');
   await button('Save').click();
   await page.getByRole('heading', { level: 1, name: 'Elephants' }).waitFor();
@@ -186,11 +186,12 @@ test('My videos creates captions for a selection, and the Edit page stops that',
 
   // The transcription may end before the click, so the page keeps seeing its beginning.
   const queued = { ...(await getVideo()), transcription: { state: 'queued', progress: 0, language: null, reason: null, cause: null } };
-  await page.route(`**/api/v1/videos/${id}`, (route) => route.fulfill({ json: queued }), { times: 1 });
+  await page.route(`**/api/v1/videos/${id}`, (route) => route.fulfill({ json: queued }));
   await session.visit(`/v/${id}/edit#captions`);
-  await button('Stop').click();
-  await button('Create captions').waitFor();
-  assert.equal((await getVideo()).transcription, null);
+  const [stopped] = await Promise.all([page.waitForResponse('**/transcription'), button('Stop').click()]);
+  assert.deepEqual([stopped.request().method(), stopped.status()], ['DELETE', 204]);
+  await page.unrouteAll();
+  await page.getByLabel('Spoken language').waitFor();
 });
 
 test('the Machines page shows the speech model', async () => {

@@ -301,6 +301,8 @@
   }
 
   .back {
+    /* Above the list. */
+    position: relative;
     align-self: center;
     margin: calc(-1 * var(--control) - var(--space-3)) 0 var(--space-3);
     background: var(--surface-raised);
