@@ -90,7 +90,8 @@ proptest! {
         answers in prop::collection::vec(prop::collection::vec(0..800_usize, 0..12), 200),
     ) {
         let audio = Audio::new(stretches.iter().flat_map(|&(frames, amplitude)| tone(frames, amplitude)).collect());
-        let answer = |ends: &Vec<usize>| timed(&ends.iter().map(|end| format!(" {end}")).collect::<Vec<_>>().join("|"), ends);
+        let tokens = |ends: &[usize]| ends.iter().map(|end| format!(" {end}")).collect::<Vec<_>>().join("|");
+        let answer = |ends: &Vec<usize>| timed(&tokens(ends), ends);
         let words = transcribe(&mut Script(answers.iter().map(answer).collect()), &audio, Language::ENGLISH).unwrap();
         prop_assert!(words.is_sorted_by_key(|word| word.start_ms), "{words:?}");
         let length_ms = audio.original_len() * FRAME_MS;

@@ -19,7 +19,7 @@ const MAX_CONTEXT: usize = 1488;
 /// With less context, or with less silence after the audio, the model often repeats itself.
 const MIN_CONTEXT: usize = 384;
 const SPARE_CONTEXT: usize = 64;
-/// Aligning a token takes 0.7 MiB with `base`, so this limit keeps a job below 400 MiB. A retry gets the speech after it.
+/// Aligning a token takes 0.7 MiB with `base`, so this limit keeps a job below 400 MiB. A retry gets the rest.
 const MAX_TOKENS: usize = 160;
 
 pub(crate) struct Whisper {
