@@ -4,11 +4,13 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh bench
-read -ra services <<<"${WHAT:-storage-svc web-svc admin-cli}"
+read -ra services <<<"${WHAT:-storage-svc web-svc admin-cli triton-speech}"
 [[ " ${services[*]} " != *" web-svc "* ]] || scripts/ui.sh
 say "Building"
 packages=(--package triton-bench)
 for service in "${services[@]}"; do packages+=(--package "$service"); done
 cargo build --release --locked "${packages[@]}"
+cases=$("$TARGET/release/triton-bench" --list "$@")
+if grep --quiet '^speech ' <<<"$cases"; then scripts/install.sh bench-speech; fi
 # Debian installs nginx in /usr/sbin, which is not in the PATH of every user.
 PATH="$PATH:/usr/sbin" exec "$TARGET/release/triton-bench" "$@"

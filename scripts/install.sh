@@ -5,6 +5,7 @@
 #   install.sh check    also for the fast checks
 #   install.sh test     also for the fast checks and the tests
 #   install.sh bench    also for the benchmarks
+#   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
 #   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -43,8 +44,8 @@ packages() {
   # TLS for tritonctl and for identity providers.
   need pkg-config pkg-config
   need_file /usr/include/openssl/ssl.h libssl-dev
-  # `make run` installs these later, in the background. Nobody can enter a password there, so they join any other packages.
-  if [ "$1" != run ] || { [ ${#missing[@]} -gt 0 ] && needs_password; }; then speech_packages; fi
+  # `make run` installs these later, in the background. Nobody can enter a password there.
+  if [ "$1" != run ] || needs_password; then speech_packages; fi
   if [ "$1" = bench ]; then
     need nginx nginx-light
     need etcd etcd-server
@@ -209,6 +210,13 @@ fi
 if [ "${1:-}" = speech ]; then
   speech_packages
   install_packages
+  exit
+fi
+if [ "${1:-}" = bench-speech ]; then
+  python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
+  install_packages
+  install_python bench/faster-whisper/requirements.txt "$PWD/.run/faster-whisper"
+  .run/faster-whisper/bin/python bench/faster-whisper/reference.py prepare .run/whisper-base
   exit
 fi
 command -v cargo >/dev/null || fail "please install Rust first: https://rustup.rs, or your system's rustup package"

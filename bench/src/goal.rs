@@ -40,7 +40,8 @@ const fn ratio(id: &'static str, what: &'static str, bound: Bound) -> Goal {
 use Bound::{AtLeast, AtMost};
 
 /// All topics in the order of the report.
-pub(crate) const TOPICS: &[Topic] = &[TRANSCODING, SEARCH, LIBRARY, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
+pub(crate) const TOPICS: &[Topic] =
+    &[TRANSCODING, SPEECH, SEARCH, LIBRARY, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
 
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
@@ -58,6 +59,29 @@ const TRANSCODING: Topic = Topic {
         ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
     ],
     remarks: &[],
+};
+
+const SPEECH: Topic = Topic {
+    title: "Automatic captions",
+    method: "The model is `base`, and the audio is ffmpeg's synthetic voice. Our processor time is that of a worker \
+             and its programs for a video of ten minutes, from ready to done. It includes word times, and loading \
+             the model for each piece. faster-whisper gets the same video and weights (int8, greedy, one thread), \
+             computes no word times, and has loaded its model before. Each worker is pinned to its own core. The \
+             video of 100 minutes has speech in its first ten, and goes to an all-in-one service. Its memory is \
+             that of the first jobs. The upload is 20 s of 1080p.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("speech-cpu", "processor time / faster-whisper", AtMost(1.6)),
+        ratio("speech-two", "time until the captions are done: two workers / one worker", AtMost(0.6)),
+        figure("speech-memory", "peak resident memory of a job, ten minutes of audio", AtMost(400.0), "MiB"),
+        figure("speech-memory-long", "the same for 100 minutes", AtMost(400.0), "MiB"),
+        figure("speech-first", "time from ready to the first captions, 100 minutes", AtMost(60.0), "s"),
+        ratio("speech-upload", "time until an upload plays: during a transcription / without one", AtMost(1.15)),
+    ],
+    remarks: &[
+        "The aim for processor time is 1.0, and the bound is the point at which it counts as a fault. Two thirds \
+                of the time are matrix products in whisper.cpp. Weights of four bits would be faster, but make more errors.",
+    ],
 };
 
 const BACKUP: Topic = Topic {

@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 use anyhow::{Context as _, ensure};
 use tokio::runtime::Runtime;
 
-use crate::{process_usage, spread::Spread};
+use crate::{cases::SpeechOptions, process_usage, spread::Spread};
 
 /// Duration of the warm-up of each side.
 const WARM_UP: Duration = Duration::from_secs(1);
@@ -15,15 +15,16 @@ const WARM_UP: Duration = Duration::from_secs(1);
 pub(crate) struct Bench {
     pub(crate) rounds: u32,
     pub(crate) seconds: u64,
+    pub(crate) speech: SpeechOptions,
     /// Runs asynchronous code: starting and filling services, and our own load generators.
     pub(crate) runtime: Runtime,
     scratch: tempfile::TempDir,
 }
 
 impl Bench {
-    pub(crate) fn new(rounds: u32, seconds: u64) -> anyhow::Result<Self> {
+    pub(crate) fn new(rounds: u32, seconds: u64, speech: SpeechOptions) -> anyhow::Result<Self> {
         let scratch = tempfile::tempdir().context("cannot make a directory for the data")?;
-        Ok(Self { rounds, seconds, runtime: Runtime::new()?, scratch })
+        Ok(Self { rounds, seconds, speech, runtime: Runtime::new()?, scratch })
     }
 
     /// A temporary directory on the disk that all measurements use.

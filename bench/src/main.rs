@@ -21,7 +21,12 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Parser;
 
-use crate::{cases::CASES, harness::Bench, library::Library, result_tables::Outcome};
+use crate::{
+    cases::{CASES, SpeechOptions},
+    harness::Bench,
+    library::Library,
+    result_tables::Outcome,
+};
 
 /// Measures the services against nginx and plain loops, side by side
 #[derive(Debug, Parser)]
@@ -44,6 +49,8 @@ struct Cli {
     /// Instead of measuring, add 10,000 videos and 1,000,000 caption lines to this running installation without accounts
     #[arg(long, value_name = "URL")]
     fill: Option<String>,
+    #[command(flatten)]
+    speech: SpeechOptions,
 }
 
 fn main() -> anyhow::Result<()> {
@@ -53,7 +60,7 @@ fn main() -> anyhow::Result<()> {
         chosen.for_each(|case| println!("{:24} {}", case.name, case.what));
         return Ok(());
     }
-    let bench = Bench::new(cli.rounds, cli.seconds)?;
+    let bench = Bench::new(cli.rounds, cli.seconds, cli.speech)?;
     if let Some(origin) = cli.fill {
         return bench.runtime.block_on(Library::LARGE.fill(&origin));
     }

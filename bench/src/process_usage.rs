@@ -30,6 +30,12 @@ pub(crate) fn peak_resident_bytes(pid: u32) -> anyhow::Result<u64> {
     status_bytes(pid, "VmHWM:").with_context(|| format!("the memory of process {pid}"))
 }
 
+/// Peak resident memory of each running descendant of a process, in bytes.
+pub(crate) fn descendant_peak_bytes(pid: u32) -> anyhow::Result<Vec<u64>> {
+    let descendants = process_tree(pid)?.into_iter().filter(|stat| stat.pid != pid);
+    Ok(descendants.filter_map(|stat| status_bytes(stat.pid, "VmHWM:")).collect())
+}
+
 fn status_bytes(pid: u32, field: &str) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     let kib: u64 = status.lines().find(|line| line.starts_with(field))?.split_whitespace().nth(1)?.parse().ok()?;

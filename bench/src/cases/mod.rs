@@ -12,9 +12,11 @@ mod range_cost;
 mod rebalance_speed;
 mod scale;
 mod search_speed;
+mod speech;
 mod transcode;
 mod web_serving;
 
+pub(crate) use self::speech::SpeechOptions;
 use crate::{harness::Bench, result_tables::Outcome};
 
 /// A case that compares several sides.
@@ -68,6 +70,7 @@ pub(crate) const CASES: &[Case] = &[
     },
     Case { name: "followed", what: "a video of ten hours with 30 event streams", run: followed_video::ten_hours },
     Case { name: "scale", what: "a video with one and two workers, and simulated with up to 64", run: scale::workers },
+    Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
     Case {
         name: "search",
         what: "searches in 10,000 videos with 1,000,000 spoken lines",

@@ -122,16 +122,23 @@ pub(super) fn run(command: &mut Command) -> anyhow::Result<()> {
 async fn transcode_in_service(clip: &Path) -> anyhow::Result<(Duration, Duration)> {
     let web = WebService::start(&["--x264-preset", &default_preset()]).await;
     let began = Instant::now();
+    let id = upload_until_it_plays(&web, clip).await?;
+    let first = began.elapsed();
+    let video = web.ready(id, DEADLINE).await;
+    ensure!(video.state == VideoState::Ready, "{video:?}");
+    Ok((first, began.elapsed()))
+}
+
+/// Uploads a clip, and returns when a player has its first segment.
+pub(super) async fn upload_until_it_plays(web: &WebService, clip: &Path) -> anyhow::Result<VideoId> {
+    let began = Instant::now();
     let id = web.upload(clip).await.id;
     while !web.client().video(id).await?.playable {
         ensure!(began.elapsed() < DEADLINE, "the video does not begin to play");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    fetch_first_segment(&web, id).await?;
-    let first = began.elapsed();
-    let video = web.ready(id, DEADLINE).await;
-    ensure!(video.state == VideoState::Ready, "{video:?}");
-    Ok((first, began.elapsed()))
+    fetch_first_segment(web, id).await?;
+    Ok(id)
 }
 
 /// Fetches the master playlist, the playlist of its first rendition and the first segment, like a player.
