@@ -77,8 +77,8 @@ x-web: &web
     TRITON_REPLICAS: ${TRITON_REPLICAS:-3}
     # The sandbox of ffmpeg is complete with Linux 6.7 or newer. `required` refuses to start without a complete one.
     TRITON_SANDBOX: ${TRITON_SANDBOX:-auto}
-    # Each web service and worker keeps its own copy of the model in its volume.
-    TRITON_SPEECH_MODEL: ${TRITON_SPEECH_MODEL:-auto}
+    # Only the worker transcribes. Several engines that each expect all cores slow each other down.
+    TRITON_SPEECH_MODEL: "off"
     HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
     TRITON_EMBED_ORIGINS: ${TRITON_EMBED_ORIGINS:-}
@@ -180,7 +180,7 @@ services:
 
   worker-1:
     <<: *web
-    command: [web-svc, worker]
+    command: [web-svc, worker, --speech-model, "${TRITON_SPEECH_MODEL:-auto}"]
     networks: [cluster]
     volumes: ["worker-1:/var/lib/tritontube", "secret:/run/tritontube:ro"]
     cpu_shares: 512

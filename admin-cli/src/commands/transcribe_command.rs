@@ -179,5 +179,9 @@ fn is_open(video: &Video) -> bool {
 fn needs_captions(video: &Video) -> bool {
     let has_sound = video.renditions.iter().any(|rendition| rendition.name.starts_with("audio-"));
     let is_untried = video.transcription.as_ref().is_none_or(|last| last.state == TranscriptionState::Failed);
-    has_sound && is_untried && video.captions.is_empty() && video.state != VideoState::Failed
+    // A transcription that was cancelled or has failed leaves a part of the captions.
+    has_sound
+        && is_untried
+        && video.captions.iter().all(|caption| caption.automatic)
+        && video.state != VideoState::Failed
 }

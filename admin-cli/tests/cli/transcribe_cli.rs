@@ -61,7 +61,8 @@ async fn all_takes_the_videos_without_captions_and_continues_after_a_refusal() {
     let caption = json!({"language": "en", "label": null, "kind": "subtitles", "origin": "embedded", "url": "/en.vtt"});
     let (captioned, mute) = (talk("captions", json!([caption])), talk("renditions", json!([])));
     let (foreign, refused) = (talk("can_manage", json!(false)), talk("title", json!("Refused")));
-    let plain = talk("title", json!("Plain"));
+    let part = json!({"language": "en", "label": null, "kind": "subtitles", "origin": "uploaded", "url": "/en.vtt", "automatic": true});
+    let plain = talk("captions", json!([part]));
     let first = json!({"items": [refused, queued, running, done, silent, captioned, mute], "next_cursor": "more"});
     let second = json!({"items": [foreign, failed, plain]});
     for page in [&first, &second, &first, &second] {

@@ -6,7 +6,11 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use thiserror::Error;
 use tokio::sync::watch;
-use triton_api::rest::{cluster::Worker, feature::Feature, transcription::SpeechStatus};
+use triton_api::rest::{
+    cluster::Worker,
+    feature::Feature,
+    transcription::{SpeechState, SpeechStatus},
+};
 
 use crate::journal::Term;
 
@@ -113,9 +117,12 @@ impl Membership {
         self.own.send_if_modified(|own| std::mem::replace(&mut own.speech, speech) != own.speech);
     }
 
-    /// Returns true if any process transcribes, or will when it has its model.
+    /// Returns true if any process transcribes, or will when it has its program and its model.
     pub fn has_speech(&self) -> bool {
-        self.processes().iter().any(|process| process.speech.is_some())
+        self.processes()
+            .iter()
+            .filter_map(|process| process.speech.as_ref())
+            .any(|speech| speech.state != SpeechState::UnsupportedProcessor)
     }
 
     /// Publishes the number of occupied slots.

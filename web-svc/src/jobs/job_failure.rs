@@ -5,7 +5,6 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use triton_api::rest::{
     job::JobState,
-    transcription::TranscriptionCause,
     video::{FailureCause, VideoState},
 };
 use triton_http::{background::jittered, error_chain};
@@ -58,7 +57,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
     if error.is_permanent() || failures >= JobRecord::FAILED_ATTEMPTS_MAX {
         return match leased.job.kind {
             kind if kind.rules().is_needed => fail_video(app, leased, error).await,
-            JobKind::Speech(piece) => speech_job::fail(app, leased, piece, TranscriptionCause::Server).await,
+            JobKind::Speech(piece) => speech_job::give_up(app, leased, piece).await,
             _ => skip(app, leased, &error_chain(error)).await,
         };
     }

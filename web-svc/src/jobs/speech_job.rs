@@ -75,18 +75,23 @@ pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), 
     let mut words = Vec::new();
     if let (Some(audio), Some(language)) = (audio, &language) {
         if open.video.value.has_own_captions(language) {
-            return fail(app, leased, piece, TranscriptionCause::CaptionsExist).await;
+            return job.repeat(|| job.end_with(TranscriptionCause::CaptionsExist)).await;
         }
         let heard = app.pipeline.transcribe(&engine, audio, end_ms - piece.start_ms, language, &leased.cancel).await;
         words = heard.inspect_err(|error| job.blame_engine(error))?;
     }
-    job.repeat(|| job.add_words(piece.start_ms..end_ms, &words)).await
+    job.repeat(|| job.add_words(piece.start_ms..end_ms, Some(&words))).await
 }
 
-/// Ends the transcription. The captions so far stay.
-pub(super) async fn fail(app: &App, leased: &Leased, piece: Piece, cause: TranscriptionCause) -> Result<(), WorkError> {
+/// Leaves out a piece that cannot be transcribed. The other pieces go on if they can, and the transcription fails at their end.
+pub(super) async fn give_up(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
     let job = SpeechJob { app, leased, piece };
-    job.repeat(|| job.end_with(cause)).await
+    if let Some(end_ms) = piece.end_ms
+        && job.repeat(|| job.add_words(piece.start_ms..end_ms, None)).await.is_ok()
+    {
+        return Ok(());
+    }
+    job.repeat(|| job.end_with(TranscriptionCause::Server)).await
 }
 
 impl SpeechJob<'_> {
@@ -147,11 +152,14 @@ impl SpeechJob<'_> {
         self.leased.write(self.app, change, |job| job.kind = JobKind::Speech(piece)).await
     }
 
-    async fn add_words(self, piece_ms: Range<u64>, words: &[Word]) -> Result<(), WorkError> {
+    /// Finishes the job. `words` is `None` if the piece is left out.
+    async fn add_words(self, piece_ms: Range<u64>, words: Option<&[Word]>) -> Result<(), WorkError> {
         let Self { app, leased, .. } = self;
         let Some(Open { mut video, mut transcription, duration_ms }) = self.open().await? else {
             return leased.delete(app, Change::new()).await;
         };
+        transcription.cause = transcription.cause.or(words.is_none().then_some(TranscriptionCause::Server));
+        let words = words.unwrap_or_default();
         transcription.add_piece(piece_ms.end.saturating_sub(piece_ms.start), !words.is_empty(), duration_ms);
         let (id, mut change, mut stored) = (video.value.id, Change::new(), None);
         if let Some(language) = &transcription.language {
@@ -220,7 +228,7 @@ impl SpeechJob<'_> {
                     return Err(WorkError::LeaseLost);
                 }
                 Err(WorkError::Journal(JournalError::Conflict { .. })) => {
-                    tokio::time::sleep(jittered(ATTEMPT_PAUSE)).await
+                    tokio::time::sleep(jittered(ATTEMPT_PAUSE)).await;
                 }
                 ended => return ended,
             }

@@ -81,7 +81,7 @@ impl Worker {
         while let Some(priority_end) = running.priority_end(self.slots) {
             match lease_next(&self.app, priority_end, &self.abilities(running)).await {
                 Ok(Some(leased)) => {
-                    running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased))
+                    running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
                 }
                 Ok(None) => return,
                 Err(error) => {

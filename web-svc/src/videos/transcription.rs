@@ -3,6 +3,7 @@
 use triton_api::{
     Generation, Language, ProblemType, VideoId,
     rest::{
+        feature::Feature,
         transcription::{NewTranscription, SPOKEN_LANGUAGES, Transcription},
         video::VideoState,
     },
@@ -23,7 +24,8 @@ use crate::{
 
 /// Queues the transcription of a new upload. It begins when the video is ready, unless it has captions by then.
 pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, plan: &Plan) {
-    if !plan.audio.is_empty() && video.captions.is_empty() && app.membership.has_speech() {
+    let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
+    if is_possible && !plan.audio.is_empty() && video.captions.is_empty() {
         video.transcription = Some(TranscriptionRecord::queued(Occasion::Upload, None));
     }
 }
@@ -94,6 +96,7 @@ fn spoken_language(tag: &str) -> Result<Language, ApiError> {
 }
 
 async fn check(app: &App, video: &VideoRecord, language: Option<&Language>) -> Result<(), ApiError> {
+    app.membership.require(Feature::Transcription)?;
     let is_silent = if video.state == VideoState::Ready {
         !video.has_sound()
     } else {
@@ -101,7 +104,8 @@ async fn check(app: &App, video: &VideoRecord, language: Option<&Language>) -> R
         plan.is_some_and(|plan| plan.value.audio.is_empty())
     };
     let detail = if !app.membership.has_speech() {
-        "Speech recognition is turned off. An administrator can turn it on with --speech-model auto."
+        "Speech recognition is turned off, or this server cannot run it. An administrator can check --speech-model and \
+         the Machines page."
     } else if video.state == VideoState::Failed {
         "The video could not be processed. Process it again first."
     } else if is_silent {

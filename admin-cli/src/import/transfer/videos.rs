@@ -60,7 +60,7 @@ impl Transfer<'_> {
             let is_wider = planned.visibility != Visibility::Public
                 && ![Visibility::Private, planned.visibility].contains(&video.visibility);
             for caption in &planned.captions {
-                if is_wider && video.captions.iter().all(|own| own.language != caption.language) {
+                if is_wider && video.captions.iter().all(|own| own.automatic || own.language != caption.language) {
                     self.report.remarks.note(
                         &caption.file,
                         "Its video is already there with a wider audience. Add the captions yourself.",
@@ -179,8 +179,8 @@ impl Transfer<'_> {
     async fn add_captions(&mut self, video: &Video, caption: &PlannedCaption) -> Result<(), StepError> {
         let PlannedCaption { file, language, query } = caption;
         let step = Step::Captions(video.id, language);
-        let is_there =
-            video.captions.iter().any(|own| own.language == *language && own.origin == CaptionOrigin::Uploaded);
+        let mut uploaded = video.captions.iter().filter(|own| own.origin == CaptionOrigin::Uploaded && !own.automatic);
+        let is_there = uploaded.any(|own| own.language == *language);
         if !is_there && !self.history.has(step) {
             let content = Bytes::from(file.content(CAPTION_BYTES_MAX)?);
             let put = async || self.session.client.put_captions(video.id, language, query, content.clone()).await;

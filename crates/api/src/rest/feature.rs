@@ -13,12 +13,20 @@ pub enum Feature {
     WithheldVideos,
     /// Invitations that several people can accept.
     SharedInvitations,
+    /// Transcriptions, which begin when a worker publishes their video.
+    Transcription,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 5] =
-        [Self::Accounts, Self::DownloadSwitch, Self::DefaultAudience, Self::WithheldVideos, Self::SharedInvitations];
+    pub const ALL: [Self; 6] = [
+        Self::Accounts,
+        Self::DownloadSwitch,
+        Self::DefaultAudience,
+        Self::WithheldVideos,
+        Self::SharedInvitations,
+        Self::Transcription,
+    ];
 
     /// The name with which processes announce the feature. It never changes.
     pub fn name(self) -> &'static str {
@@ -28,6 +36,7 @@ impl Feature {
             Self::DefaultAudience => "default-audience",
             Self::WithheldVideos => "withheld-videos",
             Self::SharedInvitations => "shared-invitations",
+            Self::Transcription => "transcription",
         }
     }
 
@@ -39,6 +48,7 @@ impl Feature {
             Self::DefaultAudience => "publish uploads that name no audience",
             Self::WithheldVideos => "show videos before their time",
             Self::SharedInvitations => "end an invitation for a class after its first use",
+            Self::Transcription => "let automatic captions wait for ever",
         }
     }
 
@@ -50,6 +60,7 @@ impl Feature {
             Self::DefaultAudience => "Limiting who can watch new uploads",
             Self::WithheldVideos => "Scheduling videos and creating hand-in links",
             Self::SharedInvitations => "Inviting several people with one link",
+            Self::Transcription => "Creating automatic captions",
         }
     }
 }

@@ -29,7 +29,7 @@ pub fn to_text(webvtt: &str) -> String {
         let is_full = |text: &str| text.len() > PARAGRAPH_BYTES * if ends_sentence(text) { 1 } else { 2 };
         match paragraphs.last_mut() {
             Some(last) if sentence.start_ms < end_ms + PARAGRAPH_PAUSE_MS && !is_full(last) => {
-                last.extend([" ", &sentence.text])
+                last.extend([" ", &sentence.text]);
             }
             _ => paragraphs.push(sentence.text),
         }

@@ -48,7 +48,12 @@ impl CaptionRecord {
 
     /// Returns true if speech recognition wrote the text.
     pub fn is_automatic(&self) -> bool {
-        self.file.ends_with(AUTOMATIC_ENDING)
+        Self::is_automatic_file(&self.file)
+    }
+
+    /// Like [`Self::is_automatic`], for a file without a record.
+    pub fn is_automatic_file(file: &str) -> bool {
+        file.ends_with(AUTOMATIC_ENDING)
     }
 
     /// The strong validator of the text, as HTTP writes it.

@@ -40,6 +40,7 @@ pub struct TranscriptionRecord {
     /// True once any piece had words.
     #[serde(default)]
     pub has_words: bool,
+    /// If it is set while the run goes on, a piece was left out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<TranscriptionCause>,
     /// Fields of newer versions.
@@ -68,6 +69,7 @@ impl TranscriptionRecord {
         self.has_words |= has_words;
         self.state = match (self.done_ms >= duration_ms, self.has_words) {
             (false, _) => TranscriptionState::Running,
+            (true, _) if self.cause.is_some() => TranscriptionState::Failed,
             (true, true) => TranscriptionState::Done,
             (true, false) => TranscriptionState::NoSpeech,
         };
@@ -90,13 +92,14 @@ impl TranscriptionRecord {
     /// Converts it to the API type.
     #[expect(clippy::cast_precision_loss, reason = "a ratio for people")]
     pub fn view(&self, duration_ms: u64) -> Transcription {
-        let reason = self.cause.map(|cause| match cause {
+        let cause = self.cause.filter(|_| self.state == TranscriptionState::Failed);
+        let reason = cause.map(|cause| match cause {
             TranscriptionCause::CaptionsExist => {
                 "The video already has captions in its spoken language. Automatic captions never replace them."
             }
             TranscriptionCause::Server => {
-                "The speech could not be transcribed on this server. Try again. If it fails again, ask the operator to \
-                 search the log for the cause."
+                "Not all of the speech could be transcribed on this server. Try again. If it fails again, ask the \
+                 operator to search the log for the cause."
             }
         });
         Transcription {
@@ -104,7 +107,7 @@ impl TranscriptionRecord {
             progress: (self.done_ms as f32 / duration_ms.max(1) as f32).min(1.0),
             language: self.language.clone(),
             reason: reason.map(str::to_owned),
-            cause: self.cause,
+            cause,
         }
     }
 }

@@ -176,12 +176,14 @@ fn unknown_video(id: VideoId) -> VideoRecord {
 /// Gives a video the newest uploaded captions of each language, and the newest chosen poster.
 fn take_uploaded_files(video: &mut VideoRecord, files: &FoundFiles) {
     let exists = |name: &String| !files.deleted_files.contains(name);
+    // A job may have stored automatic captions just after a person's, and died before it could discard them.
+    let rank = |file: &String| (!CaptionRecord::is_automatic_file(file), file.clone());
     video.captions.retain(|caption| exists(&caption.file));
     for (file, blake3) in files.captions.iter().filter(|(file, _)| exists(file)) {
         let Some(language) = file.rsplit_once('-').and_then(|(tag, _)| tag.parse::<Language>().ok()) else { continue };
         let (file, blake3) = (file.clone(), *blake3);
         match video.captions.iter_mut().find(|caption| caption.language == language) {
-            Some(caption) if caption.file < file => (caption.file, caption.blake3) = (file, blake3),
+            Some(caption) if rank(&caption.file) < rank(&file) => (caption.file, caption.blake3) = (file, blake3),
             Some(_) => {}
             None => {
                 let (kind, rest) = (CaptionKind::Subtitles, UnknownFields::new());

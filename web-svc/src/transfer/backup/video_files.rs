@@ -6,6 +6,7 @@ use triton_api::{
     BlobHash, BlobKey, Generation, RecordKind,
     rest::{
         backup::{BackupFile, BackupQuery, NumberedBlobs},
+        transcription::TranscriptionState,
         video::VideoState,
     },
 };
@@ -42,7 +43,7 @@ pub(in crate::transfer) async fn of(
     Ok(files.into_iter().map(|file| (key(&file), file)).collect())
 }
 
-/// The original, the uploaded captions and the chosen poster.
+/// The original, the uploaded and automatic captions, and the chosen poster.
 fn uploaded(video: &VideoRecord) -> Vec<BackupFile> {
     let (id, len_bytes) = (video.id, video.original.len_bytes);
     let last = video.original.parts().saturating_sub(1);
@@ -52,7 +53,10 @@ fn uploaded(video: &VideoRecord) -> Vec<BackupFile> {
         further: Some(NumberedBlobs { prefix: format!("v/{id}/0/original-"), digits: 6, suffix: String::new(), last }),
         ..single(video, &original_name(&video.original.file_name), VideoRecord::original_part(id, 0))
     };
-    let captions = video.captions.iter().filter_map(|CaptionRecord { file, .. }| {
+    // Growing captions are replaced every few seconds, so a backup might never reach them. A restore writes them again.
+    let is_growing = video.transcription.as_ref().is_some_and(|one| one.state == TranscriptionState::Running);
+    let captions = video.captions.iter().filter(|caption| !(is_growing && caption.is_automatic()));
+    let captions = captions.filter_map(|CaptionRecord { file, .. }| {
         Some(single(video, &format!("captions/{file}"), CaptionRecord::blob(id, Generation::new(0), file)?))
     });
     let poster = video.chosen_poster.iter().filter_map(|name| {

@@ -62,7 +62,10 @@ export function languageOfFile(name: string, known: Named[]): string | undefined
 /** Captions in the language that was chosen last, else in one that the person reads, else the first. */
 export function preferred(captions: Caption[], chosen: string | null, locales: readonly string[]): Caption | undefined {
   for (const tag of [chosen, ...locales].filter((tag) => tag !== null)) {
-    const found = inLanguage(captions, tag);
+    // A person's `en-GB` is better than an automatic `en`, unless the viewer has chosen that.
+    const own = captions.filter(({ automatic, language }) => !automatic && language === withoutTrackNumber(language));
+    const best = inLanguage(captions, tag);
+    const found = best?.automatic && tag !== chosen ? (inLanguage(own, tag) ?? best) : best;
     if (found) return found;
   }
   return captions[0];

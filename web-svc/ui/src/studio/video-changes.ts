@@ -129,7 +129,10 @@ export class VideoChanges {
 
   /** Creates captions for the videos that have sound and no captions. Several videos wait behind new uploads. */
   async transcribe(videos: Video[]): Promise<void> {
-    const wanted = videos.filter((video) => canTranscribe(video) && video.captions.length === 0 && !isTranscribing(video));
+    // A transcription that was stopped or has failed leaves a part of the captions.
+    const lacksCaptions = ({ captions, transcription }: Video): boolean =>
+      captions.every((caption) => caption.automatic && transcription?.state !== 'done');
+    const wanted = videos.filter((video) => canTranscribe(video) && lacksCaptions(video) && !isTranscribing(video));
     let [started, refused] = [0, 0];
     const failure = await this.#each(wanted, async (video) => {
       try {

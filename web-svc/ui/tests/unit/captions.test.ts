@@ -157,3 +157,9 @@ describe('corrected texts', () => {
     expect(readTexts(correct(2, '')).map(({ text }) => text)).toEqual(TEXTS.slice(0, 2));
   });
 });
+
+it("prefers a person's regional captions to automatic ones", () => {
+  const offered = [{ ...caption('en'), automatic: true }, caption('en-GB')];
+  expect(preferred(offered, null, ['en-US'])?.language).toBe('en-GB');
+  expect(preferred(offered, 'en', ['en-US'])?.language).toBe('en');
+});
