@@ -65,15 +65,17 @@ proptest! {
     #![proptest_config(seeded(12))]
 
     #[test]
-    fn a_piece_ends_in_a_pause_and_has_two_full_windows(
+    fn a_piece_ends_in_a_pause_and_has_full_windows(
         sentences in prop::collection::vec((200..400_usize, 20..80_usize), 16),
+        is_last: bool,
     ) {
         let samples = recording(&sentences);
-        let end = Audio::new(samples.clone()).original_piece_end(true).unwrap() * FRAME_SAMPLES;
+        let end = Audio::new(samples.clone()).original_piece_end(is_last).unwrap() * FRAME_SAMPLES;
         prop_assert!(samples[end - FRAME_SAMPLES..end + FRAME_SAMPLES].iter().all(|sample| sample.abs() < 0.01));
         let piece = Audio::new(samples[..end].to_vec());
         let lengths: Vec<usize> = piece.windows(0..piece.len()).iter().map(Range::len).collect();
-        prop_assert!(lengths.len() == 2 && lengths.iter().all(|&length| length > WINDOW / 2), "{lengths:?}");
+        prop_assert_eq!(lengths.len(), if is_last { 1 } else { 2 });
+        prop_assert!(lengths.iter().all(|&length| length > WINDOW / 2), "{lengths:?}");
     }
 
     #[test]

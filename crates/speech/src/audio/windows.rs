@@ -22,10 +22,11 @@ impl Audio {
 
     /// The original frame at which the first piece ends, or `None` if it reaches the end of the recording.
     ///
-    /// A piece has two windows. If the recording goes on, the audio must be at least one second long.
+    /// A piece has two windows, which halves the cost of loading the model. Near the end of the recording it has one, so
+    /// that all workers finish at about the same time. If the recording goes on, the audio must be at least one second long.
     pub(crate) fn original_piece_end(&self, is_last: bool) -> Option<usize> {
-        if let [_, _, third, ..] = &self.windows(0..self.len())[..] {
-            return Some(self.frames[third.start].original_index);
+        if let Some(next) = self.windows(0..self.len()).get(if is_last { 1 } else { 2 }) {
+            return Some(self.frames[next.start].original_index);
         }
         // The audio may end in the middle of a word.
         let length = self.original_len();
