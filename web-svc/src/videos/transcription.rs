@@ -89,8 +89,10 @@ pub(crate) async fn delete_old_jobs(app: &App, id: VideoId, generation: Generati
 
 fn spoken_language(tag: &str) -> Result<Language, ApiError> {
     SPOKEN_LANGUAGES.contains(&tag).then(|| tag.parse().ok()).flatten().ok_or_else(|| {
-        let detail =
-            format!("This language cannot be transcribed. Choose one of these: {}.", SPOKEN_LANGUAGES.join(", "));
+        let detail = format!(
+            "This language cannot be transcribed. Use a code, such as de for German: {}.",
+            SPOKEN_LANGUAGES.join(", ")
+        );
         ApiError::new(ProblemType::Unprocessable, detail)
     })
 }

@@ -68,7 +68,7 @@ async fn video_becomes_ready_without_av1_and_poster_if_ffmpeg_cannot_make_them()
     assert_eq!(video.playback.unwrap().poster, None);
     let is_finished = |job: &Job| job.kind == "finalize-extra" && job.state == JobState::Done;
     eventually(READY_DEADLINE, || async { web.client().jobs(None).await.unwrap().items.iter().any(is_finished) }).await;
-    assert!(web.process.log().contains("the video will have no renditions in AV1"));
+    assert!(web.process.log().contains("the video goes without its result"));
     let video = web.client().video(video.id).await.unwrap();
     assert_eq!(names(&video), ["480p", "360p", "240p", "144p", "audio-0"]);
 }

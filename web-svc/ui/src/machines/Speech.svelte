@@ -27,7 +27,7 @@
         <strong class="number">{text}</strong>
         <span class="muted">{m.machines_speech_model({ model })}</span>
         {#if state === 'downloading'}<ProgressBar label={text} share={progress} />{/if}
-        {#if detail}<span class="problem" lang="en">{detail}</span>{/if}
+        {#if detail && state !== 'program-missing'}<span class="problem" lang="en">{detail}</span>{/if}
       </li>
     {:else}
       <li><strong>{m.machines_speech_off()}</strong><span class="muted">{m.machines_speech_off_hint()}</span></li>

@@ -233,7 +233,7 @@
 
     .actions {
       display: grid;
-      grid-auto-columns: minmax(0, 1fr);
+      grid-auto-columns: minmax(min-content, 1fr);
       grid-auto-flow: column;
       margin-top: var(--space-3);
     }
