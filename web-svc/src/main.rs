@@ -51,7 +51,7 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     let report = match &config.role {
         Some(Role::Recover) => Some(service::recover::recover(config).await?),
         Some(Role::MoveStorage(args)) => Some(Box::pin(service::move_storage::move_storage(config, args)).await?),
-        Some(Role::TakeOver) => Some(service::take_over(config).await?),
+        Some(Role::TakeOver { empty_metadata }) => Some(service::take_over(config, *empty_metadata).await?),
         Some(Role::Worker) | None => None,
     };
     if let Some(report) = report {

@@ -73,7 +73,9 @@ impl S3Error {
             }
             (_, "RequestTimeTooSkewed") => "Set the clock of this machine",
             (_, "AuthorizationHeaderMalformed" | "PermanentRedirect") => "Check AWS_REGION",
-            (Some(401 | 403), _) => "The keys need the rights to put, get, list and delete objects there",
+            (Some(401 | 403), _) => {
+                "The keys need the rights to put, get, list and delete objects there, and the bucket must exist"
+            }
             (Some(500..), _) => "Check the S3 server",
             _ => "Check AWS_ENDPOINT_URL and AWS_REGION, and that the S3 server runs",
         }

@@ -1,5 +1,6 @@
 //! The configuration: flags and environment variables. They are checked before the service opens anything.
 
+mod embed_origins;
 mod etcd;
 mod ladder;
 mod s3_flags;
@@ -24,6 +25,7 @@ use triton_http::{
 use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
 
+use self::embed_origins::EmbedOrigins;
 use crate::speech::ModelChoice;
 
 pub use etcd::EtcdArgsError;
@@ -199,37 +201,6 @@ fn public_url(text: &str) -> Result<Option<PublicUrl>, PublicUrlError> {
     if text.is_empty() { Ok(None) } else { text.parse().map(Some) }
 }
 
-/// The sites that may show embedded videos in a frame.
-#[derive(Debug, Clone, PartialEq, Eq)]
-enum EmbedOrigins {
-    /// All sites.
-    All,
-    /// The sites with these origins. The list may be empty.
-    These(Vec<String>),
-}
-
-impl FromStr for EmbedOrigins {
-    type Err = PublicUrlError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        match text {
-            "" => Ok(Self::All),
-            "none" => Ok(Self::These(Vec::new())),
-            _ => text.split(',').map(embed_origin).collect::<Result<_, _>>().map(Self::These),
-        }
-    }
-}
-
-/// The origin of a website, or of the pages in an app, such as `moodleappfs://localhost`.
-fn embed_origin(text: &str) -> Result<String, PublicUrlError> {
-    let text = text.trim();
-    let is_scheme = |scheme: &str| !scheme.is_empty() && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    if text.strip_suffix("://localhost").is_some_and(is_scheme) {
-        return Ok(text.to_owned());
-    }
-    text.parse::<PublicUrl>().map(|url| url.to_string())
-}
-
 /// The task of a process.
 #[derive(Debug, Clone, PartialEq, Eq, Subcommand)]
 pub enum Role {
@@ -242,7 +213,11 @@ pub enum Role {
     /// interrupted and repeated. Without --copy-only, stop all web services and workers first
     MoveStorage(MoveArgs),
     /// Makes this installation the owner of the prefix in --storage, and ends. Stop the former owner first
-    TakeOver,
+    TakeOver {
+        /// Accept metadata that was never used, because you will import or restore it afterwards
+        #[arg(long)]
+        empty_metadata: bool,
+    },
 }
 
 impl Config {

@@ -21,7 +21,7 @@ use uuid::Uuid;
 use super::{StartError, description, dirs, open_metadata::Metadata};
 use crate::config::{Config, Role, Storage};
 
-/// The pause between two looks of a worker for the record of the storage.
+/// The pause between two checks of a worker for the record of the storage.
 const RECORD_PAUSE: Duration = Duration::from_millis(100);
 
 /// The embedded storage node.
@@ -119,7 +119,7 @@ pub(super) async fn start_node(
 }
 
 /// `web-svc take-over`: makes this installation the owner of its prefix, and returns a text for the operator.
-pub async fn take_over(config: &Config) -> Result<String, StartError> {
+pub async fn take_over(config: &Config, accepts_empty_metadata: bool) -> Result<String, StartError> {
     let Storage::S3(address) = &config.storage else { return Err(StartError::TakeOverWithoutS3) };
     dirs::make_dir(&config.data_dir)?;
     dirs::check_user(&config.data_dir)?;
@@ -127,7 +127,7 @@ pub async fn take_over(config: &Config) -> Result<String, StartError> {
     let bucket = open_bucket(config, address).await?;
     let process = Uuid::now_v7();
     let metadata = Metadata::open(config, process, description(config, process)).await?;
-    let taken = ownership::take_over(&*metadata.journal, &metadata.store, &bucket).await;
+    let taken = ownership::take_over(&*metadata.journal, &metadata.store, &bucket, accepts_empty_metadata).await;
     metadata.close().await;
     Ok(format!(
         "{address} {} to this installation. You can start web-svc now.\n",

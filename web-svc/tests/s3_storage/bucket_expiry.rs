@@ -50,7 +50,7 @@ async fn orphans_and_tombstones_leave_after_a_week_and_videos_stay() {
     let on_nodes = fixture.web("embedded", NO_ENCODING).await;
     expect(fixture.tritonctl(&on_nodes, &format!("metadata import {file}")), 1, "keeps its videos in S3");
     let new = fixture.dir.path().join("new");
-    expect(fixture.web_svc(&new, &format!("take-over --storage {STORAGE}")), 0, "now belongs");
+    expect(fixture.web_svc(&new, &format!("take-over --empty-metadata --storage {STORAGE}")), 0, "now belongs");
     let catalog = format!("sqlite:{}", new.join("catalog.db").display());
     let web = fixture.web(STORAGE, &[&["--metadata", &catalog], NO_ENCODING].concat()).await;
     expect(fixture.tritonctl(&web, &format!("metadata import {file}")), 0, "");

@@ -36,7 +36,8 @@ async fn only_the_owner_starts_and_backups_stay_apart() {
     }
 
     // A new installation takes the prefix while its owner still runs, and restores the backup there.
-    expect(fixture.web_svc(&other, TAKE_OVER), 0, "now belongs");
+    expect(fixture.web_svc(&other, TAKE_OVER), 1, "this metadata was never used");
+    expect(fixture.web_svc(&other, &format!("{TAKE_OVER} --empty-metadata")), 0, "now belongs");
     wait_for_verdict(&owner, "s3-refuses-writes").await;
     let form = reqwest::multipart::Part::bytes(fs::read(&original.1).unwrap()).file_name("late.mp4");
     let refused = owner.client().upload(None, None, form).await.unwrap_err();

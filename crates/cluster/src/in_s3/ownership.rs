@@ -24,7 +24,7 @@ use super::{BucketRecord, StorageRecord};
 /// The object that connects a prefix with the nodes of a move. It loses its meaning when the owner changes.
 pub const MOVE_NOTE: &str = "tritontube-move.json";
 
-/// The time in which the commit of another process usually arrives here, and the pause between two looks.
+/// The time in which the commit of another process usually arrives here, and the pause between two checks.
 const LAG_MAX: Duration = Duration::from_secs(3);
 const LAG_PAUSE: Duration = Duration::from_millis(250);
 
@@ -76,6 +76,12 @@ pub enum OwnershipError {
     /// A takeover would leave the installation without its content.
     #[error("{0} contains no videos, so there is nothing to take over. Check --storage and AWS_ENDPOINT_URL")]
     NothingThere(String),
+    /// A takeover with a mistyped data directory would shut the owner out.
+    #[error(
+        "this metadata was never used, so {0} would belong to an empty installation. Check --data-dir and --metadata. \
+         If you will import or restore the metadata afterwards, add --empty-metadata"
+    )]
+    UnusedMetadata(String),
     /// The S3 server fails.
     #[error(transparent)]
     Bucket(#[from] BucketError),
@@ -182,7 +188,12 @@ pub(crate) async fn renew(journal: &dyn Journal, store: &Store, bucket: &Bucket)
 
 /// Makes this installation the owner. A former owner that still runs stops writing within seconds. Returns false if
 /// this one was the owner already.
-pub async fn take_over(journal: &dyn Journal, store: &Store, bucket: &Bucket) -> Result<bool, OwnershipError> {
+pub async fn take_over(
+    journal: &dyn Journal,
+    store: &Store,
+    bucket: &Bucket,
+    accepts_empty_metadata: bool,
+) -> Result<bool, OwnershipError> {
     match check(journal, store, bucket).await {
         Ok(_) => return Ok(false),
         Err(
@@ -200,6 +211,9 @@ pub async fn take_over(journal: &dyn Journal, store: &Store, bucket: &Bucket) ->
         return Err(OwnershipError::NothingThere(address));
     }
     let known = StorageRecord::read(store).await?;
+    if known.is_none() && !has_videos && !accepts_empty_metadata {
+        return Err(OwnershipError::UnusedMetadata(address));
+    }
     let record = BucketRecord::new(address, 1);
     commit(journal, known.map_or(Expect::Absent, |known| Expect::At(known.revision)), &record).await?;
     bucket.delete_note(MOVE_NOTE).await?;
