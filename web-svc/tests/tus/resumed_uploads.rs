@@ -181,13 +181,19 @@ async fn memory_does_not_grow_with_a_resumable_upload() {
     let (web, content) = (service().await, clip(300 << 20));
     let tus = Tus::new(&web);
     let path = tus.create(content.len(), &[]).await;
+    // The pages of the program itself count as resident, and a debug build has many.
+    let before_kib = peak_kib(&web);
     let mut slow = tus.begin_patch(&path, 0, content.len()).await;
     slow.send(&content).await;
     assert_eq!(slow.status(&[]).await, 204);
+    let grown_kib = peak_kib(&web) - before_kib;
+    assert!(grown_kib < 120 * 1024, "the resident memory grew by {grown_kib} KiB");
+}
+
+fn peak_kib(web: &WebService) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{}/status", web.process.pid())).unwrap();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
-    let peak_kib: u64 = peak.trim().trim_end_matches(" kB").parse().unwrap();
-    assert!(peak_kib < 150 * 1024, "{peak_kib} KiB were resident");
+    peak.trim().trim_end_matches(" kB").parse().unwrap()
 }
 
 /// The number of times that an upload was claimed.
