@@ -79,10 +79,9 @@ impl Packer {
             if !may_export {
                 return Ok(false);
             }
-            let name = Timestamp::now().strftime("%Y-%m-%dT%H-%M-%SZ-before-packing.ndjson").to_string();
-            let path = app.exports_dir.join(name);
-            transfer::export_to_file(app, &path).await?;
-            tracing::info!(export = %path.display(), "exported the metadata in the form that earlier releases can read");
+            let name = Timestamp::now().strftime("%Y-%m-%dT%H-%M-%SZ-before-packing").to_string();
+            transfer::export_to_files(app, &app.exports_dir, &name).await?;
+            tracing::info!(export = %app.exports_dir.join(name).display(), "exported the metadata before packing it");
         }
         let record = json!({"v": 1, "since": Timestamp::now()});
         app.journal.commit(Change::new().put(RecordKey::packing(), Expect::Anything, &record)?).await?;

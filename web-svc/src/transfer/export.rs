@@ -52,7 +52,7 @@ enum ExportAborted {
 pub(super) enum Content {
     Export(ExportQuery),
     Backup(BackupQuery),
-    /// Everything that an earlier release can import.
+    /// Everything that an earlier release can import. It refuses a file with watch positions.
     ForEarlierRelease,
 }
 
@@ -69,7 +69,7 @@ impl Content {
                 query.renditions
             }
             Self::Backup(_) => kind.is_backed_up(),
-            Self::ForEarlierRelease => kind.exported() != Exported::Never,
+            Self::ForEarlierRelease => matches!(kind.exported(), Exported::Always | Exported::WithPeople),
         }
     }
 

@@ -5,17 +5,24 @@ use std::{io, path::Path, pin::pin, sync::Arc};
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt as _};
 use tokio::{fs, io::AsyncWriteExt as _, sync::Semaphore};
-use triton_api::metadata::MetadataTrailer;
+use triton_api::metadata::{ExportQuery, MetadataTrailer};
 use triton_http::ApiError;
 
 use super::export::{self, Content};
 use crate::app::App;
 
-/// Exports everything, including people and their watch positions. The file appears only when it is complete and durable.
-pub(crate) async fn export_to_file(app: &App, path: &Path) -> Result<(), ApiError> {
+/// Writes two exports whose names begin with `name`: one with everything, and one that earlier releases can import.
+pub(crate) async fn export_to_files(app: &App, dir: &Path, name: &str) -> Result<(), ApiError> {
+    let everything = Content::Export(ExportQuery { people: true, positions: true });
+    export_to_file(app, everything, &dir.join(format!("{name}.ndjson"))).await?;
+    export_to_file(app, Content::ForEarlierRelease, &dir.join(format!("{name}-for-earlier-releases.ndjson"))).await
+}
+
+/// The file appears only when it is complete and durable.
+async fn export_to_file(app: &App, content: Content, path: &Path) -> Result<(), ApiError> {
     // The limit for the exports of clients must not delay this one.
     let permit = Arc::new(Semaphore::new(1)).try_acquire_owned().map_err(ApiError::internal)?;
-    let lines = export::start(app, permit, Content::ForEarlierRelease).await?;
+    let lines = export::start(app, permit, content).await?;
     let draft = path.with_file_name("export.part");
     let written = write(lines, &draft, path).await;
     if written.is_err() {

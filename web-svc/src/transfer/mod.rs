@@ -36,7 +36,7 @@ use triton_http::{
 use utoipa::openapi::OpenApi;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-pub(crate) use self::export_file::export_to_file;
+pub(crate) use self::export_file::export_to_files;
 use self::{
     error::{ExportError, ImportError},
     export::Content,

@@ -85,9 +85,11 @@ async fn upgraded_cluster_exports_and_packs_its_records_while_it_serves() {
     })
     .await;
 
-    let exports: Vec<_> = std::fs::read_dir(web.data_dir().join("exports")).unwrap().collect();
-    let [Ok(export)] = &exports[..] else { panic!("{exports:?}") };
-    let export = std::fs::read_to_string(export.path()).unwrap();
+    let files = std::fs::read_dir(web.data_dir().join("exports")).unwrap();
+    let mut exports: Vec<_> = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
+    exports.sort_by_key(String::len);
+    let [for_earlier_releases, export] = exports.try_into().unwrap();
+    assert!(for_earlier_releases.contains("\"track/") && !for_earlier_releases.contains("\"position/"));
     assert!(export.contains("\"track/") && export.contains("\"position/") && !export.contains("deflated"), "{export}");
     assert_eq!(import(&web, export).await["imported"], 2, "only the two positions count as new");
 
