@@ -17,6 +17,7 @@ pub mod range;
 pub mod record_kind;
 pub mod rest;
 pub mod secret;
+pub mod timeline;
 pub mod unknown_fields;
 
 pub use blob::{BlobHash, BlobKey};

@@ -21,6 +21,7 @@ use crate::{
 
 pub mod captions;
 mod content;
+mod cut;
 mod discontinuities;
 mod encode;
 mod error;
@@ -32,6 +33,7 @@ pub mod probe;
 pub mod sandbox;
 pub mod speech;
 
+pub use cut::{CutError, CutPlan, PEAK_INTERVAL_MS, UncutSegments, download};
 pub use discontinuities::Discontinuity;
 pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file};
 pub use error::{PipelineError, SourceFault};

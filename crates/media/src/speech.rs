@@ -29,7 +29,7 @@ const PIECE_MS_MIN: u64 = 1000;
 /// The first block of AAC needs the one before it.
 const LEAD_MS: u64 = 100;
 /// The engine reads one channel with 16,000 samples of two bytes per second.
-const BYTES_PER_MS: u64 = 32;
+pub(crate) const BYTES_PER_MS: u64 = 32;
 /// The processor time after which a run counts as hanging. The largest model needs a minute on a fast processor.
 const RUN_TIME_MAX: Duration = Duration::from_secs(30 * 60);
 const ANSWER_BYTES_MAX: usize = 1 << 20;
@@ -40,7 +40,7 @@ const UNUSABLE: [i32; 2] = [3, 4];
 
 const SEGMENTS_FILE: &str = "audio.mp4";
 const AUDIO_FILE: &str = "audio.pcm";
-const DECODING: &str = "decode the audio for its captions";
+const DECODING: &str = "decode the stored audio";
 const RECOGNITION: &str = "speech recognition";
 
 /// The program `triton-speech` with a model.
@@ -58,6 +58,14 @@ pub struct Engine {
 pub struct Audio {
     directory: TempDir,
     len_ms: u64,
+}
+
+impl Audio {
+    /// The samples, each of two bytes with the lower one first.
+    pub(crate) async fn read(&self) -> Result<Vec<u8>, PipelineError> {
+        let samples = tokio::fs::read(self.directory.path().join(AUDIO_FILE)).await;
+        samples.map_err(|error| PipelineError::transient(DECODING, error))
+    }
 }
 
 /// The end of a piece.
@@ -104,14 +112,24 @@ impl Pipeline {
         work_dir: &Path,
         cancel: &CancellationToken,
     ) -> Result<Audio, PipelineError> {
+        self.in_background().decode_mono(segments, part_ms, work_dir, cancel).await
+    }
+
+    /// Like [`Self::decode_for_speech`], for people who wait.
+    pub(crate) async fn decode_mono(
+        &self,
+        segments: &[Bytes],
+        part_ms: Range<u64>,
+        work_dir: &Path,
+        cancel: &CancellationToken,
+    ) -> Result<Audio, PipelineError> {
         let directory = private_directory(DECODING, work_dir)?;
         let failed = |error| PipelineError::transient(DECODING, error);
         tokio::fs::write(directory.path().join(SEGMENTS_FILE), segments.concat()).await.map_err(failed)?;
-        let pipeline = self.in_background();
-        let mut arguments = pipeline.ffmpeg_local_input(SEGMENTS_FILE);
+        let mut arguments = self.ffmpeg_local_input(SEGMENTS_FILE);
         let filters = format!("asetpts=N/SR/TB,atrim=start={}ms:end={}ms", part_ms.start, part_ms.end);
         arguments.option("-af", filters).words("-ac 1 -ar 16000 -f s16le").word(AUDIO_FILE);
-        let invocation = pipeline.ffmpeg_run(None, arguments, directory.path(), 0.0);
+        let invocation = self.ffmpeg_run(None, arguments, directory.path(), 0.0);
         runner::run(&invocation, cancel, &mut |_: &[u8]| Ok(true))
             .await
             .map_err(|error| error.for_operation(DECODING))?;

@@ -10,6 +10,7 @@ mod automatic;
 mod charset;
 mod cue;
 mod cue_times;
+mod cut_cues;
 mod formats;
 mod late_cues;
 mod markup;
@@ -28,6 +29,7 @@ use warnings::Warnings;
 
 pub use automatic::{Word, with_words};
 pub use cue::Cue;
+pub use cut_cues::{cut_captions, uncut_captions};
 pub use sentences::{Sentence, sentences};
 pub use transcript::{to_subrip, to_text};
 

@@ -79,7 +79,7 @@ impl Pipeline {
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
         arguments
-            .option("-filter_complex", audio_graph(&plan.info, &feed.graph(true)))
+            .option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE))
             .words("-map [a0] -c:a aac -profile:a aac_low -b:a")
             .word(BITRATE)
             .option("-frames:a", blocks_max(plan.info.duration()))

@@ -3,8 +3,9 @@
 use std::fmt::Write;
 
 use crate::{
+    cut::cut_audio_graph,
     extract::{small_poster::BOTH_SIZES, storyboard::Storyboard},
-    plan::ladder::Rung,
+    plan::{Plan, ladder::Rung},
     probe::source_info::{Colour, Gamut, HeldFrame, SourceInfo, Timestamp, VideoStream},
 };
 
@@ -220,11 +221,15 @@ fn push_standard_colours(graph: &mut String, video: &VideoStream, tone_mapping: 
     "bt709"
 }
 
-/// Builds the graph of one audio track, labelled `a0`: stereo at 48 kHz, ending with the video. `audio` is the graph of
-/// an [`AudioFeed`](super::uniform_audio::AudioFeed).
-pub(crate) fn audio_graph(info: &SourceInfo, audio: &str) -> String {
-    let end = info.video.frame_rate.seconds(info.video.frames);
-    format!("{audio},aformat=sample_fmts=fltp:sample_rates=48000:channel_layouts=stereo,apad,atrim=end={end:.6}[a0]")
+/// Builds the graph of one audio track, labelled `a0`: stereo, ending with the video. `audio` is the graph of an
+/// [`AudioFeed`](super::uniform_audio::AudioFeed).
+pub(crate) fn audio_graph(plan: &Plan, audio: &str, sample_rate: u32) -> String {
+    let stereo = format!("{audio},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts=stereo,apad");
+    let VideoStream { frame_rate, frames, .. } = plan.info.video;
+    match &plan.cut {
+        Some(cut) => cut_audio_graph(&stereo, &cut.keep, frame_rate, sample_rate),
+        None => format!("{stereo},atrim=end={:.6}[a0]", frame_rate.seconds(frames)),
+    }
 }
 
 fn push(graph: &mut String, text: std::fmt::Arguments<'_>) {

@@ -124,7 +124,7 @@ impl Pipeline {
 
     /// Encodes all rungs except a passthrough one. If they do not fit into the memory together, the chunk is decoded
     /// twice: first for the largest rung, and then for the others.
-    async fn encode_rungs(
+    pub(crate) async fn encode_rungs(
         &self,
         task: EncodeTask<'_>,
         source: &Source,

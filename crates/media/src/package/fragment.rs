@@ -245,7 +245,12 @@ impl<'a> Boxes<'a> {
 }
 
 /// Appends the samples of a `moof` that begins at byte `start` of the file.
-fn append_samples(samples: &mut Vec<Sample>, fragment: &Moof, movie: &Moov, start: u64) -> Result<(), FragmentError> {
+pub(crate) fn append_samples(
+    samples: &mut Vec<Sample>,
+    fragment: &Moof,
+    movie: &Moov,
+    start: u64,
+) -> Result<(), FragmentError> {
     let [traf] = fragment.traf.as_slice() else { return Err(unexpected("a moof with several tracks")) };
     let trex = movie.mvex.as_ref().and_then(|mvex| mvex.trex.iter().find(|trex| trex.track_id == traf.tfhd.track_id));
     let default =

@@ -16,6 +16,7 @@ use triton_api::{UnknownFields, keeps_unknown_fields};
 
 use crate::{
     content::Quiet,
+    cut::CutPlan,
     probe::source_info::{AudioTrack, SourceInfo},
 };
 use extra_set::extra_set;
@@ -52,6 +53,9 @@ pub struct Plan {
     /// each worker then uses its own setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<String>,
+    /// The cuts, if the generation has any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cut: Option<CutPlan>,
     /// Unknown fields, written by newer versions.
     #[serde(skip)]
     pub rest: UnknownFields,
@@ -86,6 +90,7 @@ impl Plan {
             is_quiet: false,
             audio,
             preset: None,
+            cut: None,
             rest: UnknownFields::new(),
         }
     }
@@ -98,7 +103,11 @@ impl Plan {
 
     /// The same renditions, but all of them encoded.
     #[must_use]
-    pub fn without_passthrough(self) -> Self {
+    pub fn without_passthrough(mut self) -> Self {
+        if let Some(cut) = &mut self.cut {
+            cut.copied.clear();
+            return self;
+        }
         let Self { info, rungs, extra, is_quiet, preset, .. } = self;
         Self { rungs, extra, is_quiet, preset, ..Self::new(info) }
     }

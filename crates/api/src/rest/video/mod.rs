@@ -10,8 +10,14 @@ pub use self::requests::{
     DeleteQuery, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery, VideoSort,
 };
 use super::{
-    account::GroupName, caption::Caption, collection::VideoHome, file_notice::FileNotice, hand_in::HandedIn,
-    schema::Name, transcription::Transcription,
+    account::GroupName,
+    caption::Caption,
+    collection::VideoHome,
+    editing::{Cuts, VideoFiles},
+    file_notice::FileNotice,
+    hand_in::HandedIn,
+    schema::Name,
+    transcription::Transcription,
 };
 use crate::{CollectionId, VideoId};
 
@@ -29,7 +35,7 @@ pub mod route {
     pub const EVENTS: &str = "/api/v1/videos/{id}/events";
     /// Choose the preview image.
     pub const CHOSEN_POSTER: &str = "/api/v1/videos/{id}/poster";
-    /// The original file, byte for byte.
+    /// The original file, byte for byte, or the cut video.
     pub const DOWNLOAD: &str = "/api/v1/videos/{id}/download";
     /// The MPEG-DASH manifest.
     pub const DASH: &str = "/media/{id}/manifest.mpd";
@@ -145,6 +151,9 @@ pub struct Playback {
     pub poster_chosen: bool,
     /// WebVTT thumbnails. Null until they exist.
     pub storyboard: Option<String>,
+    /// The path to which a player reports what it has played.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub played: Option<String>,
 }
 
 /// A video.
@@ -179,7 +188,7 @@ pub struct Video {
     pub renditions: Vec<Rendition>,
     /// The playback paths. Null until the video can be played.
     pub playback: Option<Playback>,
-    /// The path of the original file. Null if it is incomplete, and if the caller may not download it.
+    /// The path of the original file, or of the cut video. Null if it is incomplete, and if the caller may not download it.
     #[serde(default)]
     #[schema(required)]
     pub download: Option<String>,
@@ -203,6 +212,14 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub chapters: Vec<Chapter>,
+    /// The cuts. Null if the video has none.
+    #[serde(default)]
+    #[schema(required)]
+    pub cuts: Option<Cuts>,
+    /// The current and the former files. Null if the caller may not manage the video.
+    #[serde(default)]
+    #[schema(required)]
+    pub files: Option<VideoFiles>,
     /// The audience that can find the video.
     #[serde(deserialize_with = "super::open_enum::one")]
     pub visibility: Visibility,
@@ -240,6 +257,10 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub home: Option<VideoHome>,
+    /// True if the home of the video records what the caller watches. Tell them so before you report it.
+    #[serde(default)]
+    #[schema(required)]
+    pub takes_attendance: bool,
     /// The tags.
     #[serde(default)]
     #[schema(required)]

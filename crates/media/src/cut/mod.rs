@@ -1,0 +1,12 @@
+//! Makes a cut generation from the generation without cuts. Segments that no cut touches are copied with new times.
+
+mod audio_cuts;
+mod cut_chunk;
+mod cut_plan;
+pub mod download;
+mod peaks;
+
+pub(crate) use audio_cuts::cut_audio_graph;
+pub use cut_chunk::UncutSegments;
+pub use cut_plan::{CutError, CutPlan};
+pub use peaks::PEAK_INTERVAL_MS;
