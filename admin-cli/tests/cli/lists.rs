@@ -13,6 +13,8 @@ const VIDEOS: &str = "GET /api/v1/videos";
 
 pub(crate) fn video(title: &str, state: VideoState) -> Video {
     Video {
+        cuts: None,
+        files: None,
         id: "AZqxJ2QkcYuS5T3mVb0aXw".parse().unwrap(),
         title: title.to_owned(),
         description: String::new(),

@@ -8,15 +8,12 @@ use triton_accounts::{
     grant::{self, Reason},
     may,
 };
-use triton_api::{
-    CollectionId, LinkId, UserId, VideoId,
-    rest::{collection, video::route},
-};
+use triton_api::{CollectionId, LinkId, UserId, VideoId, rest::collection};
 use triton_http::ApiError;
-use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord};
+use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord, api_view};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
-use crate::app::App;
+use crate::{app::App, videos::download_file::DownloadFile};
 
 /// Returns true if the caller, or the grant in the path of the request, permits the download.
 pub(super) async fn is_permitted(
@@ -60,7 +57,7 @@ pub(super) async fn address(
     if !may_download(caller, video, home) {
         return Ok(None);
     }
-    let path = route::DOWNLOAD.replace("{id}", &video.id.to_string());
+    let path = api_view::download_path(video);
     if may_download(&Identity::ANYBODY, video, home) {
         return Ok(Some(path));
     }
@@ -108,7 +105,11 @@ impl Downloader {
     pub(crate) async fn permitted(&self, app: &App, id: VideoId) -> Result<Option<VideoRecord>, ApiError> {
         let caller = app.accounts.current(&self.caller).await?.unwrap_or(Identity::ANYBODY);
         let video = app.store.video(id).await?.map(|video| video.value);
-        let Some(video) = video.filter(|video| video.deleted_at.is_none()) else { return Ok(None) };
+        let Some(video) =
+            video.filter(|video| video.deleted_at.is_none() && DownloadFile::for_viewers(video).is_some())
+        else {
+            return Ok(None);
+        };
         let home = app.store.home_of(&video).await?;
         let has_link = self.link.is_some_and(|link| has_download_link(link, &video, home.as_ref()));
         Ok((has_link || may_download(&caller, &video, home.as_ref())).then_some(video))

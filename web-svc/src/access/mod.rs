@@ -107,6 +107,19 @@ impl<P> Permit<P> {
 }
 
 impl Permit<Manage> {
+    /// The video, if it is not deleted and the caller may manage it.
+    pub(crate) async fn managed_video(
+        app: &App,
+        caller: &Identity,
+        id: VideoId,
+    ) -> Result<Option<Stored<VideoRecord>>, StoreError> {
+        let Some(video) = app.store.video(id).await?.filter(|video| video.value.deleted_at.is_none()) else {
+            return Ok(None);
+        };
+        let home = app.store.home_of(&video.value).await?;
+        Ok(may(caller, Action::Manage, &video.value, home.as_ref()).then_some(video))
+    }
+
     /// The permission for a video that does not come from the path of a request, if the caller has it without
     /// the help of its home.
     pub(crate) fn of_caller(caller: &Identity, video: &VideoRecord) -> Option<Self> {

@@ -52,6 +52,11 @@ impl Playable {
         self.state.publication
     }
 
+    /// Returns true if players get no files of generations other than the one that plays.
+    pub(crate) fn hides_other_generations(&self) -> bool {
+        self.state.hides_other_generations
+    }
+
     /// The key of the poster that somebody chose.
     pub(crate) fn chosen_poster(&self) -> Option<BlobKey> {
         self.state.chosen_poster.as_deref().and_then(|name| VideoRecord::chosen_poster_blob(self.id, name))

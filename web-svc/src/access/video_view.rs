@@ -39,6 +39,7 @@ pub(crate) async fn view_through(
     video.can_own = may(caller, Action::Own, record, home);
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
+        (video.cuts, video.files) = (record.cuts_view(true), Some(api_view::files(record)));
         video.notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
@@ -48,6 +49,7 @@ pub(crate) async fn view_through(
         });
     }
     if let Some(home) = home {
+        video.takes_attendance = home.attendance_since.is_some() && caller.user_id().is_some();
         let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
         video.collection = is_known.then_some(home.id);
         if is_known || video.can_manage {

@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use axum::{body::Body, extract::State, response::Response};
+use axum::{extract::State, response::Response};
 use bytes::Bytes;
-use futures_util::StreamExt as _;
 use http::{HeaderMap, Uri, header};
 use serde::Deserialize;
 use triton_accounts::grant;
 use triton_api::{
-    BlobKey, Generation, VideoId, range,
+    BlobKey, Generation, VideoId,
     rest::{
         schema::Binary,
         video::{PosterQuery, route},
@@ -24,17 +23,16 @@ use triton_metadata::{
     records::{AvailableCaption, CaptionRecord, Published, VideoRecord},
     store::Publication,
 };
-use triton_ring::RingError;
 
 use super::{
-    attachment::attachment,
     cross_origin,
-    immutable_content::{self, Content, ContentMeta, RequestedPart},
+    immutable_content::{self, Content, ContentMeta},
+    relay::relay,
 };
 use crate::{
-    access::{Authorized, Download, Freshness, Playable},
+    access::{Freshness, Playable},
     app::App,
-    videos::{self, check_received, find, original},
+    videos::{self, find},
 };
 
 /// Get the MPEG-DASH manifest.
@@ -122,9 +120,9 @@ pub(super) async fn storyboard_sprite(
 
 #[derive(Debug, Deserialize)]
 pub(super) struct MediaFile {
-    generation: Generation,
-    rendition: String,
-    file: String,
+    pub(super) generation: Generation,
+    pub(super) rendition: String,
+    pub(super) file: String,
 }
 
 /// Get a file of a rendition.
@@ -165,8 +163,9 @@ pub(super) async fn file(
         Publication::Playing(playing) if playing == generation => {
             serve_cached(&app, &playable, &key, meta, &headers).await
         }
+        _ if playable.hides_other_generations() => Err(ApiError::not_found("The video has changed. Load it again.")),
         // The player started before a newer generation was published, or before this process knew of the video.
-        _ => relay(&app, &playable, &key, meta, &headers).await,
+        _ => relay(&app, &key, meta, &headers).await,
     }
 }
 
@@ -197,8 +196,11 @@ pub(super) fn file_from_memory(app: &App, uri: &Uri, headers: &HeaderMap) -> Opt
 }
 
 fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {
-    let media_type = if rendition.starts_with("audio") { "audio/mp4" } else { "video/mp4" };
-    ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Immutable) }
+    ContentMeta { media_type: segment_type(rendition), cache_control: playable.cache_control(Freshness::Immutable) }
+}
+
+pub(super) fn segment_type(rendition: &str) -> &'static str {
+    if rendition.starts_with("audio") { "audio/mp4" } else { "video/mp4" }
 }
 
 async fn media_playlist(
@@ -218,45 +220,6 @@ async fn media_playlist(
     text(playable, headers, "application/vnd.apple.mpegurl", playlist)
 }
 
-/// Download the original file.
-///
-/// Links on other websites work only for videos that everybody may watch, because sessions do not count there.
-#[utoipa::path(
-    get, path = route::DOWNLOAD, tag = "media", operation_id = "downloadOriginal", params(("id" = VideoId, Path, description = "The id of the video.")),
-    responses(
-        (status = 200, description = "The whole file.", content_type = "application/octet-stream", body = Binary),
-        (status = 206, description = "The requested range of the file.", content_type = "application/octet-stream", body = Binary),
-        (status = 403, description = "The owner has turned off downloads.", body = triton_api::Problem, content_type = "application/problem+json"),
-    )
-)]
-pub(super) async fn download(
-    State(app): State<App>,
-    Authorized { permit, video, .. }: Authorized<Download>,
-    headers: HeaderMap,
-) -> Result<Response, ApiError> {
-    let (id, video) = (permit.id(), video.value);
-    check_received(&video)?;
-    let len_bytes = video.original.len_bytes;
-    let etag = immutable_content::etag(format_args!("original-{id}-{len_bytes}"))?;
-    let meta = ContentMeta { media_type: "application/octet-stream", cache_control: "private, no-cache" };
-    let content = Content { etag: &etag, len_bytes, meta };
-    let part = match content.requested_part(&headers)? {
-        RequestedPart::NotModified => return Ok(content.not_modified()),
-        RequestedPart::Whole => None,
-        RequestedPart::Part(part) => Some(part),
-    };
-    let bytes = original::read(app.ring.clone(), id, part.clone().unwrap_or(0..len_bytes));
-    // Read the first bytes before answering, so that a failure becomes an error and not an interrupted download.
-    let mut bytes = Box::pin(bytes.peekable());
-    if let Some(Err(error)) = bytes.as_mut().peek().await {
-        return Err(error.clone().into());
-    }
-    let mut response = content.answer(part.as_ref(), Body::from_stream(bytes))?;
-    let disposition = attachment(&video.original.file_name, id)?;
-    response.headers_mut().insert(header::CONTENT_DISPOSITION, disposition);
-    Ok(response)
-}
-
 async fn still_image(
     app: &App,
     playable: &Playable,
@@ -273,7 +236,7 @@ async fn still_image(
 /// Serves a blob of the current generation through the cache, because other viewers may request it, too.
 pub(super) async fn serve_cached(
     app: &App,
-    playable: &Playable,
+    _: &Playable,
     key: &BlobKey,
     meta: ContentMeta,
     headers: &HeaderMap,
@@ -283,60 +246,7 @@ pub(super) async fn serve_cached(
             let content = Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta };
             content.answer_from(&blob.content, headers)
         }
-        None => relay(app, playable, key, meta, headers).await,
-    }
-}
-
-/// Streams a blob from the ring.
-async fn relay(
-    app: &App,
-    _: &Playable,
-    key: &BlobKey,
-    meta: ContentMeta,
-    headers: &HeaderMap,
-) -> Result<Response, ApiError> {
-    if immutable_content::is_conditional(headers) {
-        return relay_after_head(app, key, meta, headers).await;
-    }
-    let part = match immutable_content::range_of(headers).map(range::absolute) {
-        // The range counts from the end, so the blob's length must be known.
-        Some(None) => return relay_after_head(app, key, meta, headers).await,
-        Some(Some(part)) => Some(part),
-        None => None,
-    };
-    let read = match app.ring.open(key, part.clone()).await {
-        Err(RingError::Range { .. }) => return relay_after_head(app, key, meta, headers).await,
-        opened => opened?,
-    };
-    let etag = immutable_content::etag(read.hash)?;
-    let content = Content { etag: &etag, len_bytes: read.total_bytes, meta };
-    match (part, content.requested_part(headers)?) {
-        (None, _) => content.answer(None, Body::from_stream(read.stream)),
-        (Some(_), RequestedPart::Part(part)) if part == read.range => {
-            content.answer(Some(&part), Body::from_stream(read.stream))
-        }
-        // `If-Range` names a different content. This URL never had one, so send the whole content.
-        (Some(_), _) => content.answer(None, Body::from_stream(app.ring.open(key, None).await?.stream)),
-    }
-}
-
-/// Like [`relay`], for the rare requests whose answer depends on the blob's length or hash.
-async fn relay_after_head(
-    app: &App,
-    key: &BlobKey,
-    meta: ContentMeta,
-    headers: &HeaderMap,
-) -> Result<Response, ApiError> {
-    let head = app.ring.head(key).await?;
-    let etag = immutable_content::etag(head.hash)?;
-    let content = Content { etag: &etag, len_bytes: head.total_bytes, meta };
-    match content.requested_part(headers)? {
-        RequestedPart::NotModified => Ok(content.not_modified()),
-        RequestedPart::Whole => content.answer(None, Body::from_stream(app.ring.open(key, None).await?.stream)),
-        RequestedPart::Part(part) => {
-            let read = app.ring.open(key, Some(part.clone())).await?;
-            content.answer(Some(&part), Body::from_stream(read.stream))
-        }
+        None => relay(app, key, meta, headers).await,
     }
 }
 

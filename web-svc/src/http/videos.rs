@@ -62,8 +62,24 @@ pub(super) async fn create(
     query: Result<Query<UploadQuery>, ApiError>,
     request: Request,
 ) -> Result<Response, ApiError> {
-    let uploader = Uploader::of(&app, &caller, ClientAddress::of(request.extensions())).await;
-    let (uploader, Query(query)) = match uploader.and_then(|uploader| Ok((uploader, query?))) {
+    let record = receive_form(&app, &caller, query.map(|Query(query)| (query, None)), request).await?;
+    let location = route::VIDEO.replace("{id}", &record.id.to_string());
+    let mut video = view(&app, &caller, &record).await?;
+    // The video is stored, so a failure of this notice must not make the client send it again.
+    video.duplicate_of =
+        duplicates::find(&app, &caller, File::Stored(&record)).await.ok().and_then(|mut ids| ids.pop());
+    Ok((StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(video)).into_response())
+}
+
+/// Stores the file of a form. `target` has the details in the address, and the video whose file it replaces.
+pub(super) async fn receive_form(
+    app: &App,
+    caller: &Identity,
+    target: Result<(UploadQuery, Option<VideoId>), ApiError>,
+    request: Request,
+) -> Result<VideoRecord, ApiError> {
+    let uploader = Uploader::of(app, caller, ClientAddress::of(request.extensions())).await;
+    let (uploader, (query, replaces)) = match uploader.and_then(|uploader| Ok((uploader, target?))) {
         Ok(accepted) => accepted,
         Err(refusal) => {
             unread_body::drain_request(request).await;
@@ -71,18 +87,12 @@ pub(super) async fn create(
         }
     };
     let (mut form, rest) = open_form(&uploader, request).await?;
-    let uploaded = upload_form(&app, &caller, &uploader, &query, &mut form).await;
+    let uploaded = upload_form(app, caller, &uploader, &query, replaces, &mut form).await;
     if uploaded.is_err() {
         drop(form);
         unread_body::drain(rest).await;
     }
-    let record = uploaded?;
-    let location = route::VIDEO.replace("{id}", &record.id.to_string());
-    let mut video = view(&app, &caller, &record).await?;
-    // The video is stored, so a failure of this notice must not make the client send it again.
-    video.duplicate_of =
-        duplicates::find(&app, &caller, File::Stored(&record)).await.ok().and_then(|mut ids| ids.pop());
-    Ok((StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(video)).into_response())
+    Ok(uploaded?)
 }
 
 /// Opens the form of a request. The second value can read the rest of the body if the form is abandoned halfway.
@@ -130,7 +140,7 @@ async fn with_position(
     backlog::hurry(app, &record);
     let mut video = view_through(app, &caller, &record, home.as_ref(), query?.0.collection).await?;
     if let Some(person) = caller.viewer_id() {
-        video.position_ms = watch_positions::find(app, person, record.id).await?;
+        video.position_ms = watch_positions::find(app, person, &record).await?;
         video.saved = Some(entries::saved_by(app, person).await?.shortcuts.contains(&record.id));
     }
     Ok(Tagged { video, revision })

@@ -3,8 +3,9 @@
 use triton_api::{
     BlobHash, UnknownFields,
     rest::{caption::CaptionKind, file_notice::FileNotice},
+    timeline::Timeline,
 };
-use triton_media::{Notice, Plan, Source, TextTrack};
+use triton_media::{Notice, Plan, Source, TextTrack, captions::cut_captions};
 use triton_metadata::records::CaptionRecord;
 
 use super::{WorkError, lease::Leased, stills_job::should_skip};
@@ -26,9 +27,9 @@ pub(super) async fn extract(
         }
         Err(error) => return Err(error.into()),
     };
-    let mut records = Vec::new();
+    let (mut records, keep) = (Vec::new(), plan.kept_times());
     for (number, (track, text)) in plan.info.text_tracks().zip(extracted.texts).enumerate() {
-        if let Some(text) = text {
+        if let Some(text) = text.and_then(|text| cut_captions(&text, Timeline(&keep))) {
             records.push(put(app, leased, track, number, text).await?);
         }
     }

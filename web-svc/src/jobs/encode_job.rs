@@ -17,7 +17,7 @@ use triton_metadata::{
 };
 use triton_ring::RingError;
 
-use super::{WorkError, lease::Leased, publish};
+use super::{WorkError, cut_job, lease::Leased, publish};
 use crate::app::App;
 
 /// Segments written to the ring at the same time. Bounds a job's memory.
@@ -33,6 +33,9 @@ pub(super) async fn video_chunk(
     source: &Source,
     index: u32,
 ) -> Result<Option<JobResult>, WorkError> {
+    if plan.cut.is_some() {
+        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, false).await?).await;
+    }
     let report = reporter(leased);
     let encoded = app.pipeline.encode_chunk(plan, index, source, &app.work_dir, report, &leased.cancel).await?;
     store(app, leased, &encoded).await
@@ -54,6 +57,9 @@ pub(super) async fn extra_chunk(
     if jobs.iter().any(|(_, job)| has_no_output(&job.value)) {
         // Manifests list only complete renditions. One part is missing already, so this one would never be used.
         return Ok(None);
+    }
+    if plan.cut.is_some() {
+        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, true).await?).await;
     }
     let report = reporter(leased);
     let encoded = app.pipeline.encode_extra(plan, index, source, &app.work_dir, report, &leased.cancel).await?;

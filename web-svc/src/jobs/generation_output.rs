@@ -1,10 +1,10 @@
 //! Collects the output of a generation's jobs so far.
 
 use jiff::Timestamp;
-use triton_api::{Generation, UnknownFields, VideoId, rest::job::JobState};
+use triton_api::{Generation, UnknownFields, VideoId, rest::job::JobState, timeline::Timeline};
 use triton_media::{AudioRendition, AudioTrack, Growth, Plan, Presentation, RenditionName, VideoRendition};
 use triton_metadata::{
-    records::{Encoding, JobKind, JobRecord, Published},
+    records::{Encoding, JobKind, JobRecord, Published, cut_chapters},
     store::StoreError,
 };
 
@@ -80,8 +80,9 @@ impl GenerationOutput {
             poster: stills.poster,
             storyboard: stills.storyboard,
             captions: stills.captions,
-            chapters: self.plan.info.chapters.clone(),
+            chapters: cut_chapters(&self.plan.info.chapters, Timeline(&self.plan.kept_times())),
             notices,
+            download_bytes: None,
             growing_since: None,
             rest: UnknownFields::new(),
         }

@@ -125,8 +125,8 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
     Ok(delete_jobs(app, id, generation).await?)
 }
 
-/// Starts a new generation that encodes every rendition instead of copying the source's video track, and drops this
-/// one.
+/// Starts a new generation that encodes every rendition instead of copying the source's video track or uncut segments, and
+/// drops this one.
 ///
 /// The plan and jobs of the next generation are written first. A single change then switches the video to it and drops
 /// this generation. If anything fails before that, this job still exists and is retried.
@@ -159,7 +159,7 @@ async fn encode_all(app: &App, leased: &Leased) -> Result<(), WorkError> {
             job.lease = None;
         })
         .await?;
-    tracing::info!("the source's own video track is damaged: all renditions are encoded");
+    tracing::info!("the frames cannot be copied: all renditions are encoded");
     Ok(delete_jobs(app, id, generation).await?)
 }
 

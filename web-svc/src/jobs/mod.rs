@@ -1,5 +1,6 @@
 //! Job processing: leases jobs from the journal, runs them and commits their results.
 
+mod cut_job;
 mod embedded_captions;
 mod encode_job;
 mod generation_output;

@@ -3,14 +3,20 @@
 
 use jiff::Timestamp;
 use triton_api::rest::video::VideoState;
-use triton_media::{Growth, Presentation, VideoRendition};
+use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{Published, TrackRecord, VideoRecord},
+    records::{Published, SourceNote, TrackRecord, VideoRecord},
 };
 
-use super::{WorkError, generation_output::GenerationOutput, lease::Leased, stills_job};
-use crate::{app::App, videos::deletion::trash_of_generation};
+use super::{WorkError, cut_job, generation_output::GenerationOutput, lease::Leased, stills_job};
+use crate::{
+    app::App,
+    videos::{
+        edits::{self, complete_captions::move_captions},
+        transcription,
+    },
+};
 
 /// Publishes a growing video once its beginning can play. Later calls add its poster and captions when they are ready.
 ///
@@ -35,7 +41,9 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
             // An earlier generation keeps playing until this one is complete.
             Some(_) => return Ok(((), None)),
         };
-        if video.value.generation != generation || video.value.state != VideoState::Processing {
+        // The generation without cuts is not for viewers, and the others take over in one step.
+        let is_edit = video.value.cuts.is_some() || video.value.replacement.is_some();
+        if is_edit || video.value.generation != generation || video.value.state != VideoState::Processing {
             return Ok(((), None));
         }
         let Some(output) = GenerationOutput::of(app, id, generation).await?.filter(GenerationOutput::can_begin) else {
@@ -57,7 +65,7 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
 
 /// Publishes the complete ladder of the generation. The generation that played before goes to the trash. The extra
 /// renditions and the automatic captions follow later.
-pub(super) async fn publish(app: &App, leased: &Leased) -> Result<(), WorkError> {
+pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);
@@ -68,26 +76,52 @@ pub(super) async fn publish(app: &App, leased: &Leased) -> Result<(), WorkError>
     if !published.storyboard {
         published.storyboard = stills_job::make_storyboard_if_possible(app, leased, presentation.smallest()).await?;
     }
+    if plan.cut.is_some() {
+        cut_job::finish(app, leased, &presentation, &mut published).await?;
+    }
     let tracks = tracks(&presentation);
     for track in &tracks {
         let key = RecordKey::track(id, generation, track.position);
         app.journal.commit(Change::new().put(key, Expect::Anything, track)?).await?;
     }
     // Read the record as late as possible: an edit in the meantime would conflict, and all this work would be repeated.
-    let video = app.store.video(id).await?.ok_or(WorkError::Gone)?;
-    let mut change = Change::new();
-    if let Some(former) = video.value.published_other_than(generation)
-        && let Some(trash) = trash_of_generation(app, id, former.generation).await?
-    {
-        change = change.put(RecordKey::trash(id, former.generation), Expect::Anything, &trash)?;
+    let video =
+        app.store.video(id).await?.filter(|video| video.value.generation == generation).ok_or(WorkError::Gone)?;
+    if video.value.was_edited() {
+        let note = SourceNote { original: video.value.file_in_work().clone(), keep: plan.kept_times() };
+        stills_job::put(app, leased, SourceNote::FILE, serde_json::to_vec(&note).map_err(std::io::Error::from)?.into())
+            .await?;
     }
-    let (state, published) = (VideoState::Ready, Some(published));
-    let mut record = VideoRecord { state, reason: None, cause: None, published, ..video.value };
-    if let Some(job) = record.begin_transcription() {
-        change = change.put(job.key(), Expect::Anything, &job)?;
+    let mut record = with_generation(app, video.value.clone(), plan, published).await?;
+    leased.finish(app, edits::change_of(app, &video, &mut record).await?, None).await?;
+    edits::follow_up(app, &video.value, &record).await;
+    Ok(())
+}
+
+/// The record of a video whose current generation is complete.
+async fn with_generation(
+    app: &App,
+    mut video: VideoRecord,
+    plan: &Plan,
+    published: Published,
+) -> Result<VideoRecord, WorkError> {
+    if let Some(replacement) = video.replacement.take() {
+        video.switch_file(replacement);
+        transcription::queue_for_upload(app, &mut video, plan);
     }
-    let change = change.put(RecordKey::video(id), Expect::At(video.revision), &record)?;
-    leased.finish(app, change, None).await
+    if plan.cut.is_some() {
+        let (keep, uncut) = (plan.kept_times(), video.uncut().cloned());
+        move_captions(app, &mut video, &keep).await?;
+        video.apply_cuts(keep);
+        let cuts = video.cuts.get_or_insert_default();
+        (cuts.uncut, cuts.is_pending) = (uncut, false);
+    } else if let Some(cuts) = &mut video.cuts {
+        // The video was restored or recovered, and its cuts come next.
+        cuts.uncut = Some(published);
+        edits::continue_work(&mut video);
+        return Ok(video);
+    }
+    Ok(VideoRecord { state: VideoState::Ready, reason: None, cause: None, published: Some(published), ..video })
 }
 
 /// Adds the extra renditions that are complete to the published ones.

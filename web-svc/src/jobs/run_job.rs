@@ -78,14 +78,15 @@ async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
     }
     let video = app.store.video(job.video_id).await?.ok_or(WorkError::Gone)?;
     let plan = app.store.plan(job.video_id, job.generation).await?.ok_or(WorkError::Gone)?;
-    let opened = app.sources.open(job.video_id, video.value.original.len_bytes);
+    let file = video.value.file_in_work();
+    let opened = app.sources.open(file.id(job.video_id), file.len_bytes);
     let source = opened.source();
     let result = match job.kind {
         JobKind::Chunk { index } => encode_job::video_chunk(app, leased, &plan, source, index).await,
         JobKind::Extra { index } => encode_job::extra_chunk(app, leased, &plan, source, index).await,
         JobKind::Audio { index } => encode_job::audio_track(app, leased, &plan, source, index).await,
         JobKind::Poster => stills_job::make(app, leased, &plan, source).await,
-        JobKind::Finalize => return publish(app, leased).await,
+        JobKind::Finalize => return Box::pin(publish(app, leased, &plan)).await,
         JobKind::FinalizeExtra => return publish_extra(app, leased).await,
         JobKind::Speech(piece) => return Box::pin(speech_job::run(app, leased, piece)).await,
     };

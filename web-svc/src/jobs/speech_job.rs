@@ -15,10 +15,9 @@ use triton_api::{
 };
 use triton_http::background::jittered;
 use triton_media::{
-    INIT_FILE, PipelineError,
+    PipelineError,
     captions::{Word, with_words},
-    segment_file,
-    speech::{AUDIO_MS_MAX, Audio, segments_of},
+    speech::{AUDIO_MS_MAX, Audio},
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -35,8 +34,6 @@ use crate::{
 /// The number of attempts to change the video's record while the jobs of other pieces do the same.
 const ATTEMPTS_MAX: u32 = 30;
 const ATTEMPT_PAUSE: Duration = Duration::from_millis(100);
-/// The largest segment of audio that is read.
-const SEGMENT_BYTES_MAX: u64 = 8 << 20;
 
 /// A leased job with its piece.
 #[derive(Clone, Copy)]
@@ -108,20 +105,8 @@ impl SpeechJob<'_> {
         let Self { app, leased, piece } = self;
         let (id, generation) = (leased.job.video_id, leased.job.generation);
         let presentation = presentation::complete(&app.store, id, generation).await?;
-        // An audio description is not what the video says.
-        let Some(rendition) = presentation.audio().iter().min_by_key(|audio| audio.describes_video) else {
-            return Ok(None);
-        };
-        let (numbers, first_ms) = segments_of(&rendition.track, &(piece.start_ms..end_ms));
-        if numbers.is_empty() {
-            return Ok(None);
-        }
-        let mut segments: Vec<Bytes> = Vec::new();
-        for file in std::iter::once(INIT_FILE.to_owned()).chain(numbers.into_iter().map(segment_file)) {
-            let key = VideoRecord::media_file(id, generation, rendition.track.name.as_str(), &file);
-            segments.push(app.ring.read_all(&key.ok_or(WorkError::Gone)?, SEGMENT_BYTES_MAX).await?);
-        }
-        let part_ms = piece.start_ms - first_ms..end_ms - first_ms;
+        let read = presentation::read_audio(app, id, generation, &presentation, piece.start_ms..end_ms).await?;
+        let Some((segments, part_ms)) = read else { return Ok(None) };
         Ok(Some(app.pipeline.decode_for_speech(&segments, part_ms, &app.work_dir, &leased.cancel).await?))
     }
 

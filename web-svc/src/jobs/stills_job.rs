@@ -27,7 +27,9 @@ pub(super) async fn make(
     plan: &Plan,
     source: &Source,
 ) -> Result<Option<JobResult>, WorkError> {
-    let poster = is_stored(app, leased, POSTER).await? || make_poster(app, leased, plan, source).await?;
+    // A cut generation takes its poster from its segments, at the end.
+    let poster =
+        plan.cut.is_none() && (is_stored(app, leased, POSTER).await? || make_poster(app, leased, plan, source).await?);
     leased.progress.send_replace(0.5);
     let (captions, notices) = embedded_captions::extract(app, leased, plan, source).await?;
     Ok(Some(JobResult::Stills(Stills { poster, storyboard: false, captions, notices })))
@@ -110,7 +112,7 @@ async fn read_segments(
 
 /// Returns true if an earlier attempt has stored this file. This attempt could make different bytes, for example with
 /// another version of ffmpeg, and the content of a key never changes.
-async fn is_stored(app: &App, leased: &Leased, file: &'static str) -> Result<bool, WorkError> {
+pub(super) async fn is_stored(app: &App, leased: &Leased, file: &'static str) -> Result<bool, WorkError> {
     if leased.job.leases <= 1 {
         return Ok(false);
     }
@@ -122,7 +124,7 @@ async fn is_stored(app: &App, leased: &Leased, file: &'static str) -> Result<boo
     }
 }
 
-async fn put(app: &App, leased: &Leased, file: &'static str, content: Bytes) -> Result<(), WorkError> {
+pub(super) async fn put(app: &App, leased: &Leased, file: &'static str, content: Bytes) -> Result<(), WorkError> {
     let key = VideoRecord::still_file(leased.job.video_id, leased.job.generation, file);
     app.ring.put(&key, content).await?;
     Ok(())

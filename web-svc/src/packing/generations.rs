@@ -4,7 +4,7 @@ use serde_json::Value;
 use triton_api::{Generation, VideoId};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::{Deflated, RENDITIONS_MAX, RenditionsRecord, TrackRecord},
+    records::{Deflated, Published, RENDITIONS_MAX, RenditionsRecord, TrackRecord},
     store::Store,
 };
 
@@ -23,9 +23,8 @@ pub(super) async fn packing(
     }
     .await
     .map_err(JournalError::Unavailable)?;
-    let published = video.and_then(|video| video.value.published);
-    let plays =
-        published.is_some_and(|published| published.generation == generation && published.growing_since.is_none());
+    let is_complete = |one: &Published| one.generation == generation && one.growing_since.is_none();
+    let plays = video.is_some_and(|video| video.value.kept_publications().any(is_complete));
     if !plays || tracks.is_empty() || tracks.iter().any(|(_, track)| !track.value.rest.is_empty()) {
         return Ok(None);
     }

@@ -10,7 +10,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{Deflated, HistoryRecord, VideoRecord},
+    records::{CollectionRecord, Deflated, HistoryRecord, VideoRecord},
     store::{Store, StoreError, check_record},
 };
 
@@ -98,6 +98,10 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     if matches!(RecordKind::of(&record.key), RecordKind::Renditions | RecordKind::History) {
         return Some(Feature::PackedRecords);
     }
+    if RecordKind::of(&record.key) == RecordKind::Collection {
+        let collection: CollectionRecord = serde_json::from_str(record.value.get()).ok()?;
+        return collection.attendance_since.map(|_| Feature::Attendance);
+    }
     if record.key == RecordKey::site_settings().as_str() {
         let settings: Value = serde_json::from_str(record.value.get()).ok()?;
         let audience = settings.get("default_visibility").filter(|audience| !audience.is_null())?;
@@ -105,6 +109,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
+    if video.was_edited() || video.replaces.is_some() {
+        return Some(Feature::EditedVideos);
+    }
     if video.withheld_until().is_some() {
         return Some(Feature::WithheldVideos);
     }
@@ -135,7 +142,11 @@ async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presen
         }
         return Ok(Presence::Absent);
     };
-    if matches!(key.kind(), RecordKind::Position | RecordKind::History | RecordKind::Site | RecordKind::Group) {
+    let is_of_viewers = matches!(
+        key.kind(),
+        RecordKind::Position | RecordKind::History | RecordKind::Statistics | RecordKind::Attendance
+    );
+    if is_of_viewers || matches!(key.kind(), RecordKind::Site | RecordKind::Group) {
         // Both installations can have these. The one that is here must not stop the import.
         return Ok(Presence::Same);
     }

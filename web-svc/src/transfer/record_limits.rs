@@ -23,6 +23,8 @@ use triton_metadata::{
     store::{Store, StoreError},
 };
 
+use crate::statistics::{Counters, attendance::AttendanceRecord};
+
 /// The maximum number of parts of an original: 8 TB.
 const PARTS_MAX: u64 = 1_000_000;
 /// The maximum number of blobs that one record can delete. Ten million frames in all renditions have about two million
@@ -58,6 +60,10 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Plan => read(json, |Deflated::<Plan>(plan)| check_plan(&plan)),
         Kind::Track => read(json, |track: TrackRecord| check_track(&track)),
         Kind::Renditions => read(json, |Deflated(renditions)| check_renditions(&renditions)),
+        Kind::Statistics => {
+            read(json, |Deflated::<Counters>(all)| all.is_within_limits().then_some(()).ok_or(TOO_LARGE))
+        }
+        Kind::Attendance => read(json, |one: AttendanceRecord| one.is_within_limits().then_some(()).ok_or(TOO_LARGE)),
         Kind::Upload => read(json, |upload: UploadRecord| check_upload(key, &upload)),
         Kind::Trash => read(json, |trash: TrashRecord| {
             let is_own = key.as_str().starts_with(&RecordKey::trash_prefix(trash.video_id));
@@ -91,11 +97,14 @@ pub(super) async fn deletes_visible_content(store: &Store, key: &RecordKey, json
         return Ok(false);
     }
     let Ok(trash) = serde_json::from_str::<TrashRecord>(json) else { return Ok(false) };
-    let Some(video) = store.video(trash.video_id).await?.map(|video| video.value) else { return Ok(false) };
-    let plays = video.published.as_ref().is_some_and(|published| published.generation == trash.generation);
-    let has_caption = |file: &String| video.captions.iter().any(|caption| caption.file == *file);
-    let is_uploaded = trash.generation.get() == 0 && (trash.parts > 0 || trash.captions.iter().any(has_caption));
-    let is_poster = trash.chosen_poster.is_some() && trash.chosen_poster == video.chosen_poster;
+    let Some(video) = store.video(trash.video_id).await?.map(|video| video.value) else {
+        return Ok(trash.parts > 0 && store.keeps_replacement(trash.video_id).await?);
+    };
+    let plays = video.kept_publications().any(|published| published.generation == trash.generation);
+    let has_caption = |file: &String| video.kept_captions().any(|caption| caption.file == *file);
+    let has_original = trash.parts > 0 && video.kept_originals().any(|original| original.upload.is_none());
+    let is_uploaded = trash.generation.get() == 0 && (has_original || trash.captions.iter().any(has_caption));
+    let is_poster = video.kept_posters().any(|name| trash.chosen_poster.as_ref() == Some(name));
     Ok(plays || is_uploaded || is_poster)
 }
 
@@ -124,7 +133,8 @@ fn check_generation(generation: Generation) -> Result<(), &'static str> {
 fn check_video(key: &RecordKey, video: &VideoRecord) -> Result<(), &'static str> {
     check_key(key, &RecordKey::video(video.id))?;
     check_generation(video.generation)?;
-    at_most(video.original.parts(), PARTS_MAX)
+    video.last_generation.map_or(Ok(()), check_generation)?;
+    video.kept_originals().try_for_each(|original| at_most(original.parts(), PARTS_MAX))
 }
 
 /// Also checks the trash record that a deletion of the video would create from the plan.

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use triton_accounts::{Action, Identity, may_collection, may_upload_into};
 use triton_api::{
-    CollectionId, ProblemType,
+    CollectionId, ProblemType, VideoId,
     rest::{
         feature::Feature,
         video::{UploadQuery, Visibility},
@@ -12,7 +12,13 @@ use triton_api::{
 use triton_metadata::records::{Title, TitleError, VideoRecord, checked_tags};
 
 use super::UploadError;
-use crate::{access::find_collection, app::App, collections::entries, site, videos::editing::checked_time};
+use crate::{
+    access::find_collection,
+    app::App,
+    collections::entries,
+    site,
+    videos::{editing::checked_time, edits::replacement},
+};
 
 /// The names of the details.
 pub(super) const NAMES: [&str; 7] =
@@ -28,6 +34,8 @@ pub(super) struct Details {
     tags: Vec<String>,
     recorded_at: Option<Timestamp>,
     available_from: Option<Timestamp>,
+    /// The video whose file the upload replaces. All other details are ignored then.
+    pub(super) replaces: Option<VideoId>,
 }
 
 impl Details {
@@ -79,6 +87,9 @@ impl Details {
 
     /// Checks that the caller may upload into the collection, and that no older service would ignore a restriction.
     pub(super) async fn check(&self, app: &App, caller: &Identity) -> Result<(), UploadError> {
+        if let Some(id) = self.replaces {
+            return replacement::check(app, caller, id).await.map(drop);
+        }
         if self.visibility.is_some_and(Visibility::is_restricted) {
             app.membership.require(Feature::Accounts)?;
         }
@@ -99,6 +110,9 @@ impl Details {
     /// Chooses the audience if the sender named none, and checks the details. In a collection, the video is private, so
     /// that the collection decides. Elsewhere, the settings of the site do.
     pub(super) async fn complete(&mut self, app: &App, caller: &Identity) -> Result<(), UploadError> {
+        if self.replaces.is_some() {
+            *self = Self { replaces: self.replaces, visibility: Some(Visibility::Private), ..Self::default() };
+        }
         if self.visibility.is_none() {
             let is_at_home = self.collection.is_some();
             self.visibility =
@@ -124,5 +138,6 @@ impl Details {
         record.tags.clone_from(&self.tags);
         record.recorded_at = self.recorded_at;
         record.available_from = self.available_from;
+        record.replaces = self.replaces;
     }
 }

@@ -13,14 +13,17 @@ use triton_metadata::{
 use super::{UploadError, details::Details};
 use crate::{
     app::App,
-    videos::generation::{self, delete_jobs},
+    videos::{
+        edits::replacement,
+        generation::{self, delete_jobs},
+    },
 };
 
 /// The number of attempts to remove a failed upload. After that, `UploadCleaner` removes it.
 const DISCARD_TRIES: u32 = 3;
 
 /// Probes a received original and queues its transcode. A form applies its details only now, because they may follow
-/// the file.
+/// the file. For a replacement, the result is the video that gets the file.
 pub(super) async fn queue(
     app: &App,
     video: &VideoRecord,
@@ -32,6 +35,10 @@ pub(super) async fn queue(
     let _cancel_on_drop = cancel.clone().drop_guard();
     // Boxed because these futures are large and would be part of every request that may end an upload.
     let info = Box::pin(app.pipeline.probe(source.source(), &cancel)).await?;
+    if let Some(id) = details.map_or(video.replaces, |details| details.replaces) {
+        let _reserved = reserve_space(app, video, len_bytes).await?;
+        return Box::pin(replacement::take_upload(app, video, len_bytes, id)).await;
+    }
     let recorded_at = info.recorded_at.or_else(|| recording_time_in_name(&video.original.file_name));
     let plan = Box::pin(app.pipeline.plan(info, source.source(), &cancel)).await?;
     let _reserved = reserve_space(app, video, len_bytes).await?;
@@ -87,7 +94,7 @@ async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Result<(), Uploa
             parts = parts.max(video.value.original.parts());
             change = change.delete(RecordKey::video(id), Expect::At(video.revision));
         }
-        None if parts == 0 => return Ok(()),
+        None if parts == 0 || app.store.keeps_replacement(id).await? => return Ok(()),
         // The upload was cancelled, but its parts are still there. Its own request and `delete_cancelled_form` both
         // come here, and one of them may know more parts. So the larger number counts.
         None => {

@@ -31,16 +31,18 @@ struct Received {
 }
 
 /// Reads the whole form and queues its video. If anything fails, everything received so far is removed. The details in
-/// `query` apply unless the form names them.
+/// `query` apply unless the form names them. With `replaces`, that video gets the file.
 pub async fn upload_form(
     app: &App,
     caller: &Identity,
     uploader: &Uploader,
     query: &UploadQuery,
+    replaces: Option<VideoId>,
     form: &mut Form,
 ) -> Result<VideoRecord, UploadError> {
     let mut details = Details::default();
     details.add_query(query);
+    details.replaces = replaces;
     details.check(app, caller).await?;
     let active = app.uploads.begin(VideoId::generate(), uploader.owner);
     let mut parts = 0;

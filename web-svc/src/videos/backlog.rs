@@ -1,4 +1,4 @@
-//! The backlog: videos that are queued without a plan, after a restore or a recovery.
+//! The backlog: videos that are queued without a plan, after a restore, a recovery, a cut or a replacement.
 //!
 //! The leader begins one whenever no other job waits, so new uploads never queue behind a whole library. A video that
 //! somebody opens begins at once.
@@ -18,13 +18,13 @@ use triton_api::{
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_media::{PipelineError, Plan};
+use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
     records::{JobRecord, VideoRecord},
 };
 
-use super::{edit, generation};
+use super::{edit, edits::cuts, generation};
 use crate::{app::App, uploads::UploadError};
 
 /// The time between two checks while there is a backlog, and while there is none.
@@ -39,7 +39,7 @@ const BEGINNING_MAX: usize = 16;
 pub(crate) fn add(video: &mut VideoRecord) {
     // A generation that plays keeps its plan, so the video needs another number.
     if video.published.as_ref().is_some_and(|published| published.generation == video.generation) {
-        video.generation = video.generation.next();
+        video.generation = video.next_generation();
     }
     (video.state, video.reason, video.cause, video.receiving_process) = (VideoState::Queued, None, None, None);
 }
@@ -137,11 +137,10 @@ async fn try_begin(app: &App, id: VideoId) -> Result<(), ApiError> {
         return Ok(());
     }
     // Browsers may have cached the segments of the former generation, so the new one needs its own number.
-    let next = video.generation.next();
-    let failure = match make_plan(app, &video).await {
+    let next = video.next_generation();
+    let failure = match make_plan(app, &video).await? {
         Ok(plan) => write_jobs(app, &video, &plan).await.map(|()| None)?,
-        Err(error) if error.is_permanent() => Some(error.to_string()),
-        Err(error) => return Err(UploadError::from(error).into()),
+        Err(reason) => Some(reason),
     };
     let switched = edit(app, id, |record, _| {
         // Otherwise another process was faster.
@@ -156,19 +155,36 @@ async fn try_begin(app: &App, id: VideoId) -> Result<(), ApiError> {
     });
     match switched.await {
         Err(_) if app.store.video(id).await?.is_none() => Ok(generation::discard(app, id, next).await?),
+        // Somebody has changed the cuts or the file meanwhile.
+        Ok(now) if now.value.was_edited() && !now.value.kept_generations().contains(&next) => {
+            Ok(generation::discard(app, id, next).await?)
+        }
         switched => switched.map(drop),
     }
 }
 
-async fn make_plan(app: &App, video: &VideoRecord) -> Result<Plan, PipelineError> {
-    let source = app.sources.open(video.id, video.original.len_bytes);
-    let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
-    app.pipeline.plan(info, source.source(), &app.shutdown).await
+/// Returns the plan, or the reason why there can be none. A cut video first needs its generation without cuts.
+async fn make_plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, String>, ApiError> {
+    if let (None, Some(cuts), Some(uncut)) = (&video.replacement, &video.cuts, video.uncut())
+        && let Some(plan) = cuts::plan(app, video.id, uncut, &cuts.keep).await?
+    {
+        return Ok(plan.map_err(|error| error.to_string()));
+    }
+    let file = video.file_in_work();
+    let source = app.sources.open(file.id(video.id), file.len_bytes);
+    let plan = async {
+        let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
+        app.pipeline.plan(info, source.source(), &app.shutdown).await
+    };
+    match Box::pin(plan).await {
+        Err(error) if !error.is_permanent() => Err(UploadError::from(error).into()),
+        plan => Ok(plan.map_err(|error| error.to_string())),
+    }
 }
 
 /// Writes the next generation. If two processes with different settings do this at once, the first plan counts.
 async fn write_jobs(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
-    let (key, next) = (RecordKey::plan(video.id, video.generation.next()), video.generation.next());
+    let (key, next) = (RecordKey::plan(video.id, video.next_generation()), video.next_generation());
     match app.journal.commit(Change::new().put(key, Expect::Absent, plan)?).await {
         Ok(_) | Err(JournalError::Conflict { .. }) => {}
         Err(error) => return Err(error.into()),

@@ -9,15 +9,15 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use super::{check_received, edit, find, generation::delete_jobs, share_links::link_key};
+use super::{check_received, edit, edits::with_trash, find, generation::delete_jobs, share_links::link_key};
 use crate::{
     access::{Manage, ManageDeleted, Own, Permit},
     app::App,
 };
 
-/// The time for which a deleted video can be restored. The page, `tritonctl`, the API and the guides name this time,
+/// The time for which a deleted video or a replaced file can be restored. The page, `tritonctl`, the API and the guides name this time,
 /// too: search for `30 days` and `30 Tage`.
-const RESTORABLE_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
+pub(super) const RESTORABLE_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// The number of deleted videos that one round of the janitor removes.
 const EXPIRED_ROUND_MAX: u32 = 32;
 
@@ -66,10 +66,9 @@ pub(crate) async fn delete_permanently(
     let generation = decide(&*app.journal, || async {
         let video = find(app, id).await?;
         check(&video)?;
-        let mut change = Change::new().delete(RecordKey::video(id), Expect::At(video.revision));
-        for trash in trash_of(app, &video.value).await? {
-            change = change.put(RecordKey::trash(id, trash.generation), Expect::Anything, &trash)?;
-        }
+        let change = Change::new().delete(RecordKey::video(id), Expect::At(video.revision));
+        let change = change.delete(RecordKey::statistics(id), Expect::Anything);
+        let mut change = with_trash(app, change, &video.value, None).await?;
         for link in &video.value.links {
             change = change.delete(link_key(&link.token), Expect::Anything);
         }
@@ -79,10 +78,11 @@ pub(crate) async fn delete_permanently(
     Ok(delete_jobs(app, id, generation).await?)
 }
 
-/// Gives a deleted video from a backup its whole time in the trash again. It may be the reason for the restore, and
+/// Gives a deleted video or a former file from a backup its whole time in the trash again. It may be the reason for the restore, and
 /// would otherwise be removed within seconds.
 pub(crate) fn restart_time_in_trash(video: &mut VideoRecord) {
     video.deleted_at = video.deleted_at.map(|_| Timestamp::now());
+    video.former_files.iter_mut().for_each(|former| former.replaced_at = Timestamp::now());
 }
 
 /// Permanently deletes videos that can no longer be restored.
@@ -99,19 +99,6 @@ pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
         }
     }
     Ok(())
-}
-
-async fn trash_of(app: &App, video: &VideoRecord) -> Result<Vec<TrashRecord>, StoreError> {
-    let captions = video.captions.iter().map(|caption| caption.file.clone()).collect();
-    let original = TrashRecord::of_original(video.id, video.original.parts(), end_of_grace()).with_captions(captions);
-    let mut trash = vec![TrashRecord { chosen_poster: video.chosen_poster.clone(), ..original }];
-    let published = video.published.as_ref().map(|published| published.generation);
-    let mut generations: Vec<Generation> = published.into_iter().chain([video.generation]).collect();
-    generations.dedup();
-    for generation in generations {
-        trash.extend(trash_of_generation(app, video.id, generation).await?);
-    }
-    Ok(trash)
 }
 
 /// Everything that the jobs of a generation may have stored; `None` if its plan is gone.

@@ -37,9 +37,10 @@ pub(crate) async fn find(app: &App, caller: &Identity, file: File<'_>) -> Result
 }
 
 async fn has_same_parts(app: &App, id: VideoId, file: File<'_>, len_bytes: u64) -> Result<bool, ApiError> {
+    let Some(id) = app.store.video(id).await?.map(|video| video.value.file_id()) else { return Ok(false) };
     for (part, index) in (0..len_bytes.div_ceil(PART_BYTES)).zip(0..) {
         let wanted = match file {
-            File::Stored(video) => app.ring.head(&VideoRecord::original_part(video.id, part)).await?.hash,
+            File::Stored(video) => app.ring.head(&VideoRecord::original_part(video.file_id(), part)).await?.hash,
             File::Hashed(_, hashes) => match hashes.get::<usize>(index) {
                 Some(hash) => *hash,
                 None => break,

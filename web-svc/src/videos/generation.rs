@@ -10,7 +10,7 @@ use triton_metadata::{
     store::{JobRow, Stored},
 };
 
-use super::find;
+use super::{edits, find};
 use crate::{
     access::{Manage, Permit},
     app::App,
@@ -30,7 +30,7 @@ pub(crate) async fn create(
     complete: impl Fn(&mut VideoRecord),
     plan: &Plan,
 ) -> Result<VideoRecord, JournalError> {
-    let generation = before.generation.next();
+    let generation = before.next_generation();
     let reserved = advance(app, before, |record| {
         complete(record);
         record.generation = generation;
@@ -95,7 +95,10 @@ async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
         let detail = "Only failed videos can be processed again, and this one has not failed.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
-    let source = app.sources.open(id, record.original.len_bytes);
+    if record.cuts.is_some() || record.replacement.is_some() {
+        return Ok(edits::retry(&app, id).await?.value);
+    }
+    let source = app.sources.open(record.file_id(), record.original.len_bytes);
     let info = app.pipeline.probe(source.source(), &app.shutdown).await.map_err(UploadError::from)?;
     let plan = Box::pin(app.pipeline.plan(info, source.source(), &app.shutdown)).await.map_err(UploadError::from)?;
     // Encode everything, because the failure may have come from copying the source's video track.

@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
 use jiff::Timestamp;
-use tokio::{sync::broadcast, time::sleep};
+use tokio::{
+    sync::broadcast,
+    time::{Instant, sleep},
+};
 use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, RecordKind, VideoId};
 use triton_http::background::BackgroundWork;
@@ -17,12 +20,14 @@ use triton_metadata::{
 use crate::{
     app::App,
     uploads::{AbandonedUploads, tus},
-    videos::{deletion, generation::delete_jobs},
+    videos::{deletion, edits::replacement, generation::delete_jobs},
 };
 
 /// The longest pause between two rounds. A timer is needed because trash becomes due as time passes, which takes less
 /// time in debug builds.
 const ROUND_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 5 });
+/// The pause between two searches for expired former files.
+const FORMER_FILES_INTERVAL: Duration = Duration::from_secs(3600);
 /// The number of trash records per round.
 const ROUND_MAX: u32 = 32;
 /// The number of jobs that one change deletes.
@@ -38,12 +43,19 @@ pub(crate) struct Janitor {
     changes: broadcast::Receiver<Changed>,
     abandoned: AbandonedUploads,
     last_changes: tus::LastChanges,
+    former_files_due: Instant,
 }
 
 impl Janitor {
     pub(crate) fn new(app: App) -> Self {
         let changes = app.store.subscribe();
-        Self { app, changes, abandoned: AbandonedUploads::default(), last_changes: tus::LastChanges::default() }
+        Self {
+            app,
+            changes,
+            abandoned: AbandonedUploads::default(),
+            last_changes: tus::LastChanges::default(),
+            former_files_due: Instant::now(),
+        }
     }
 }
 
@@ -61,6 +73,12 @@ impl BackgroundWork for Janitor {
     async fn work(&mut self, _: &CancellationToken) {
         if let Err(error) = round(&self.app, &mut self.abandoned, &mut self.last_changes).await {
             tracing::warn!(%error, "the janitor could not finish its round and will try again");
+        }
+        if self.former_files_due <= Instant::now() {
+            self.former_files_due = Instant::now() + FORMER_FILES_INTERVAL;
+            if let Err(error) = replacement::delete_expired(&self.app).await {
+                tracing::warn!(%error, "cannot look for expired former files; a later round tries again");
+            }
         }
     }
 }

@@ -48,8 +48,11 @@ pub(crate) async fn choose(
 ) -> Result<Stored<VideoRecord>, ApiError> {
     let id = permit.id();
     let video = find_received(app, id).await?.value;
+    let name = VideoRecord::new_poster_name(match choice {
+        Choice::File(_) => None,
+        Choice::Frame(time_ms) => Some(video.timeline().to_original(time_ms)),
+    });
     let poster = timeout(TIME_MAX, make(app, id, check_playable(&video)?, choice)).await.map_err(|_| busy())??;
-    let name = VideoRecord::new_poster_name();
     let key = VideoRecord::chosen_poster_blob(id, &name);
     let key = key.ok_or_else(|| ApiError::internal("the name of a poster does not fit into a key"))?;
     app.ring.put(&key, poster).await?;

@@ -1,6 +1,7 @@
 //! The positions at which people stopped watching: saves them, and lists the videos that a person has watched.
 //!
-//! Each pause writes a small record. About once a day, the leader packs these into the person's history.
+//! Each pause writes a small record. About once a day, the leader packs these into the person's history. Records have the time of
+//! the original, so cuts change none of them.
 
 use std::{cmp::Reverse, time::Duration};
 
@@ -60,8 +61,8 @@ pub(crate) async fn save(app: &App, person: UserId, video: &VideoRecord, positio
         ApiError::new(ProblemType::Conflict, "The video does not play yet, so there is no position to save.")
     })?;
     // Players can report a time shortly after the end.
-    let position =
-        PositionRecord { v: 1, position_ms: position_ms.min(published.duration_ms), watched_at: Timestamp::now() };
+    let position_ms = video.timeline().to_original(position_ms.min(published.duration_ms));
+    let position = PositionRecord { v: 1, position_ms, watched_at: Timestamp::now() };
     let mut others = merged(HistoryRecord::default(), app.store.unpacked_positions(person, POSITIONS_READ_MAX).await?);
     if let Some(at) = others.iter().position(|(id, _)| *id == video.id) {
         let (_, former) = others.remove(at);
@@ -142,11 +143,17 @@ pub(crate) async fn forget(app: &App, person: UserId, video: VideoId) -> Result<
 }
 
 /// The position at which a person stopped watching a video.
-pub(crate) async fn find(app: &App, person: UserId, video: VideoId) -> Result<Option<u64>, StoreError> {
-    let unpacked = readable(app.store.get::<PositionRecord>(&RecordKey::position(person, video)).await)?;
-    let packed = history(&app.store, person).await?.positions.into_iter().find(|(id, _)| *id == video);
+pub(crate) async fn find(app: &App, person: UserId, video: &VideoRecord) -> Result<Option<u64>, StoreError> {
+    let unpacked = readable(app.store.get::<PositionRecord>(&RecordKey::position(person, video.id)).await)?;
+    let packed = history(&app.store, person).await?.positions.into_iter().find(|(id, _)| *id == video.id);
     let both = packed.map(|(_, position)| position).into_iter().chain(unpacked.map(|position| position.value));
-    Ok(both.max_by_key(|position| position.watched_at).map(|position| position.position_ms))
+    Ok(both.max_by_key(|position| position.watched_at).map(|position| shown(position, video).position_ms))
+}
+
+/// A stored position in the time that viewers see. A new file may be shorter.
+fn shown(position: PositionRecord, video: &VideoRecord) -> PositionRecord {
+    let end_ms = video.published.as_ref().map_or(u64::MAX, |published| published.duration_ms);
+    PositionRecord { position_ms: video.timeline().to_cut(position.position_ms).min(end_ms), ..position }
 }
 
 async fn history(store: &Store, person: UserId) -> Result<HistoryRecord, StoreError> {
@@ -185,7 +192,7 @@ pub(crate) async fn watched(
             Ok(None) | Err(StoreError::Decode { .. }) => continue,
             Err(error) => return Err(error),
         };
-        let watched = Some(Watched { video, position });
+        let watched = Some(Watched { position: shown(position, &video), video });
         found.extend(watched.filter(filter));
     }
     Ok(found)

@@ -25,18 +25,18 @@ use crate::{
 
 /// Runs `web-svc` on the data directory of a service, to its end.
 #[track_caller]
-fn run(web: &WebService, arguments: &[&str], code: i32) -> String {
+pub(crate) fn run(web: &WebService, arguments: &[&str], code: i32) -> String {
     let log = tempfile::NamedTempFile::new().unwrap();
     let program = Program::ours("web-svc", log.path()).args(arguments).arg("--data-dir").arg(web.data_dir());
     finish(program.env("TRITON_LISTEN", "127.0.0.1:0").env("TRITON_NODE_LISTEN", "127.0.0.1:0").start(), code)
 }
 
-fn files_named(web: &WebService, part: &str) -> Vec<PathBuf> {
+pub(crate) fn files_named(web: &WebService, part: &str) -> Vec<PathBuf> {
     walk(&web.data_dir()).into_iter().filter(|file| file.is_file() && file.to_str().unwrap().contains(part)).collect()
 }
 
 /// Restarts the service, which then makes the copy of the day.
-async fn make_a_copy(web: &mut WebService) {
+pub(crate) async fn make_a_copy(web: &mut WebService) {
     web.process.terminate(DEADLINE);
     web.restart().await;
     let copies = web.data_dir().join("catalog-copies");

@@ -6,6 +6,7 @@
 mod callers;
 mod commands;
 mod damage;
+mod edited_videos;
 mod interruptions;
 mod lost_catalog;
 mod packed_backups;

@@ -136,15 +136,14 @@ impl Cluster {
 
     /// All blobs that a video needs for playback, its captions, its chosen poster, and its original.
     async fn blob_keys(&self, video: &VideoRecord) -> Result<Vec<BlobKey>, ClusterError> {
-        let mut keys: Vec<_> =
-            (0..video.original.parts()).map(|part| VideoRecord::original_part(video.id, part)).collect();
+        let mut keys = Vec::new();
+        for original in video.kept_originals() {
+            keys.extend((0..original.parts()).map(|part| VideoRecord::original_part(original.id(video.id), part)));
+        }
         keys.extend(video.caption_blobs());
-        keys.extend(video.chosen_poster.iter().filter_map(|name| VideoRecord::chosen_poster_blob(video.id, name)));
+        keys.extend(video.kept_posters().filter_map(|name| VideoRecord::chosen_poster_blob(video.id, name)));
         let Some(published) = &video.published else { return Ok(keys) };
-        let still = |file| VideoRecord::still_file(video.id, published.generation, file);
-        keys.extend(published.poster.then(|| still("poster.jpg")));
-        let storyboard = ["storyboard.jpg", "storyboard.vtt"].map(still);
-        keys.extend(storyboard.into_iter().filter(|_| published.storyboard));
+        keys.extend(published.other_files().map(|file| VideoRecord::still_file(video.id, published.generation, file)));
         let tracks = self.records.tracks(video.id, published.generation).await?;
         for track in &tracks {
             let segments = (1..=track.durations.len()).map(|number| format!("seg-{number:05}.m4s"));

@@ -19,8 +19,8 @@ struct VideoReferences {
     generations: BTreeSet<u32>,
     /// The files of uploaded captions. They can be replaced while the video stays.
     captions: BTreeSet<String>,
-    /// The name of the chosen poster, which can be replaced, too.
-    chosen_poster: Option<String>,
+    /// The names of the chosen posters, which can be replaced, too.
+    chosen_posters: BTreeSet<String>,
 }
 
 /// The references to blobs in all records.
@@ -37,6 +37,8 @@ struct VideoFields {
     captions: Vec<Caption>,
     #[serde(default)]
     chosen_poster: Option<String>,
+    #[serde(default)]
+    last_generation: Option<Generation>,
 }
 
 #[derive(Deserialize)]
@@ -86,11 +88,12 @@ impl References {
                 // The original is referenced while the video exists.
                 references.generations.insert(0);
                 match serde_json::from_str::<VideoFields>(json) {
+                    Ok(video) if video.last_generation.is_some() => self.add_edited_video(id, json),
                     Ok(video) => {
                         references.generations.insert(video.generation.get());
                         references.generations.extend(video.published.map(|published| published.generation.get()));
                         references.captions.extend(video.captions.into_iter().map(|caption| caption.file));
-                        references.chosen_poster = video.chosen_poster;
+                        references.chosen_posters.extend(video.chosen_poster);
                     }
                     Err(_) => references.all = true,
                 }
@@ -111,6 +114,8 @@ impl References {
             | Kind::Group
             | Kind::Position
             | Kind::History
+            | Kind::Statistics
+            | Kind::Attendance
             | Kind::Invitation
             | Kind::Token
             | Kind::Session
@@ -128,6 +133,21 @@ impl References {
         }
     }
 
+    /// A video with cuts or replaced files keeps more than what plays.
+    fn add_edited_video(&mut self, id: VideoId, json: &str) {
+        let references = self.0.entry(id).or_default();
+        let Ok(video) = serde_json::from_str::<VideoRecord>(json) else {
+            references.all = true;
+            return;
+        };
+        references.generations.extend(video.kept_generations().into_iter().map(Generation::get));
+        references.captions.extend(video.kept_captions().map(|caption| caption.file.clone()));
+        references.chosen_posters.extend(video.kept_posters().cloned());
+        for original in video.kept_originals() {
+            self.0.entry(original.id(id)).or_default().generations.insert(0);
+        }
+    }
+
     /// Returns true if nothing refers to the blob, and it may be removed. A blob whose key has an unknown format
     /// belongs to something else and stays.
     pub(crate) fn is_orphan(&self, key: &BlobKey) -> bool {
@@ -140,7 +160,7 @@ impl References {
             let is_referenced = if let Some(file) = CaptionRecord::uploaded_file(key) {
                 references.captions.contains(file)
             } else if let Some(name) = VideoRecord::chosen_poster_name(key) {
-                references.chosen_poster.as_deref() == Some(name)
+                references.chosen_posters.contains(name)
             } else {
                 references.generations.contains(&generation)
             };

@@ -129,9 +129,9 @@ fn video() -> VideoRecord {
     };
     VideoRecord {
         state: VideoState::Queued,
-        original: Original { len_bytes: 2 * PART_BYTES + 5, file_name: "a.mp4".to_owned() },
+        original: Original { len_bytes: 2 * PART_BYTES + 5, file_name: "a.mp4".to_owned(), upload: None },
         captions: vec![caption],
-        chosen_poster: Some(VideoRecord::new_poster_name()),
+        chosen_poster: Some(VideoRecord::new_poster_name(None)),
         ..VideoRecord::uploading(VideoId::generate(), None, "a.mp4")
     }
 }

@@ -1,7 +1,9 @@
 //! Converts records to API types.
 
 use triton_api::rest::{
+    editing::{FormerFile, VideoFiles},
     job::{Job, JobState},
+    statistics,
     video::{Chapter, Playback, Video, VideoState, route},
 };
 
@@ -33,15 +35,18 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
             dash: at(route::DASH),
             hls: at(route::HLS),
             poster: record.poster_path().map(|path| format!("{prefix}{path}")),
-            poster_chosen: record.chosen_poster.is_some(),
+            poster_chosen: record.shown_poster().is_some(),
             storyboard: p.storyboard.then(|| at(route::STORYBOARD)),
+            played: Some(at(statistics::route::PLAYED)),
         }),
-        download: (record.state != VideoState::Uploading).then(|| at(route::DOWNLOAD)),
+        download: (record.state != VideoState::Uploading).then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
         notices: Vec::new(),
         captions: AvailableCaption::of(record).iter().map(|caption| caption.view(record.id, prefix)).collect(),
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
         chapters: chapters_of(record),
+        cuts: record.cuts_view(false),
+        files: None,
         visibility: record.visibility,
         owner: None,
         shared_with: None,
@@ -52,6 +57,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         position_ms: None,
         collection: None,
         home: None,
+        takes_attendance: false,
         tags: record.tags.clone(),
         recorded_at: record.recorded_at,
         available_from: record.available_from,
@@ -62,8 +68,30 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
     }
 }
 
+/// The path of the file that viewers download.
+pub fn download_path(record: &VideoRecord) -> String {
+    let query = if record.timeline().is_cut() { "?cut=true" } else { "" };
+    format!("{}{query}", route::DOWNLOAD.replace("{id}", &record.id.to_string()))
+}
+
+/// The files of a video, for the people who manage it.
+pub fn files(record: &VideoRecord) -> VideoFiles {
+    let former = record.former_files.iter().rev().map(|former| FormerFile {
+        id: former.original.id(record.id),
+        file_name: former.original.file_name.clone(),
+        len_bytes: former.original.len_bytes,
+        replaced_at: former.replaced_at,
+    });
+    VideoFiles {
+        file_name: record.original.file_name.clone(),
+        original: route::DOWNLOAD.replace("{id}", &record.id.to_string()),
+        replacement: record.replacement.as_ref().map(|replacement| replacement.file_name.clone()),
+        former: former.collect(),
+    }
+}
+
 /// The chapters in the description, or else those of the file.
-fn chapters_of(record: &VideoRecord) -> Vec<Chapter> {
+pub fn chapters_of(record: &VideoRecord) -> Vec<Chapter> {
     let published = record.published.as_ref();
     let described = chapters(&record.description, published.map(|p| p.duration_ms));
     if described.is_empty() { published.map(|p| p.chapters.clone()).unwrap_or_default() } else { described }

@@ -83,10 +83,9 @@ impl CaptionRecord {
 impl VideoRecord {
     /// The blobs of all captions, including hidden ones.
     pub fn caption_blobs(&self) -> impl Iterator<Item = BlobKey> + '_ {
-        let uploaded = self.captions.iter().map(|caption| (Generation::new(0), caption));
+        let uploaded = self.kept_captions().map(|caption| (Generation::new(0), caption));
         let embedded = self
-            .published
-            .iter()
+            .kept_publications()
             .flat_map(|published| published.captions.iter().map(|caption| (published.generation, caption)));
         uploaded
             .chain(embedded)

@@ -7,41 +7,61 @@ use triton_api::rest::video::{Chapter, TITLE_CHARS_MAX};
 
 /// The maximum number of chapters.
 const CHAPTERS_MAX: usize = 200;
-/// A single chapter would be the whole video.
-const CHAPTERS_MIN: usize = 2;
+
+/// A line of a description that begins a chapter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Entry<'a> {
+    /// The number of the line, from 0.
+    pub(super) line: usize,
+    pub(super) start_ms: u64,
+    pub(super) title: &'a str,
+}
 
 /// The chapters that a description lists. Chapters after the end of the video are left out.
 pub(super) fn chapters(description: &str, duration_ms: Option<u64>) -> Vec<Chapter> {
-    // All lines of a list have their times on the same side. So times in other lines do no harm.
-    [entry_after_time, entry_before_time, entry_before_two_times]
-        .into_iter()
-        .map(|entry| {
-            let entries = description.lines().enumerate().filter_map(|(number, line)| Some((number, entry(line)?)));
-            list(entries, duration_ms)
-        })
-        .find(|chapters| chapters.len() >= CHAPTERS_MIN)
-        .unwrap_or_default()
-}
-
-/// The list that begins at 0:00 and ends where the time goes back. A single 0:00 before the list does no harm. Each
-/// entry has the number of its line.
-fn list<'a>(entries: impl Iterator<Item = (usize, (u64, &'a str))>, duration_ms: Option<u64>) -> Vec<Chapter> {
-    let (mut chapters, mut next_line) = (Vec::<Chapter>::new(), 0);
-    for (line, (start_ms, title)) in entries.skip_while(|(_, (start_ms, _))| *start_ms > 0).take(CHAPTERS_MAX) {
-        if start_ms == 0 && chapters.len() < CHAPTERS_MIN && line > next_line {
-            chapters.clear();
-        }
-        next_line = line + 1;
-        let is_earlier = chapters.last().is_some_and(|last| start_ms < last.start_ms);
-        if is_earlier || duration_ms.is_some_and(|duration_ms| start_ms >= duration_ms) {
-            break;
-        }
+    let mut chapters = Vec::<Chapter>::new();
+    for Entry { start_ms, title, .. } in entries(description, duration_ms) {
         // In an outline, a part and its first section begin together. They become one chapter with both titles.
         let part = chapters.pop_if(|last| last.start_ms == start_ms);
         let title = part.map_or_else(|| title.to_owned(), |part| format!("{} – {title}", part.title));
         chapters.push(Chapter { start_ms, title: title.chars().take(TITLE_CHARS_MAX).collect() });
     }
     chapters
+}
+
+/// The lines of these chapters.
+pub(super) fn entries(description: &str, duration_ms: Option<u64>) -> Vec<Entry<'_>> {
+    // All lines of a list have their times on the same side. So times in other lines do no harm.
+    [entry_after_time, entry_before_time, entry_before_two_times]
+        .into_iter()
+        .map(|read| {
+            let entry = |(line, text)| read(text).map(|(start_ms, title)| Entry { line, start_ms, title });
+            list(description.lines().enumerate().filter_map(entry), duration_ms)
+        })
+        .find(|entries| has_several_chapters(entries))
+        .unwrap_or_default()
+}
+
+/// The list that begins at 0:00 and ends where the time goes back. A single 0:00 before the list does no harm.
+fn list<'a>(entries: impl Iterator<Item = Entry<'a>>, duration_ms: Option<u64>) -> Vec<Entry<'a>> {
+    let mut list = Vec::<Entry<'_>>::new();
+    for entry in entries.skip_while(|entry| entry.start_ms > 0).take(CHAPTERS_MAX) {
+        let follows_gap = list.last().is_some_and(|last| entry.line > last.line + 1);
+        if entry.start_ms == 0 && !has_several_chapters(&list) && follows_gap {
+            list.clear();
+        }
+        let is_earlier = list.last().is_some_and(|last| entry.start_ms < last.start_ms);
+        if is_earlier || duration_ms.is_some_and(|duration_ms| entry.start_ms >= duration_ms) {
+            break;
+        }
+        list.push(entry);
+    }
+    list
+}
+
+/// A single chapter would be the whole video.
+fn has_several_chapters(list: &[Entry<'_>]) -> bool {
+    list.last().is_some_and(|last| last.start_ms > 0)
 }
 
 /// Reads `0:00 Title`, also after a bullet or a number, and with the end of the chapter after its start.

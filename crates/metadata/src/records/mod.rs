@@ -8,6 +8,7 @@ pub mod api_view;
 mod caption_record;
 mod chapters;
 mod collection_record;
+mod edits;
 mod job_kind;
 mod job_record;
 mod job_result;
@@ -25,6 +26,7 @@ mod video_record;
 
 pub use caption_record::{AvailableCaption, CaptionRecord};
 pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People};
+pub use edits::{CompleteCaption, CutsRecord, FormerFileRecord, SourceNote, cut_chapters};
 pub use job_kind::{Ability, After, JobKind, JobRules, Piece};
 pub use job_record::{JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};

@@ -8,10 +8,28 @@ use super::VideoRecord;
 /// The folder of chosen posters. In a blob's key it takes the place of the rendition's name.
 const FOLDER: &str = "posters";
 
+/// The ending of the names of uploaded pictures. The names of frames end with their time in the original.
+const PICTURE_ENDING: &str = "-picture";
+
+/// Returns true if a chosen poster is certainly no frame of the video. The names of earlier versions have no ending.
+pub(super) fn is_uploaded_picture(name: &str) -> bool {
+    name.ends_with(PICTURE_ENDING)
+}
+
 impl VideoRecord {
-    /// Creates the name for a chosen poster. It is always new, because the content of a key never changes.
-    pub fn new_poster_name() -> String {
-        uuid::Uuid::now_v7().simple().to_string()
+    /// Creates the name for an uploaded picture, or for the frame at this time of the original. It is always new, because
+    /// the content of a key never changes.
+    pub fn new_poster_name(frame_ms: Option<u64>) -> String {
+        let ending = frame_ms.map_or_else(|| PICTURE_ENDING.to_owned(), |frame_ms| format!("-{frame_ms}"));
+        format!("{}{ending}", uuid::Uuid::now_v7().simple())
+    }
+
+    /// The name of the chosen poster, unless it may show a part that the cuts have removed.
+    pub fn shown_poster(&self) -> Option<&str> {
+        let (name, timeline) = (self.chosen_poster.as_deref()?, self.timeline());
+        let frame_ms = name.split_once('-').and_then(|(_, ending)| ending.parse::<u32>().ok()).map(u64::from);
+        let is_kept = frame_ms.is_some_and(|frame_ms| timeline.kept_ms(frame_ms..frame_ms + 1) > 0);
+        (!timeline.is_cut() || is_uploaded_picture(name) || is_kept).then_some(name)
     }
 
     /// The key of a chosen poster.
@@ -31,8 +49,8 @@ impl VideoRecord {
     /// pictures by their address.
     pub fn poster_path(&self) -> Option<String> {
         let published = self.published.as_ref()?;
-        let version = match &self.chosen_poster {
-            Some(name) => name.clone(),
+        let version = match self.shown_poster() {
+            Some(name) => name.to_owned(),
             None if published.poster => published.generation.to_string(),
             None => return None,
         };
@@ -65,7 +83,7 @@ mod tests {
 
     #[test]
     fn key_identifies_a_chosen_poster() {
-        let (id, name) = (VideoId::generate(), VideoRecord::new_poster_name());
+        let (id, name) = (VideoId::generate(), VideoRecord::new_poster_name(None));
         let key = VideoRecord::chosen_poster_blob(id, &name).unwrap();
         assert_eq!(VideoRecord::chosen_poster_name(&key), Some(name.as_str()));
         let automatic = VideoRecord::still_file(id, Generation::new(1), "poster.jpg");

@@ -3,9 +3,9 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobKey, Generation, UnknownFields, VideoId};
-use triton_media::Plan;
+use triton_media::{Plan, download};
 
-use super::{CaptionRecord, VideoRecord};
+use super::{CaptionRecord, SourceNote, VideoRecord};
 
 /// The blobs of one generation of a video, or of its original (generation 0), that nothing refers to any more.
 ///
@@ -31,6 +31,9 @@ pub struct TrashRecord {
     /// The name of a chosen poster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chosen_poster: Option<String>,
+    /// True if the generation may have the files of an edited video.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_edited: bool,
     /// The earliest time of the deletion, so that current readers can finish.
     pub not_before: Timestamp,
     /// Fields of newer versions.
@@ -57,6 +60,7 @@ impl TrashRecord {
             segments,
             captions: (0..plan.info.text_tracks().count()).map(CaptionRecord::embedded_file).collect(),
             chosen_poster: None,
+            is_edited: plan.cut.is_some(),
             not_before,
             rest: UnknownFields::new(),
         }
@@ -73,6 +77,7 @@ impl TrashRecord {
             segments: 0,
             captions: Vec::new(),
             chosen_poster: None,
+            is_edited: false,
             not_before,
             rest: UnknownFields::new(),
         }
@@ -98,8 +103,10 @@ impl TrashRecord {
     pub fn keys(&self) -> impl Iterator<Item = BlobKey> + '_ {
         let parts = (0..self.parts).map(|part| VideoRecord::original_part(self.video_id, part));
         let stills = ["poster.jpg", "storyboard.jpg", "storyboard.vtt"];
+        let of_edits = [SourceNote::FILE, download::HEAD_FILE, download::PARTS_FILE];
         let stills = stills
             .into_iter()
+            .chain(of_edits.into_iter().filter(|_| self.is_edited))
             .filter(|_| self.generation.get() > 0)
             .map(|file| VideoRecord::still_file(self.video_id, self.generation, file));
         let segments = self.renditions.iter().flat_map(move |rendition| {

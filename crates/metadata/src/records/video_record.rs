@@ -11,7 +11,7 @@ use triton_api::{
     },
 };
 
-use super::{CaptionRecord, TranscriptionRecord, title_of_file};
+use super::{CaptionRecord, CutsRecord, FormerFileRecord, TranscriptionRecord, title_of_file};
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -40,8 +40,24 @@ pub struct VideoRecord {
     pub created_at: Timestamp,
     /// The uploaded file.
     pub original: Original,
-    /// The latest generation, complete or in progress; 0 before the first one.
+    /// The file that replaces the original as soon as it is encoded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replacement: Option<Original>,
+    /// The files that were replaced, the latest last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_files: Vec<FormerFileRecord>,
+    /// The cuts of the original.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cuts: Option<CutsRecord>,
+    /// If it is set, this record only receives the replacement for that video, and ends with the upload.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<VideoId>,
+    /// The current generation, complete or in progress; 0 before the first one.
     pub generation: Generation,
+    /// A number that new generations must exceed, because a video can return to an earlier one. It is set from the first cut
+    /// or replacement on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_generation: Option<Generation>,
     /// The generation that plays.
     #[serde(default)]
     pub published: Option<Published>,
@@ -179,9 +195,17 @@ pub struct Original {
     pub len_bytes: u64,
     /// The file name that the client sent. It is used for downloads, never as a path.
     pub file_name: String,
+    /// For a replacement, the id of its upload. The keys of its parts have this id instead of the video's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upload: Option<VideoId>,
 }
 
 impl Original {
+    /// The id in the keys of its parts, if it belongs to this video.
+    pub fn id(&self, video: VideoId) -> VideoId {
+        self.upload.unwrap_or(video)
+    }
+
     /// The number of parts.
     pub fn parts(&self) -> u64 {
         self.len_bytes.div_ceil(PART_BYTES)
@@ -213,6 +237,9 @@ pub struct Published {
     /// Facts about the file that its owner should know.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notices: Vec<FileNotice>,
+    /// For a cut generation, the size of its download.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub download_bytes: Option<u64>,
     /// The time since which it plays, while later parts are still being encoded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub growing_since: Option<Timestamp>,
@@ -234,8 +261,13 @@ impl VideoRecord {
             reason: None,
             cause: None,
             created_at: Timestamp::now(),
-            original: Original { len_bytes: 0, file_name: file_name.chars().take(255).collect() },
+            original: Original { len_bytes: 0, file_name: file_name.chars().take(255).collect(), upload: None },
+            replacement: None,
+            former_files: Vec::new(),
+            cuts: None,
+            replaces: None,
             generation: Generation::new(0),
+            last_generation: None,
             published: None,
             captions: Vec::new(),
             transcription: None,

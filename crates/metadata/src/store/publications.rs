@@ -62,6 +62,8 @@ pub struct MediaState {
     pub links: Option<Arc<[LinkId]>>,
     /// The name of the poster that somebody chose.
     pub chosen_poster: Option<Arc<str>>,
+    /// True if generations other than the playing one may show removed parts or a replaced file.
+    pub hides_other_generations: bool,
 }
 
 impl MediaState {
@@ -86,6 +88,7 @@ impl MediaState {
             access_epoch: 0,
             links: None,
             chosen_poster: None,
+            hides_other_generations: false,
         }
     }
 
@@ -108,7 +111,8 @@ impl MediaState {
             home_epoch: home.map(|home| home.access.epoch),
             access_epoch: video.access.epoch,
             links: (!links.is_empty()).then_some(links),
-            chosen_poster: video.chosen_poster.as_deref().map(Arc::from),
+            chosen_poster: video.shown_poster().map(Arc::from),
+            hides_other_generations: video.was_edited(),
         }
     }
 }

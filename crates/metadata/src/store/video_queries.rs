@@ -278,4 +278,21 @@ impl Store {
         .during("listing videos by state")?;
         Ok(rows.iter().filter_map(decode_row).map(|(_, video)| video).collect())
     }
+
+    /// The videos that have former files. This reads all records of videos, so it suits only rare questions.
+    pub async fn replaced_videos(&self) -> Result<Vec<VideoId>, StoreError> {
+        self.videos_containing(r#""former_files":"#).await
+    }
+
+    /// Returns true if a video keeps the file of this upload as a replacement. This reads all records of videos, too.
+    pub async fn keeps_replacement(&self, upload: VideoId) -> Result<bool, StoreError> {
+        Ok(!self.videos_containing(&format!(r#""upload":"{upload}""#)).await?.is_empty())
+    }
+
+    /// Quotes in the texts of people are escaped, so a text with quotes only matches fields.
+    async fn videos_containing(&self, text: &str) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT key FROM records WHERE key > 'video/' AND key < 'video0' AND instr(value, ?)");
+        let rows = query.bind(text.to_owned()).fetch_all(&self.readers).await.during("looking for replaced files")?;
+        Ok(rows.into_iter().filter_map(|row| RecordKey::from_stored(row.get(0)).video_id()).collect())
+    }
 }

@@ -7,18 +7,19 @@ use quick_xml::escape::escape;
 use triton_accounts::Identity;
 use triton_api::{
     CollectionId, Problem,
-    rest::{
-        collection::route,
-        video::{self, Visibility},
-    },
+    rest::{collection::route, video::Visibility},
 };
 use triton_http::{ApiError, public_url::page_address};
-use triton_metadata::{records::VideoRecord, store::EntryListing};
+use triton_metadata::{
+    records::{VideoRecord, api_view},
+    store::EntryListing,
+};
 
 use crate::{
     access::{AuthorizedCollection, Watch, visible_video},
     app::App,
     collections::entries,
+    videos::download_file::DownloadFile,
 };
 
 /// The number of videos in a feed.
@@ -75,9 +76,9 @@ fn item(video: &VideoRecord, origin: &str) -> String {
     let published_at = video.available_from.unwrap_or(video.created_at).max(video.created_at);
     let date = rfc2822::to_string(&published_at.to_zoned(TimeZone::UTC)).unwrap_or_default();
     let poster = video.poster_path().map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
-    let file = (!video.downloads_off).then(|| {
-        let (path, bytes) = (video::route::DOWNLOAD.replace("{id}", &id.to_string()), video.original.len_bytes);
-        let media_type = mime_guess::from_path(&video.original.file_name).first_or_octet_stream();
+    let file = DownloadFile::for_viewers(video).filter(|_| !video.downloads_off).map(|file| {
+        let (path, bytes) = (api_view::download_path(video), file.len_bytes);
+        let media_type = mime_guess::from_path(&file.name).first_or_octet_stream();
         format!(r#"<enclosure url="{origin}{path}" length="{bytes}" type="{media_type}"/>"#)
     });
     let (poster, file) = (poster.unwrap_or_default(), file.unwrap_or_default());

@@ -32,7 +32,7 @@ use crate::{
 
 /// Download a collection.
 ///
-/// The ZIP file has the originals that you may download, numbered in the collection's order. It has no limit for its size.
+/// The ZIP file has the originals or the cut videos that you may download, numbered in the collection's order. It has no limit for its size.
 #[utoipa::path(
     get, path = collection::route::DOWNLOAD, tag = "collections", operation_id = "downloadCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
@@ -71,7 +71,7 @@ pub(super) async fn of_collection(
 #[utoipa::path(
     get, path = route::DOWNLOAD, tag = "videos", operation_id = "downloadVideos", params(SelectionQuery),
     responses(
-        (status = 200, description = "A ZIP file with the originals.", content_type = "application/zip", body = Binary),
+        (status = 200, description = "A ZIP file with the originals, or the cut videos.", content_type = "application/zip", body = Binary),
         (status = 403, description = "The owner has turned off downloads of one of the videos.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "One of the videos does not exist.", body = Problem, content_type = "application/problem+json"),
     )

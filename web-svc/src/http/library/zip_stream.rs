@@ -20,7 +20,7 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-use crate::{access::Downloader, app::App, videos::original};
+use crate::{access::Downloader, app::App, videos::download_file::DownloadFile};
 
 /// The maximum length of a name without its number and extension, in bytes. File systems allow 255.
 const NAME_BYTES_MAX: usize = 200;
@@ -77,10 +77,11 @@ impl Archive {
                 writer.write_all(&piece)?;
             } else if let Some(id) = self.waiting.next() {
                 let video = self.downloader.permitted(&self.app, id).await.ok().flatten();
-                let video =
-                    video.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
-                writer.start_file(self.names.of(&video), options(&video))?;
-                self.file = original::read(self.app.ring.clone(), id, 0..video.original.len_bytes).boxed();
+                let found = video.and_then(|video| Some((DownloadFile::for_viewers(&video)?, video)));
+                let (file, video) =
+                    found.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
+                writer.start_file(self.names.of(&video, &file), options(&video, &file))?;
+                self.file = file.read(self.app.ring.clone(), 0..file.len_bytes);
             } else if let Some(writer) = self.writer.take() {
                 writer.finish()?;
             }
@@ -104,13 +105,13 @@ impl Write for Output {
 }
 
 /// Videos are compressed already.
-fn options(video: &VideoRecord) -> SimpleFileOptions {
+fn options(video: &VideoRecord, file: &DownloadFile) -> SimpleFileOptions {
     let time = TimeZone::UTC.to_datetime(video.recorded_at.unwrap_or(video.created_at));
     let [month, day, hour, minute, second] =
         [time.month(), time.day(), time.hour(), time.minute(), time.second()].map(i8::unsigned_abs);
     let time =
         DateTime::from_date_and_time(time.year().unsigned_abs(), month, day, hour, minute, second).unwrap_or_default();
-    let is_large = video.original.len_bytes >= u64::from(u32::MAX);
+    let is_large = file.len_bytes >= u64::from(u32::MAX);
     SimpleFileOptions::default()
         .compression_method(CompressionMethod::Stored)
         .last_modified_time(time)
@@ -125,10 +126,10 @@ struct Names {
 }
 
 impl Names {
-    fn of(&mut self, video: &VideoRecord) -> String {
+    fn of(&mut self, video: &VideoRecord, file: &DownloadFile) -> String {
         let is_extension =
             |text: &&str| (1..=5).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
-        let extension = video.original.file_name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
+        let extension = file.name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
         let extension = extension.map(|extension| format!(".{extension}")).unwrap_or_default();
         let number = self.digits.map(|digits| format!("{:0digits$} ", self.taken.len() + 1)).unwrap_or_default();
         let stem = format!("{number}{}", plain_name(&video.title));
@@ -168,7 +169,7 @@ mod tests {
         ] {
             let video =
                 VideoRecord { title: title.to_owned(), ..VideoRecord::uploading(VideoId::generate(), None, file) };
-            assert_eq!(names.of(&video), name);
+            assert_eq!(names.of(&video, &DownloadFile::original(&video)), name);
         }
     }
 }

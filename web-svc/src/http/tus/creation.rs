@@ -60,7 +60,7 @@ const WORK_WAIT_MAX: Duration = Duration::from_secs(20);
         ("Upload-Length" = Option<u64>, Header, description = "The length of the whole file in bytes. Omit it if the upload joins partial uploads."),
         ("Upload-Defer-Length" = Option<u32>, Header, minimum = 1, maximum = 1, description = "Send `1` instead of `Upload-Length` if you do not know the length yet."),
         ("Upload-Metadata" = Option<String>, Header,
-         description = "Pairs of a name and a base64 value, separated by commas. The names are `filename`, `title`, `description`, `visibility`, `collection`, `tags`, `recorded_at` and `available_from`. With a hand-in link, only the first three count, and `from` names the sender."),
+         description = "Pairs of a name and a base64 value, separated by commas. The names are `filename`, `title`, `description`, `visibility`, `collection`, `tags`, `recorded_at` and `available_from`. `replaces` names a video whose file the upload replaces. `recording` needs no value: if the length is deferred and no request arrives for five minutes, the stored bytes become the video. With a hand-in link, only the first three count, and `from` names the sender."),
         ("Hand-In-Token" = Option<String>, Header, description = "The last part of the address of a hand-in link. Send it with every request of the upload."),
         ("Upload-Concat" = Option<String>, Header,
          pattern = "^(partial|final;( ?[^ ]*/api/v1/uploads/[A-Za-z0-9_-]{21}[AQgw])+)$", description = "`partial`, or `final;` followed by the URLs of partial uploads, separated by spaces."),

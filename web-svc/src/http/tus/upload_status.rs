@@ -71,7 +71,11 @@ pub(super) async fn show_upload(
     if record.state == UploadState::Finished {
         let video = app.store.video(id).await?;
         // Otherwise, clients that remember their uploads would not send the file again.
-        if video.is_none_or(|video| video.value.deleted_at.is_some()) {
+        let is_kept = match video {
+            Some(video) => video.value.deleted_at.is_none(),
+            None => app.store.keeps_replacement(id).await?,
+        };
+        if !is_kept {
             return Err(TusError::Gone.into());
         }
     }

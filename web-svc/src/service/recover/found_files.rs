@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use triton_api::{
     BlobHash, Generation, NodeUrl, VideoId,
@@ -11,13 +12,16 @@ use triton_api::{
         storage::InventoryEntry,
     },
 };
-use triton_metadata::records::{CaptionRecord, PART_BYTES, VideoRecord};
+use triton_metadata::records::{CaptionRecord, PART_BYTES, SourceNote, VideoRecord};
 use triton_ring::{
     Ring, RingError,
     bucket::{Bucket, Folder},
 };
 
 use super::RecoverError;
+
+/// The largest note about the source of a generation that is read.
+const NOTE_BYTES_MAX: u64 = 1 << 20;
 
 /// The content of the storage.
 #[derive(Debug)]
@@ -49,6 +53,8 @@ pub(super) struct FoundFiles {
     pub(super) deleted_files: BTreeSet<String>,
     /// The generations with blobs or tombstones. The value is true for those with tombstones.
     pub(super) generations: BTreeMap<Generation, bool>,
+    /// The sources of the generations of an edited video.
+    notes: BTreeMap<Generation, SourceNote>,
 }
 
 impl Inventory {
@@ -100,7 +106,15 @@ impl Inventory {
             }
             let entry =
                 InventoryEntry { key: object.key.clone(), hash, len_bytes: object.len_bytes, deleted, age_ms: 0 };
-            videos.entry(id).or_default().add(generation, name, &entry);
+            let files = videos.entry(id).or_default();
+            files.add(generation, name, &entry);
+            if name == SourceNote::FILE && !deleted {
+                match ring.read_all(&object.key, NOTE_BYTES_MAX).await {
+                    Ok(note) => files.add_note(generation, &note),
+                    Err(error @ RingError::Unavailable { .. }) => return Err(error.into()),
+                    Err(_) => {}
+                }
+            }
         }
         if videos.is_empty() && bucket.is_empty().await? {
             return Err(RecoverError::Unused);
@@ -118,7 +132,12 @@ async fn read_node(node: &NodeClient, videos: &mut HashMap<VideoId, FoundFiles>)
             let page = node.inventory(partition, cursor.as_deref()).await?;
             for entry in &page.items {
                 if let Some((id, generation, name)) = VideoRecord::split_blob_key(&entry.key) {
-                    videos.entry(id).or_default().add(generation, name, entry);
+                    let files = videos.entry(id).or_default();
+                    files.add(generation, name, entry);
+                    if name == SourceNote::FILE && !entry.deleted && entry.len_bytes <= NOTE_BYTES_MAX {
+                        let note: Vec<Bytes> = node.get(&entry.key, None).await?.into_stream().try_collect().await?;
+                        files.add_note(generation, &note.concat());
+                    }
                 }
             }
             // A cursor that does not grow would cause an endless loop.
@@ -145,6 +164,16 @@ impl FoundFiles {
             self.captions.extend(caption.map(|file| (file.to_owned(), entry.hash)));
             self.posters.extend(poster.map(str::to_owned));
         }
+    }
+
+    fn add_note(&mut self, generation: Generation, json: &[u8]) {
+        self.notes.extend(serde_json::from_slice(json).ok().map(|note| (generation, note)));
+    }
+
+    /// The source of the newest generation that has a note, and is not being deleted.
+    pub(super) fn newest_note(&self) -> Option<(Generation, &SourceNote)> {
+        let mut notes = self.notes.iter().map(|(generation, note)| (*generation, note));
+        notes.rfind(|(generation, _)| self.generations.get(generation) != Some(&true))
     }
 
     /// The length of the original, up to the first missing part.

@@ -1,6 +1,6 @@
 //! Makes the records agree with the files in the storage.
 
-use std::collections::HashMap;
+use std::collections::HashSet;
 
 use jiff::Timestamp;
 use serde::de::IgnoredAny;
@@ -26,6 +26,7 @@ use uuid::Uuid;
 use super::{
     RecoverError,
     found_files::{FoundFiles, Inventory, Place},
+    later_edits::{self, Found},
     report::{Origin, Report},
 };
 use crate::videos::{backlog, deletion};
@@ -54,13 +55,23 @@ impl Records<'_> {
             self.delete_all("upload/").await?;
             self.forget_videos_without_files(&inventory.videos).await?;
         }
-        for (id, files) in inventory.videos {
+        // The parts of a replacement have a later id than their video, which therefore claims them first.
+        let mut all: Vec<_> = inventory.videos.iter().collect();
+        all.sort_by_key(|(id, _)| id.as_bytes());
+        let (found, mut claimed) = (&inventory.videos, HashSet::new());
+        for (&id, files) in all {
             match self.store.video(id).await?.map(|video| video.value) {
-                Some(video) if is_outdated => self.correct(video, &files, &mut report).await?,
-                None if !files.is_deleted && !self.is_accounted_for(id).await? => {
-                    self.adopt(unknown_video(id), &files, &mut report).await?;
+                Some(_) if claimed.contains(&id) && is_outdated => {
+                    self.delete_all(RecordKey::video(id).as_str()).await?
+                }
+                Some(video) if is_outdated => self.correct(video, files, found, &mut report).await?,
+                None if !claimed.contains(&id) && !self.is_accounted_for(id).await? => {
+                    self.adopt(unknown_video(id), files, found, &mut report).await?;
                 }
                 _ => {}
+            }
+            if let Some(video) = self.store.video(id).await? {
+                claimed.extend(video.value.kept_originals().filter_map(|original| original.upload));
             }
         }
         self.journal.commit(Change::new().delete(RecordKey::lost_originals(), Expect::Anything)).await?;
@@ -103,10 +114,10 @@ impl Records<'_> {
 
     /// Removes videos that were deleted after the copy, and uploads of which nothing has arrived. Tombstones expire, so
     /// an older deletion leaves no trace.
-    async fn forget_videos_without_files(&self, found: &HashMap<VideoId, FoundFiles>) -> Result<(), RecoverError> {
+    async fn forget_videos_without_files(&self, found: &Found) -> Result<(), RecoverError> {
         for (key, _) in self.store.list::<IgnoredAny>("video/", u32::MAX).await? {
-            let is_gone = |id: &VideoId| found.get(id).is_none_or(FoundFiles::is_gone);
-            if let Some(id) = key.video_id().filter(is_gone) {
+            let Some(id) = key.video_id() else { continue };
+            if self.store.video(id).await?.is_some_and(|video| later_edits::is_gone(&video.value, found)) {
                 self.forget_generations(id).await?;
                 self.journal.commit(Change::new().delete(key, Expect::Anything)).await?;
             }
@@ -124,18 +135,20 @@ impl Records<'_> {
         &self,
         mut video: VideoRecord,
         files: &FoundFiles,
+        found: &Found,
         report: &mut Report,
     ) -> Result<(), RecoverError> {
         if video.state == VideoState::Uploading {
-            return self.adopt(video, files, report).await;
+            return self.adopt(video, files, found, report).await;
         }
         let before = video.clone();
         deletion::restart_time_in_trash(&mut video);
         report.in_trash += u64::from(video.deleted_at.is_some());
         let is_deleted = |generation| files.generations.get(&generation) == Some(&true);
-        let is_settled = matches!(video.state, VideoState::Ready | VideoState::Failed)
-            && files.generations.keys().all(|generation| *generation <= video.generation)
-            && !video.published.as_ref().is_some_and(|published| is_deleted(published.generation));
+        let is_settled = !later_edits::catch_up(&mut video, found)
+            && matches!(video.state, VideoState::Ready | VideoState::Failed)
+            && files.generations.keys().all(|generation| *generation < video.next_generation())
+            && !video.kept_publications().any(|published| is_deleted(published.generation));
         if !is_settled {
             self.encode_again(&mut video, files).await?;
         }
@@ -152,12 +165,21 @@ impl Records<'_> {
     }
 
     /// Makes a private video of an original.
-    async fn adopt(&self, mut video: VideoRecord, files: &FoundFiles, report: &mut Report) -> Result<(), RecoverError> {
-        report.incomplete.extend(files.has_gap().then_some(video.id));
-        if files.original_bytes() == 0 {
+    async fn adopt(
+        &self,
+        mut video: VideoRecord,
+        files: &FoundFiles,
+        found: &Found,
+        report: &mut Report,
+    ) -> Result<(), RecoverError> {
+        report.incomplete.extend((files.has_gap() && !files.is_deleted).then_some(video.id));
+        (video.original.len_bytes, video.visibility, video.replaces) =
+            (files.original_bytes(), Visibility::Private, None);
+        later_edits::catch_up(&mut video, found);
+        video.former_files.retain(|former| former.original.len_bytes > 0);
+        if video.original.len_bytes == 0 || later_edits::is_gone(&video, found) {
             return Ok(());
         }
-        (video.original.len_bytes, video.visibility) = (files.original_bytes(), Visibility::Private);
         self.encode_again(&mut video, files).await?;
         take_uploaded_files(&mut video, files);
         self.journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, &video)?).await?;
@@ -168,13 +190,13 @@ impl Records<'_> {
     /// The new generation comes after all that have blobs. The search for orphans removes those.
     async fn encode_again(&self, video: &mut VideoRecord, files: &FoundFiles) -> Result<(), RecoverError> {
         video.generation = files.generations.keys().copied().fold(video.generation, Generation::max);
-        video.published = None;
+        video.retain_publications(|_| false);
         backlog::add(video);
         self.forget_generations(video.id).await
     }
 
     async fn forget_generations(&self, id: VideoId) -> Result<(), RecoverError> {
-        for kind in ["job", "plan", "track"] {
+        for kind in ["job", "plan", "track", "renditions"] {
             self.delete_all(&format!("{kind}/{id}/")).await?;
         }
         Ok(())
@@ -210,8 +232,19 @@ fn take_uploaded_files(video: &mut VideoRecord, files: &FoundFiles) {
     let exists = |name: &String| !files.deleted_files.contains(name);
     // A job may have stored automatic captions just after a person's, and died before it could discard them.
     let rank = |file: &String| (!CaptionRecord::is_automatic_file(file), file.clone());
-    video.captions.retain(|caption| exists(&caption.file));
-    for (file, blake3) in files.captions.iter().filter(|(file, _)| exists(file)) {
+    video.retain_uploaded_files(|file| !files.deleted_files.contains(file), |name| !files.deleted_files.contains(name));
+    // Complete captions and the files of former originals are not for viewers.
+    let known: HashSet<String> =
+        video.kept_captions().map(|caption| &caption.file).chain(video.kept_posters()).cloned().collect();
+    // Automatic captions from before the current file was uploaded belong to an earlier one.
+    let is_outdated = |file: &String| {
+        let name = file.rsplit_once('-').map_or("", |(_, name)| name);
+        let upload = video.original.upload.map(|id| Uuid::from_bytes(*id.as_bytes()).simple().to_string());
+        CaptionRecord::is_automatic_file(file) && upload.is_some_and(|upload| name < upload.as_str())
+    };
+    let is_new = |name: &String| exists(name) && !known.contains(name);
+    let new_captions: Vec<_> = files.captions.iter().filter(|(file, _)| is_new(file) && !is_outdated(file)).collect();
+    for (file, blake3) in new_captions {
         let Some(language) = file.rsplit_once('-').and_then(|(tag, _)| tag.parse::<Language>().ok()) else { continue };
         let (file, blake3) = (file.clone(), *blake3);
         match video.captions.iter_mut().find(|caption| caption.language == language) {
@@ -223,5 +256,5 @@ fn take_uploaded_files(video: &mut VideoRecord, files: &FoundFiles) {
             }
         }
     }
-    video.chosen_poster = files.posters.iter().chain(&video.chosen_poster).filter(|name| exists(name)).max().cloned();
+    video.chosen_poster = files.posters.iter().filter(|name| is_new(name)).chain(&video.chosen_poster).max().cloned();
 }

@@ -4,6 +4,7 @@
 
 mod choose_catalog;
 mod found_files;
+mod later_edits;
 mod mend_records;
 mod report;
 

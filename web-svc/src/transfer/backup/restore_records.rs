@@ -18,13 +18,13 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{CaptionRecord, Published, RestoreRecord, VideoRecord},
+    records::{CaptionRecord, Original, RestoreRecord, VideoRecord},
 };
 
 use crate::{
     app::App,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
-    videos::{backlog, deletion},
+    videos::{backlog, deletion, edits},
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
@@ -113,17 +113,27 @@ impl RestoredFiles {
 
     fn adapt_video(&self, mut video: VideoRecord) -> Option<VideoRecord> {
         let (id, has) = (video.id, |key: Option<BlobKey>| key.is_some_and(|key| self.uploaded.contains(&key)));
-        if !has(Some(VideoRecord::original_part(id, 0))) {
+        let has_original = |original: &Original| has(Some(VideoRecord::original_part(original.id(id), 0)));
+        if !has_original(&video.original) {
             return None;
         }
         deletion::restart_time_in_trash(&mut video);
-        video.captions.retain(|caption| has(CaptionRecord::blob(id, Generation::new(0), &caption.file)));
-        video.chosen_poster.take_if(|name| !has(VideoRecord::chosen_poster_blob(id, name)));
-        let is_missing =
-            |published: &mut Published| !self.generations.contains(&format!("{id}/{}", published.generation));
-        let was_playing = video.published.take_if(is_missing).is_some();
-        if was_playing || matches!(video.state, VideoState::Queued | VideoState::Processing) {
-            backlog::add(&mut video);
+        video.replacement.take_if(|replacement| !has_original(replacement));
+        video.former_files.retain(|former| has_original(&former.original));
+        video.retain_uploaded_files(
+            |file| has(CaptionRecord::blob(id, Generation::new(0), file)),
+            |name| has(VideoRecord::chosen_poster_blob(id, name)),
+        );
+        let had = (video.published.is_some(), video.uncut().is_some());
+        video.retain_publications(|generation| self.generations.contains(&format!("{id}/{generation}")));
+        let has_lost = had != (video.published.is_some(), video.uncut().is_some());
+        if has_lost || matches!(video.state, VideoState::Queued | VideoState::Processing) {
+            video.withhold_uncut();
+            if video.was_edited() {
+                edits::continue_work(&mut video);
+            } else {
+                backlog::add(&mut video);
+            }
         }
         Some(video)
     }

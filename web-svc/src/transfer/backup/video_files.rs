@@ -13,11 +13,9 @@ use triton_api::{
 use triton_media::INIT_FILE;
 use triton_metadata::{
     journal::RecordKey,
-    records::{CaptionRecord, PART_BYTES, Published, TrackSummary, VideoRecord},
+    records::{CaptionRecord, Original, PART_BYTES, Published, TrackSummary, VideoRecord},
     store::{Snapshot, StoreError},
 };
-
-use crate::jobs::stills_job::{CUES, SPRITE};
 
 /// The maximum length of the extension that an original keeps.
 const EXTENSION_BYTES_MAX: usize = 8;
@@ -32,8 +30,9 @@ pub(in crate::transfer) async fn of(
         return Ok(BTreeMap::new());
     }
     let mut files = uploaded(video);
-    let is_wanted = |published: &&Published| query.renditions && published.growing_since.is_none();
-    if let Some(published) = video.published.as_ref().filter(is_wanted) {
+    // A former file is encoded again if somebody brings it back.
+    let generations = video.published.iter().chain(video.cuts.iter().flat_map(|cuts| &cuts.uncut));
+    for published in generations.filter(|published| query.renditions && published.growing_since.is_none()) {
         let tracks = snapshot.tracks(video.id, published.generation).await?;
         files.extend(tracks.iter().filter_map(|track| rendition(video, published.generation, track)));
         files.extend(stills_and_captions(video, published));
@@ -42,26 +41,35 @@ pub(in crate::transfer) async fn of(
     Ok(files.into_iter().map(|file| (key(&file), file)).collect())
 }
 
-/// The original, the uploaded and automatic captions, and the chosen poster.
+/// The originals, the uploaded and automatic captions, and the chosen posters.
 fn uploaded(video: &VideoRecord) -> Vec<BackupFile> {
-    let (id, len_bytes) = (video.id, video.original.len_bytes);
-    let last = video.original.parts().saturating_sub(1);
-    let original = BackupFile {
-        len_bytes_min: len_bytes,
-        blob_bytes_max: len_bytes.min(PART_BYTES),
-        further: Some(NumberedBlobs { prefix: format!("v/{id}/0/original-"), digits: 6, suffix: String::new(), last }),
-        ..single(video, &original_name(&video.original.file_name), VideoRecord::original_part(id, 0))
-    };
+    let id = video.id;
     // Growing captions are replaced every few seconds, so a backup might never reach them. A restore writes them again.
     let is_growing = video.transcription.as_ref().is_some_and(|one| one.state == TranscriptionState::Running);
-    let captions = video.captions.iter().filter(|caption| !(is_growing && caption.is_automatic()));
+    let captions = video
+        .kept_captions()
+        .filter(|caption| !(is_growing && caption.is_automatic() && video.captions.contains(caption)));
     let captions = captions.filter_map(|CaptionRecord { file, .. }| {
         Some(single(video, &format!("captions/{file}"), CaptionRecord::blob(id, Generation::new(0), file)?))
     });
-    let poster = video.chosen_poster.iter().filter_map(|name| {
+    let poster = video.kept_posters().filter_map(|name| {
         Some(single(video, &format!("posters/{name}.jpg"), VideoRecord::chosen_poster_blob(id, name)?))
     });
-    std::iter::once(original).chain(captions).chain(poster).collect()
+    video.kept_originals().map(|file| original(video, file)).chain(captions).chain(poster).collect()
+}
+
+fn original(video: &VideoRecord, file: &Original) -> BackupFile {
+    let (id, last) = (file.id(video.id), file.parts().saturating_sub(1));
+    let mut name = original_name(&file.file_name);
+    if let Some(upload) = file.upload {
+        name = name.replacen("original", &format!("original-{upload}"), 1);
+    }
+    BackupFile {
+        len_bytes_min: file.len_bytes,
+        blob_bytes_max: file.len_bytes.min(PART_BYTES),
+        further: Some(NumberedBlobs { prefix: format!("v/{id}/0/original-"), digits: 6, suffix: String::new(), last }),
+        ..single(video, &name, VideoRecord::original_part(id, 0))
+    }
 }
 
 /// Only the extension is kept, because some file systems change or refuse other characters.
@@ -92,9 +100,7 @@ fn rendition(video: &VideoRecord, generation: Generation, track: &TrackSummary) 
 
 fn stills_and_captions(video: &VideoRecord, published: &Published) -> Vec<BackupFile> {
     let (id, generation) = (video.id, published.generation);
-    let stills = [("poster.jpg", published.poster), (SPRITE, published.storyboard), (CUES, published.storyboard)];
-    let stills = stills.into_iter().filter(|(_, exists)| *exists);
-    let stills = stills.map(|(name, _)| (name.to_owned(), VideoRecord::still_file(id, generation, name)));
+    let stills = published.other_files().map(|name| (name.to_owned(), VideoRecord::still_file(id, generation, name)));
     let captions = published.captions.iter().filter_map(|CaptionRecord { file, .. }| {
         Some((format!("captions/{file}"), CaptionRecord::blob(id, generation, file)?))
     });

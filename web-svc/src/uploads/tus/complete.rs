@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// The time for which the record of a finished upload is kept, so that clients can still ask for its offset.
-const FINISHED_RECORD_TTL: SignedDuration = SignedDuration::from_hours(1);
+pub(crate) const FINISHED_RECORD_TTL: SignedDuration = SignedDuration::from_hours(1);
 
 /// Examines an upload that has all its bytes and queues its video. Does nothing for other uploads. The work
 /// continues if the caller is dropped. If another request to this process is doing the same, waits for its result.
@@ -110,7 +110,7 @@ async fn mark_finished(app: &App, id: VideoId, video: &VideoRecord) -> Result<()
 /// Deletes plans and jobs of earlier generations. A crash interrupted them before the video was
 /// queued, so they never ran.
 async fn delete_earlier_attempts(app: &App, video: &VideoRecord) -> Result<(), JournalError> {
-    if video.published.is_some() {
+    if video.published.is_some() || video.was_edited() {
         return Ok(());
     }
     for generation in 1..video.generation.get() {

@@ -61,6 +61,10 @@ impl Metadata {
             // Some clients send `name` instead of `filename`. If both are present, `filename` wins.
             "name" if self.file_name.is_empty() => self.file_name = value()?,
             "from" => self.sender = value().unwrap_or_default(),
+            "replaces" => {
+                let invalid = |_| TusError::Header("Upload-Metadata: `replaces` must be the id of a video.".to_owned());
+                self.details.replaces = Some(value()?.trim().parse().map_err(invalid)?);
+            }
             name if details::NAMES.contains(&name) => self.details.set(name, &value()?)?,
             _ => {}
         }
