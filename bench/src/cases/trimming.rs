@@ -15,7 +15,7 @@ use crate::{
     spread::Spread,
 };
 
-const PICTURE: &str = "testsrc2=size=1280x720:rate=30:duration=20";
+const PICTURE: &str = "testsrc2=size=854x480:rate=30:duration=20";
 const REPEATS: u64 = 30;
 const DURATION_MS: u64 = 20_000 * REPEATS;
 

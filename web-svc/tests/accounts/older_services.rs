@@ -65,6 +65,11 @@ async fn features_wait_until_every_process_knows_them() {
     let later = json!({"available_from": "2199-01-01T00:00:00Z"});
     let refused = owner.send(Method::PATCH, &path, later.clone(), 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("before their time"), "{refused}");
+    let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
+    let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
+    assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");
+    let replacement = owner.request(Method::PUT, &format!("{path}/file"));
+    assert_eq!(replacement.multipart(Form::new().file("file", &clip).await.unwrap()).send().await.unwrap().status(), 409);
     // It would also publish uploads that name no audience.
     let set_default = async |visibility: &str, status| {
         admin.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": visibility}), status).await

@@ -33,7 +33,7 @@ async fn every_rendition_has_the_kept_frames_and_the_sound_stays_in_step() {
     video.assert_shows(&frames).await;
 
     let after = video.renditions().await;
-    assert_eq!(after.len(), 3, "two video renditions and the audio");
+    assert_eq!(after.len(), 4, "three video renditions and the audio");
     let audio = &after.iter().find(|(name, _)| name == "audio-0").unwrap().1;
     assert_clicks(&video.save(&caller, audio).await, &frames);
     for manifest in ["dash", "hls"] {
@@ -88,7 +88,7 @@ async fn passthrough_and_av1_are_cut_and_a_tone_does_not_click() {
     let tone = ["-f", "lavfi", "-i", "sine=f=100:r=48000:d=12,volume=4"].map(str::to_owned).to_vec();
     make(
         &clip,
-        &[numbered("25", 300, "640:360"), tone].concat(),
+        &[numbered("25", 300, "854:480"), tone].concat(),
         "-c:v libx264 -preset veryfast -g 50 -sc_threshold 0 -c:a aac",
     );
     let video = EditedVideo::upload(&caller, dir, &clip).await;
