@@ -10,9 +10,11 @@ from hashlib import sha256
 from pathlib import Path
 
 import collection_cases
+import edit_cases
 import people_cases
 import requests
 import schemathesis
+import statistics_cases
 from cases import FACTS, Api, is_valid, with_whole_numbers
 from hypothesis import strategies
 from schemathesis.core.failures import AcceptedNegativeData
@@ -51,8 +53,8 @@ for picture in ("image/jpeg", "image/png", "image/webp"):
 def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
-        known = collection_cases.existing(operation, case.operation.path, VIDEO)
-        known = known or people_cases.existing(operation) or existing(operation)
+        known = collection_cases.existing(operation, case.operation.path, VIDEO) or statistics_cases.existing(operation)
+        known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
         complete(operation, case, kwargs)
@@ -120,6 +122,8 @@ def complete(operation: str, case, kwargs: dict):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     people_cases.complete(operation, case, kwargs)
+    statistics_cases.complete(operation, case)
+    edit_cases.complete(operation, case, kwargs)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)
     if "if-match" in case.headers:

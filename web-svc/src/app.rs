@@ -18,6 +18,7 @@ use triton_ring::{Ring, hot_cache::HotCache};
 use crate::{
     jobs::GrowingVideos,
     speech::Speech,
+    statistics::Reports,
     uploads::Uploads,
     videos::{
         backlog::Beginning,
@@ -55,6 +56,8 @@ pub struct App {
     pub sources: Sources,
     /// The uploads that this process is receiving.
     pub uploads: Uploads,
+    /// Adds up the reports of players until they are committed.
+    pub(crate) reports: Reports,
     /// The live processes of the cluster, and their leader.
     pub membership: Membership,
     /// A unique id of this process. It is never reused.

@@ -13,6 +13,7 @@ use crate::{
     jobs::reaper::Reaper,
     machines::HealthRecorder,
     packing::Packer,
+    statistics::Sweeper,
     videos::{backlog::Backlog, janitor::Janitor},
 };
 
@@ -61,6 +62,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         cluster.lead(app.ring.clone(), ended.clone()),
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),

@@ -12,6 +12,7 @@ mod packing;
 pub mod service;
 mod site;
 pub mod speech;
+mod statistics;
 mod transfer;
 pub mod uploads;
 pub mod videos;

@@ -16,7 +16,12 @@ use triton_api::{
 use super::{
     audience_flags::names,
     captions_command::{self, CaptionsCommand},
+    collection::statistics_commands,
     download_command::{self, DownloadCommand},
+    editing::{
+        cut_command::{self, CutCommand},
+        file_commands::{self, FilesCommand, ReplaceCommand},
+    },
     poster_command::{self, PosterCommand},
     transcribe_command::{self, TranscribeCommand},
     upload_command::{self, UploadCommand},
@@ -66,8 +71,20 @@ pub(crate) enum VideoCommand {
     Upload(UploadCommand),
     /// Change the audience, collection, tags, owner, title or dates of one video or of many
     Edit(Box<EditCommand>),
+    /// Remove parts of a video, or undo that. The original never changes
+    Cut(CutCommand),
+    /// Upload another file for a video, which keeps its address
+    Replace(ReplaceCommand),
+    /// List the current and the former files of a video, and bring one back
+    Files(FilesCommand),
     /// Download the original files
     Download(DownloadCommand),
+    /// Show the views, the time watched, and where people leave or watch again
+    Statistics {
+        /// The video
+        #[arg(value_parser = quantities::id::<VideoId>)]
+        id: VideoId,
+    },
     /// Process a failed video again
     Retry {
         /// The video
@@ -193,7 +210,11 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
         }
         VideoCommand::Upload(command) => upload_command::run(session, command).await,
         VideoCommand::Edit(command) => video_edit_command::run(session, *command).await,
+        VideoCommand::Cut(command) => cut_command::run(session, command).await,
+        VideoCommand::Replace(command) => file_commands::replace(session, command).await,
+        VideoCommand::Files(command) => file_commands::files(session, command).await,
         VideoCommand::Download(command) => download_command::run(session, command).await,
+        VideoCommand::Statistics { id } => statistics_commands::of_video(session, id).await,
         VideoCommand::Retry { id } => {
             let video = session.client.retry(id).await?;
             session.output.show(&video, |video| render(session, video))
@@ -333,8 +354,10 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("State", state(video)),
         ("Reason", video.reason.clone().unwrap_or_default()),
         ("Length", video.duration_ms.map(clock).unwrap_or_default()),
+        ("Kept parts", video.cuts.as_ref().map(cut_command::describe).unwrap_or_default()),
         ("Resolution", size.unwrap_or_default()),
         ("Original", bytes(video.original_bytes)),
+        ("New file", video.files.as_ref().and_then(|files| files.replacement.clone()).unwrap_or_default()),
         ("Qualities", renditions.join(", ")),
         ("Transcript", video.transcription.as_ref().map(transcribe_command::describe).unwrap_or_default()),
         ("Visibility", enum_name(&video.visibility)),

@@ -43,6 +43,11 @@ pub(crate) fn optional<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deseriali
     Option::<JsonObject<T>>::deserialize(deserializer).map(|object| object.map(|JsonObject(value)| value))
 }
 
+/// For lists, with `#[serde(deserialize_with)]`.
+pub(crate) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<T>, D::Error> {
+    Ok(Vec::<JsonObject<T>>::deserialize(deserializer)?.into_iter().map(|JsonObject(value)| value).collect())
+}
+
 #[cfg(test)]
 mod tests {
     use crate::rest::video::VideoPatch;

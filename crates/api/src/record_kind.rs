@@ -41,6 +41,10 @@ pub enum RecordKind {
     Position,
     /// The older watch positions of a person, packed.
     History,
+    /// The counters of a video.
+    Statistics,
+    /// The parts of a collection's videos that a person has played.
+    Attendance,
     /// An invitation.
     Invitation,
     /// An API token.
@@ -59,7 +63,7 @@ pub enum RecordKind {
     Site,
     /// Facts about this installation and its nodes.
     Cluster,
-    /// A process that transcodes.
+    /// Facts about one process.
     Worker,
     /// A file of a backup. Only backups contain such records.
     BackupFile,
@@ -123,6 +127,8 @@ impl RecordKind {
         Group = "group",
         Position = "position",
         History = "history",
+        Statistics = "statistics",
+        Attendance = "attendance",
         Invitation = "invitation",
         Token = "token",
         Session = "session",
@@ -140,11 +146,10 @@ impl RecordKind {
     pub fn exported(self) -> Exported {
         use RecordKind::*;
         match self {
-            Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Site | Unknown => {
-                Exported::Always
-            }
+            Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
+            | Site | Unknown => Exported::Always,
             User | UserName | Identity | Group | Saved => Exported::WithPeople,
-            Position | History => Exported::WithPositions,
+            Position | History | Attendance => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
             | BackupFile => Exported::Never,
         }
@@ -155,7 +160,8 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
-            | Group | Position | History | Invitation | Token | Activity | Site | BackupFile | Unknown => true,
+            | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site
+            | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
         }
@@ -167,8 +173,8 @@ impl RecordKind {
         match self {
             User | UserName | Identity | Invitation | Token | Session => true,
             Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
-            | Position | History | Signature | WrongPasswords | Activity | Access | Site | Cluster | Worker
-            | BackupFile | Unknown => false,
+            | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
+            | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -177,10 +183,10 @@ impl RecordKind {
     pub fn expires(self) -> bool {
         use RecordKind::*;
         match self {
-            Session | Token | Invitation | Signature | WrongPasswords | Activity => true,
+            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker => true,
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
-            | UserName | Identity | Group | Position | History | Access | Site | Cluster | Worker | BackupFile
-            | Unknown => false,
+            | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
+            | BackupFile | Unknown => false,
         }
     }
 
@@ -190,8 +196,8 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
-            | Position | History | Invitation | Token | Session | Signature | WrongPasswords | Activity | Access
-            | Site | Cluster | Worker | BackupFile | Unknown => 0,
+            | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
+            | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

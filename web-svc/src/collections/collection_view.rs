@@ -63,6 +63,7 @@ impl Visit<'_> {
             can_own: may(Action::Own),
             pinned: pinned.contains(&collection.id),
             is_saved: collection.saver().is_some(),
+            takes_attendance: collection.attendance_since.is_some(),
             video_count: videos.len(),
             duration_ms: videos.iter().filter_map(|video| video.duration_ms).sum(),
             unreleased_count: videos.iter().filter(|video| video.is_unreleased).count(),
@@ -97,8 +98,10 @@ impl Visit<'_> {
         let mut videos = Vec::with_capacity(listed.len());
         for ListedVideo { id, .. } in listed {
             let Some(mut video) = self.video(*id).await? else { continue };
-            if let Some(person) = self.caller.viewer_id() {
-                video.position_ms = watch_positions::find(self.app, person, *id).await?;
+            if let Some(person) = self.caller.viewer_id()
+                && let Some(record) = self.app.store.video(*id).await?
+            {
+                video.position_ms = watch_positions::find(self.app, person, &record.value).await?;
             }
             videos.push(video);
         }

@@ -9,8 +9,12 @@ pub(crate) mod guest_links;
 pub(crate) mod hand_ins;
 pub(crate) mod people;
 
+use jiff::Timestamp;
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
-use triton_api::{CollectionId, rest::collection::CollectionPatch};
+use triton_api::{
+    CollectionId,
+    rest::{collection::CollectionPatch, feature::Feature},
+};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -21,6 +25,7 @@ use triton_metadata::{
 use crate::{
     access::{no_collection, require_on_collection},
     app::App,
+    statistics::attendance,
     uploads::UploadError,
 };
 
@@ -59,6 +64,9 @@ pub(crate) async fn edit(
     if patch.editors.is_some() || patch.owner.is_some() {
         app.accounts.end_unentitled_links_in(id).await?;
     }
+    if patch.takes_attendance == Some(false) {
+        attendance::forget(app, id).await?;
+    }
     Ok(collection)
 }
 
@@ -76,7 +84,8 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
     })
     .await?;
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
-    app.accounts.end_unentitled_links_in(id).await
+    app.accounts.end_unentitled_links_in(id).await?;
+    attendance::forget(app, id).await
 }
 
 /// The changed collection, and the changes that administrators can look up.
@@ -100,6 +109,14 @@ async fn patched(
     if let Some(name) = &patch.owner {
         require_on_collection(caller, Action::Own, before)?;
         after.access.owner = Some(people::creator(app, name).await?);
+    }
+    match patch.takes_attendance {
+        Some(true) if before.attendance_since.is_none() => {
+            app.membership.require(Feature::Attendance)?;
+            after.attendance_since = Some(Timestamp::now());
+        }
+        Some(false) => after.attendance_since = None,
+        Some(true) | None => {}
     }
     let mut changes = Vec::new();
     if after.visibility != before.visibility || audience != former_audience {

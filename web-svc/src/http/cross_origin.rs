@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use http::{HeaderMap, HeaderValue, Method, StatusCode, header};
-use triton_api::rest::video::route;
+use triton_api::rest::{statistics, video::route};
 
 /// The response headers that players on other sites may read. A growing video uses `Date` as its clock.
 const EXPOSED: HeaderValue =
@@ -25,7 +25,7 @@ pub(super) async fn share_media(request: Request, next: Next) -> Response {
         return next.run(request).await;
     }
     if request.method() == Method::OPTIONS {
-        return preflight_response(request.headers());
+        return preflight_response(request.uri().path(), request.headers());
     }
     let mut response = next.run(request).await;
     allow(response.headers_mut());
@@ -40,11 +40,12 @@ pub(super) fn allow(headers: &mut HeaderMap) {
 
 /// The answer to a preflight request. Players may add headers of their own, such as CMCD, because the service ignores
 /// them.
-fn preflight_response(request: &HeaderMap) -> Response {
+fn preflight_response(path: &str, request: &HeaderMap) -> Response {
+    let methods = if statistics::route::is_played(path) { "POST, OPTIONS" } else { "GET, HEAD, OPTIONS" };
     let requested = request.get(header::ACCESS_CONTROL_REQUEST_HEADERS).cloned();
     let headers = [
-        (header::ALLOW, HeaderValue::from_static("GET, HEAD, OPTIONS")),
-        (header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, HEAD, OPTIONS")),
+        (header::ALLOW, HeaderValue::from_static(methods)),
+        (header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static(methods)),
         (header::ACCESS_CONTROL_ALLOW_HEADERS, requested.unwrap_or(ALLOWED)),
         (header::ACCESS_CONTROL_MAX_AGE, PREFLIGHT_CACHE_SECONDS),
         (header::VARY, HeaderValue::from_static("access-control-request-headers")),

@@ -3,6 +3,8 @@
 mod attachment;
 mod captions;
 mod cross_origin;
+mod download_route;
+mod edits;
 mod etag;
 mod immutable_content;
 mod job_list;
@@ -12,8 +14,10 @@ mod media;
 mod oembed;
 mod page;
 mod posters;
+mod relay;
 mod share_links;
 mod site_routes;
+mod statistics;
 mod tus;
 mod video_events;
 mod video_list;
@@ -46,7 +50,8 @@ pub fn service(app: App, cluster: &Cluster, readiness: health_routes::Readiness,
     let (player, accounts) = (Arc::new(app.clone()), app.accounts.clone());
     let (media, media_document) = media_routes().with_state(Arc::clone(&player)).split_for_parts();
     let account_routes = triton_accounts::routes().with_state(accounts.clone());
-    let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).split_for_parts();
+    let reports = statistics::player_routes().with_state(Arc::clone(&player));
+    let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).merge(reports).split_for_parts();
     let (admin, admin_document) = admin_routes()
         .with_state(app.clone())
         .merge(cluster.routes())
@@ -79,6 +84,7 @@ pub fn openapi() -> OpenApi {
         open_routes().into_openapi(),
         [
             triton_accounts::routes().into_openapi(),
+            statistics::player_routes().into_openapi(),
             media_routes().into_openapi(),
             admin_routes().into_openapi(),
             triton_cluster::document(),
@@ -130,7 +136,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(history_routes::put, history_routes::delete))
         .routes(routes!(history_routes::unfinished))
         .routes(routes!(history_routes::history))
-        .routes(routes!(media::download))
+        .routes(routes!(download_route::download))
         .routes(routes!(captions::list))
         .routes(routes!(captions::put))
         .routes(routes!(captions::post))
@@ -138,8 +144,10 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(transcription_routes::start, transcription_routes::cancel))
         .routes(routes!(site_routes::show, site_routes::edit))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
+        .merge(edits::routes())
         .merge(tus::routes())
         .merge(library::routes())
+        .merge(statistics::routes())
 }
 
 /// The routes for players, which ignore cookies. Their state is a single pointer, because axum clones it for each of a

@@ -62,9 +62,9 @@ pub(super) async fn events(
     Ok(([("x-accel-buffering", "no")], events))
 }
 
-/// Returns true if a record belongs to a video. Watch positions belong to people, and change all the time.
+/// Returns true if a record belongs to a video. Watch positions and statistics change all the time, and no event shows them.
 fn concerns(key: &RecordKey, video: &str) -> bool {
-    key.kind() != RecordKind::Position && key.as_str().contains(video)
+    !matches!(key.kind(), RecordKind::Position | RecordKind::Statistics) && key.as_str().contains(video)
 }
 
 struct Follower {

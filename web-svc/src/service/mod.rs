@@ -47,6 +47,7 @@ use crate::{
     jobs::{GrowingVideos, Worker},
     leader_tasks,
     speech::{ModelChoice, Preparer, Speech},
+    statistics::{self, Reports},
     uploads::{UploadCleaner, Uploads},
     videos::{
         backlog::Beginning, caption_indexer::CaptionIndexer, job_summary::JobSummaries, original_server::Sources,
@@ -104,6 +105,10 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
     let sources_stop = CancellationToken::new();
     tasks.spawn(sources.serve(source_listener, sources_stop.clone()));
+    if config.role.is_none() {
+        // The last requests bring reports, too.
+        tasks.spawn(statistics::commit_until(app.clone(), sources_stop.clone()));
+    }
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, address, secret, readiness, &app, &cluster).await;
     let captions = app.captions.clone();
@@ -152,6 +157,7 @@ async fn build_app(
         speech: Speech::default(),
         sources,
         uploads: Uploads::new(config.upload_expiry_hours),
+        reports: Reports::default(),
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
         work_dir: Arc::new(dirs::fresh_work_dir(&config.data_dir)?),

@@ -39,6 +39,7 @@ pub(super) fn details(session: &Session, collection: &Collection) -> String {
         ("Owner", collection.owner.clone().unwrap_or_default()),
         ("Editors", names(collection.editors.as_ref())),
         ("Order", enum_name(&collection.order)),
+        ("Attendance", if collection.takes_attendance { "recorded".to_owned() } else { String::new() }),
         ("Videos", collection.video_count.to_string()),
         ("Not released", unreleased.map(|count| count.to_string()).unwrap_or_default()),
         ("Page", session.link(&format!("/c/{}", collection.id))),

@@ -2,6 +2,7 @@
 
 mod collection_links;
 mod collection_text;
+pub(super) mod statistics_commands;
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Serialize;
@@ -60,7 +61,14 @@ pub(crate) enum CollectionCommand {
         /// The user name of the new owner. The videos keep their owners
         #[arg(long, value_name = "NAME")]
         owner: Option<String>,
+        /// With `on`, it records who watches its videos, and tells them. `off` deletes these records
+        #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
+        attendance: Option<String>,
     },
+    /// Show the views and the time watched of its videos
+    Statistics(Chosen),
+    /// List who has watched its videos
+    Attendance(Chosen),
     /// Delete a collection and end its links. Its videos stay, with only their own audience
     Delete(Chosen),
     /// Add shortcuts, which grant nothing. To move videos in, use `video edit --collection`
@@ -175,13 +183,16 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             let new = NewCollection { title, description, visibility, shared_with, editors, order };
             show(client.create_collection(&new).await?)
         }
-        CollectionCommand::Edit { collection, title, details, owner } => {
-            let patch = CollectionPatch { title, owner, ..details.into() };
+        CollectionCommand::Edit { collection, title, details, owner, attendance } => {
+            let takes_attendance = attendance.map(|state| state == "on");
+            let patch = CollectionPatch { title, owner, takes_attendance, ..details.into() };
             if patch == CollectionPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl collection edit --help` lists them.".to_owned()));
             }
             show(client.edit_collection(collection.id, &patch).await?)
         }
+        CollectionCommand::Statistics(Chosen { id }) => statistics_commands::of_collection(session, id).await,
+        CollectionCommand::Attendance(Chosen { id }) => statistics_commands::attendance(session, id).await,
         CollectionCommand::Delete(Chosen { id }) => {
             client.delete_collection(id).await?;
             session.output.note(&format!("Deleted {id}. Its videos stay, with only their own audience."));

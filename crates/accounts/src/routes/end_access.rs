@@ -28,6 +28,15 @@ pub(super) async fn end_sessions(accounts: &Accounts, id: UserId) -> Result<(), 
     delete_all(accounts, &RecordKey::sessions_prefix(id)).await
 }
 
+/// Deletes what collections have recorded about a person's watching.
+pub(super) async fn delete_attendance(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
+    for keys in accounts.store().attendance_of(id).await?.chunks(RECORDS_PER_CHANGE as usize) {
+        let change = keys.iter().fold(Change::new(), |change, key| change.delete(key.clone(), Expect::Anything));
+        accounts.journal().commit(change).await?;
+    }
+    Ok(())
+}
+
 /// Deletes all records whose keys begin with `prefix`.
 pub(super) async fn delete_all(accounts: &Accounts, prefix: &str) -> Result<(), ApiError> {
     loop {

@@ -1,7 +1,7 @@
 //! The routes of accounts, with their API documentation (tag `accounts`).
 
 mod activity_routes;
-mod bulk;
+pub(crate) mod bulk;
 mod end_access;
 mod group_routes;
 mod identity_routes;

@@ -15,7 +15,7 @@ use triton_metadata::{
 };
 
 use super::{
-    end_access::{delete_all, end_sessions, with_end_of_sessions},
+    end_access::{delete_all, delete_attendance, end_sessions, with_end_of_sessions},
     invitation_routes,
     names::{checked_groups, checked_visible_name, former_name_key, is_reserved, name_key},
 };
@@ -286,6 +286,7 @@ pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
     accounts.end_links_of(id).await?;
     // Without the person, sessions and tokens are already invalid.
     end_sessions(accounts, id).await?;
+    delete_attendance(accounts, id).await?;
     delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
     delete_all(accounts, &RecordKey::tokens_prefix(id)).await
 }

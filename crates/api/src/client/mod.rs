@@ -3,10 +3,12 @@
 mod account_client;
 mod backup_client;
 mod cluster_client;
+mod editing_client;
 mod event_stream;
 mod library_client;
 mod node_secrets;
 mod receivers;
+mod statistics_client;
 mod storage_client;
 mod upload_client;
 mod web_client;

@@ -53,7 +53,8 @@ pub struct ExportQuery {
     /// Also export people, with the hashes of their passwords. Sessions and API tokens are never exported.
     #[serde(default)]
     pub people: bool,
-    /// Also export the positions at which people stopped watching. Versions before 0.2.0 cannot read such a file.
+    /// Also export the positions at which people stopped watching, and the attendance of collections. Versions before
+    /// 0.2.0 cannot read such a file.
     #[serde(default)]
     pub positions: bool,
 }

@@ -90,6 +90,10 @@ pub struct Collection {
     pub pinned: bool,
     /// True for the caller's saved videos. This collection has only shortcuts, and cannot be changed or shared.
     pub is_saved: bool,
+    /// True if the collection records who has watched its videos.
+    #[serde(default)]
+    #[schema(required)]
+    pub takes_attendance: bool,
     /// The number of videos, including shortcuts.
     pub video_count: usize,
     /// The length of all videos, in milliseconds.
@@ -181,12 +185,15 @@ pub struct CollectionPatch {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Name>)]
     pub owner: Option<String>,
+    /// True records who watches its videos from now on. False deletes these records, which cannot be undone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub takes_attendance: Option<bool>,
 }
 
 impl From<NewCollection> for CollectionPatch {
     fn from(new: NewCollection) -> Self {
         let NewCollection { title, description, visibility, shared_with, editors, order } = new;
-        Self { title: Some(title), description, visibility, shared_with, editors, order, owner: None }
+        Self { title: Some(title), description, visibility, shared_with, editors, order, ..Self::default() }
     }
 }
 

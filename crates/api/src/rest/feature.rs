@@ -17,11 +17,15 @@ pub enum Feature {
     Transcription,
     /// The packed form of finished generations and of watch positions.
     PackedRecords,
+    /// Cuts and replaced files.
+    EditedVideos,
+    /// Collections that record who has watched.
+    Attendance,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 9] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -29,6 +33,8 @@ impl Feature {
         Self::SharedInvitations,
         Self::Transcription,
         Self::PackedRecords,
+        Self::EditedVideos,
+        Self::Attendance,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -41,6 +47,8 @@ impl Feature {
             Self::SharedInvitations => "shared-invitations",
             Self::Transcription => "transcription",
             Self::PackedRecords => "packed-records",
+            Self::EditedVideos => "edited-videos",
+            Self::Attendance => "attendance",
         }
     }
 
@@ -54,6 +62,8 @@ impl Feature {
             Self::SharedInvitations => "end an invitation for a class after its first use",
             Self::Transcription => "let automatic captions wait for ever",
             Self::PackedRecords => "fail to play finished videos",
+            Self::EditedVideos => "show removed parts, and delete replaced files",
+            Self::Attendance => "miss viewers, and keep the records of deleted people",
         }
     }
 
@@ -67,6 +77,8 @@ impl Feature {
             Self::SharedInvitations => "Inviting several people with one link",
             Self::Transcription => "Creating automatic captions",
             Self::PackedRecords => "Packing the metadata",
+            Self::EditedVideos => "Cutting videos and replacing their files",
+            Self::Attendance => "Recording who has watched",
         }
     }
 }

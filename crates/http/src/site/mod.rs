@@ -23,7 +23,7 @@ use axum::{
     response::Response,
 };
 use http::{HeaderMap, Method, Uri, header::ORIGIN};
-use triton_api::{ProblemType, secret::ClusterSecret};
+use triton_api::{ProblemType, rest::statistics, secret::ClusterSecret};
 
 pub use self::cross_site::is_from_other_site;
 use self::host::Host;
@@ -124,6 +124,10 @@ impl SiteGuard {
     /// Refuses a request that may change something if a page of another site caused it.
     fn check_origin(&self, method: &Method, uri: &Uri, headers: &HeaderMap) -> Result<(), ApiError> {
         let public_url = self.0.public_url.as_ref();
+        // Players on other sites report, too. Their JSON needs a preflight request, whose answer allows no cookies.
+        if statistics::route::is_played(uri.path()) {
+            return Ok(());
+        }
         if !cross_site::is_cross_site(method, uri, headers, public_url, self.0.is_strict) {
             return Ok(());
         }

@@ -244,6 +244,32 @@ impl RecordKey {
         Self(format!("history/{user}"))
     }
 
+    /// The counters of a video.
+    pub fn statistics(id: VideoId) -> Self {
+        Self(format!("statistics/{id}"))
+    }
+
+    /// The number of the last batch of statistics that a process has committed.
+    pub fn statistics_batch(process: &str) -> Self {
+        Self(format!("worker/{process}/statistics"))
+    }
+
+    /// The parts of a collection's videos that a person has played.
+    pub fn attendance(collection: CollectionId, user: UserId) -> Self {
+        Self(format!("{}{user}", Self::attendance_prefix(collection)))
+    }
+
+    /// The common prefix of the keys of all attendance records of a collection.
+    pub fn attendance_prefix(collection: CollectionId) -> String {
+        format!("attendance/{collection}/")
+    }
+
+    /// The collection and the person, if this is an attendance record.
+    pub fn attendee(&self) -> Option<(CollectionId, UserId)> {
+        let (collection, user) = self.0.strip_prefix("attendance/")?.split_once('/')?;
+        Some((collection.parse().ok()?, user.parse().ok()?))
+    }
+
     /// A change that administrators can look up.
     pub fn activity(id: &str) -> Self {
         Self(format!("activity/{id}"))

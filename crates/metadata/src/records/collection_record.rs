@@ -30,6 +30,9 @@ pub struct CollectionRecord {
     /// The guest links.
     pub links: Vec<LinkRecord>,
     pub hand_in_links: Vec<LinkRecord>,
+    /// The time since which it records who has watched.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attendance_since: Option<Timestamp>,
     pub created_at: Timestamp,
     /// Fields of newer versions.
     #[serde(skip)]
@@ -52,6 +55,7 @@ impl CollectionRecord {
             editors: People::default(),
             links: Vec::new(),
             hand_in_links: Vec::new(),
+            attendance_since: None,
             created_at: Timestamp::now(),
             rest: UnknownFields::new(),
         }

@@ -58,7 +58,7 @@ pub(super) fn read(cell: &str) -> String {
 }
 
 /// A cell that stays text in a spreadsheet.
-pub(super) fn write(text: &str) -> Cow<'_, str> {
+pub fn write(text: &str) -> Cow<'_, str> {
     if is_not_text(text) { format!("'{text}").into() } else { text.into() }
 }
 

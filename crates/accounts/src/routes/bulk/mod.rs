@@ -1,6 +1,6 @@
 //! The API for many people at once.
 
-mod cell_text;
+pub(crate) mod cell_text;
 mod columns;
 pub(super) mod group_references;
 mod import_plan;

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use jiff::Timestamp;
 use sqlx::{QueryBuilder, Row as _};
-use triton_api::{CollectionId, Language, LinkId, VideoId, rest::collection::CollectionOrder};
+use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, rest::collection::CollectionOrder};
 
 use super::{
     ids, json_list,
@@ -145,6 +145,15 @@ impl Store {
     pub async fn videos_with_links_in(&self, id: CollectionId) -> Result<Vec<VideoId>, StoreError> {
         let query = sqlx::query("SELECT id FROM videos WHERE has_links AND collection = ?").bind(id.to_string());
         Ok(ids(&query.fetch_all(&self.readers).await.during("looking for share links")?))
+    }
+
+    /// The keys of a person's attendance records in all collections.
+    pub async fn attendance_of(&self, person: UserId) -> Result<Vec<RecordKey>, StoreError> {
+        let query = sqlx::query(
+            "SELECT key FROM records WHERE key >= 'attendance/' AND key < 'attendance0' AND substr(key, -22) = ?",
+        );
+        let rows = query.bind(person.to_string()).fetch_all(&self.readers).await.during("looking for attendance")?;
+        Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
     }
 
     /// The size of the files that have arrived or are arriving through a hand-in link, in bytes.

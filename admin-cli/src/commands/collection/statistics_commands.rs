@@ -1,0 +1,93 @@
+//! `tritonctl video statistics`, `collection statistics` and `collection attendance`.
+
+use triton_api::{
+    CollectionId, Page, VideoId,
+    rest::statistics::{AttendanceQuery, Attendee, CURVE_VIEWERS_MIN, Period, Statistics},
+};
+
+use crate::{
+    connection::Session,
+    failure::Failure,
+    quantities::clock,
+    table::{self, fields},
+};
+
+/// The number of lines for the curve. `--json` has all of its points.
+const CURVE_LINES: usize = 20;
+/// The length of the longest bar, in characters.
+const BAR_CHARS: u64 = 30;
+
+pub(crate) async fn of_video(session: &Session, id: VideoId) -> Result<(), Failure> {
+    session.output.show(&session.client.video_statistics(id).await?, render)
+}
+
+pub(super) async fn of_collection(session: &Session, id: CollectionId) -> Result<(), Failure> {
+    let statistics = session.client.collection_statistics(id).await?;
+    session.output.show(&statistics, |statistics| format!("{}\n\n{}", render(statistics), videos(statistics)))
+}
+
+pub(super) async fn attendance(session: &Session, id: CollectionId) -> Result<(), Failure> {
+    let page = async |cursor| session.client.attendance(id, &AttendanceQuery { cursor, limit: Some(100) }).await;
+    let first = page(None).await?;
+    if !session.client.collection(id).await?.takes_attendance {
+        let hint = format!("Nothing is recorded until you run `tritonctl collection edit {id} --attendance on`.");
+        session.output.note(&hint);
+    }
+    session.output.show_pages(first, true, async |cursor| page(Some(cursor)).await, attendees).await
+}
+
+fn render(statistics: &Statistics) -> String {
+    let totals = fields(&[("Views", statistics.views.to_string()), ("Time watched", clock(statistics.watched_ms))]);
+    format!("{totals}\n\n{}\n\n{}", days(&statistics.days), curve(statistics))
+}
+
+fn days(days: &[Period]) -> String {
+    let mut rows = table::with_headings(&["DATE", ">VIEWS", ">WATCHED"]);
+    for Period { date, last_date, views, watched_ms } in days {
+        let format = match (date.month() == last_date.month(), date == last_date) {
+            (_, true) => "%F",
+            (true, false) => "%Y-%m",
+            (false, false) => "%Y",
+        };
+        table::add(&mut rows, [date.strftime(format).to_string(), views.to_string(), clock(*watched_ms)]);
+    }
+    table::render(&rows, "Nobody has watched yet.")
+}
+
+fn curve(Statistics { retention, chapters, .. }: &Statistics) -> String {
+    let mut rows = table::with_headings(&[">TIME", ">PLAYED", "", "~CHAPTER"]);
+    let plays_max = retention.iter().map(|point| point.plays).max().unwrap_or(0).max(1);
+    let mut named = None;
+    for point in retention.iter().step_by(retention.len().div_ceil(CURVE_LINES).max(1)) {
+        let bar = "#".repeat(usize::try_from(point.plays.saturating_mul(BAR_CHARS) / plays_max).unwrap_or(0));
+        let chapter = chapters.iter().rfind(|chapter| chapter.start_ms <= point.time_ms);
+        let title = chapter.filter(|_| chapter != named).map(|chapter| chapter.title.clone());
+        named = chapter;
+        table::add(
+            &mut rows,
+            [clock(point.time_ms), format!("{:.0}%", point.share * 100.0), bar, title.unwrap_or_default()],
+        );
+    }
+    table::render(&rows, &format!("The curve appears after {CURVE_VIEWERS_MIN} people have watched a video."))
+}
+
+fn videos(statistics: &Statistics) -> String {
+    let mut rows = table::with_headings(&["ID", "~TITLE", ">VIEWS", ">WATCHED"]);
+    for video in &statistics.videos {
+        let cells = [video.id.to_string(), video.title.clone(), video.views.to_string(), clock(video.watched_ms)];
+        table::add(&mut rows, cells);
+    }
+    table::render(&rows, "No videos.")
+}
+
+fn attendees(page: &Page<Attendee>) -> String {
+    let mut rows = table::with_headings(&["USER", "~NAME", ">BEGUN", ">FINISHED", "LAST DAY"]);
+    for Attendee { name, display_name, last_date, finished, videos } in &page.items {
+        let counts = [videos.len(), *finished].map(|count| count.to_string());
+        table::add(
+            &mut rows,
+            [name.clone(), display_name.clone()].into_iter().chain(counts).chain([last_date.to_string()]),
+        );
+    }
+    table::render(&rows, "Nobody has watched yet.")
+}

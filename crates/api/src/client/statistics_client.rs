@@ -1,0 +1,24 @@
+//! The calls for statistics and attendance.
+
+use super::{ClientError, WebClient, web_client::query_string};
+use crate::{
+    CollectionId, Page, VideoId,
+    rest::statistics::{AttendanceQuery, Attendee, Statistics, route},
+};
+
+impl WebClient {
+    /// The statistics of a video.
+    pub async fn video_statistics(&self, id: VideoId) -> Result<Statistics, ClientError> {
+        self.get(&route::OF_VIDEO.replace("{id}", &id.to_string())).await
+    }
+
+    /// The statistics of a collection.
+    pub async fn collection_statistics(&self, id: CollectionId) -> Result<Statistics, ClientError> {
+        self.get(&route::OF_COLLECTION.replace("{id}", &id.to_string())).await
+    }
+
+    /// One page of the people who have watched the videos of a collection.
+    pub async fn attendance(&self, id: CollectionId, query: &AttendanceQuery) -> Result<Page<Attendee>, ClientError> {
+        self.get(&format!("{}?{}", route::ATTENDANCE.replace("{id}", &id.to_string()), query_string(query))).await
+    }
+}

@@ -1,0 +1,104 @@
+//! Records and lists who has watched the videos of a collection.
+
+use axum::{
+    Extension,
+    extract::State,
+    response::{IntoResponse, Response},
+};
+use http::StatusCode;
+use triton_accounts::Unaudited;
+use triton_api::{
+    CollectionId, Page, Problem, VideoId,
+    rest::statistics::{AttendanceQuery, Attendee, CsvQuery, PlayReport, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
+
+use super::{csv_tables::Table, videos_of};
+use crate::{
+    access::{Authorized, AuthorizedCollection, Manage, Watch},
+    app::App,
+    http::video_list::page_limit,
+    statistics::attendance,
+};
+
+/// Report what you have played, for the attendance of the video's home.
+///
+/// Send this only if the video's `takes_attendance` is true, and after you have told the person. It does not count for the
+/// statistics, and `begins_view` is ignored.
+#[utoipa::path(
+    post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video.")),
+    request_body = PlayReport,
+    responses(
+        (status = 204, description = "The report is recorded. The list shows it after the next batch."),
+        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The video does not play yet, or its home does not take attendance.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The report has no range, too many, or an empty one.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn attend(
+    State(app): State<App>,
+    Authorized { video, home, caller, .. }: Authorized<Watch>,
+    report: Result<Json<PlayReport>, ApiError>,
+) -> Result<impl IntoResponse, ApiError> {
+    let refusal = || caller.refusal("Only people with an account can attend. An API token needs the scope `read`.");
+    let person = caller.user_id().and(caller.viewer_id()).ok_or_else(refusal)?;
+    attendance::record(&app, person, &video.value, home.as_ref(), &report?.0)?;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
+
+/// List the people who have watched the videos of a collection.
+///
+/// The list is sorted by name. It is empty unless the collection's `takes_attendance` is true.
+#[utoipa::path(
+    get, path = route::ATTENDANCE, tag = "collections", operation_id = "listAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), AttendanceQuery),
+    responses(
+        (status = 200, description = "A page of people.", body = Page<Attendee>),
+        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn list(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Query(query): Query<AttendanceQuery>,
+) -> Result<Json<Page<Attendee>>, ApiError> {
+    let limit = page_limit(query.limit)? as usize;
+    let videos = videos_of(&app, &caller, &collection).await?;
+    let mut attendees = attendance::attendees(&app, &collection, &videos).await?;
+    if let Some(cursor) = &query.cursor {
+        let invalid = || ApiError::bad_request("The cursor is invalid for this list. Start again without a cursor.");
+        let last = attendees.iter().position(|(id, _)| id.to_string() == *cursor).ok_or_else(invalid)?;
+        attendees.drain(..=last);
+    }
+    let next_cursor = attendees.get(limit - 1).filter(|_| attendees.len() > limit).map(|(id, _)| id.to_string());
+    let items = attendees.into_iter().take(limit).map(|(_, attendee)| attendee).collect();
+    Ok(Json(Page { items, next_cursor }))
+}
+
+/// Download the people who have watched the videos of a collection.
+///
+/// The table has a column for each of the first 500 videos, with the share that each person has played, in per cent.
+#[utoipa::path(
+    get, path = route::ATTENDANCE_CSV, tag = "collections", operation_id = "downloadAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), CsvQuery),
+    responses(
+        (status = 200, description = "The table.", content_type = "text/csv", body = String),
+        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn list_as_csv(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Query(CsvQuery { separator }): Query<CsvQuery>,
+) -> Result<Response, ApiError> {
+    let videos = videos_of(&app, &caller, &collection).await?;
+    let attendees = attendance::attendees(&app, &collection, &videos).await?;
+    let mut columns = Vec::new();
+    for id in videos.into_iter().take(attendance::VIDEOS_MAX) {
+        columns.extend(app.store.video(id).await?.map(|video| (id, video.value.title)));
+    }
+    let attendees = attendees.into_iter().map(|(_, attendee)| attendee);
+    Table::of_attendance(attendees, &columns).into_download(&collection.title, separator)
+}

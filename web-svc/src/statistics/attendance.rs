@@ -1,0 +1,147 @@
+//! Records who has watched the videos of a collection, if the collection has turned this on.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use jiff::{Timestamp, civil::Date};
+use serde::{Deserialize, Serialize};
+use triton_api::{
+    CollectionId, ProblemType, UnknownFields, UserId, VideoId,
+    rest::statistics::{AttendedVideo, Attendee, FINISHED_PERCENT, PlayReport},
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey},
+    records::{CollectionRecord, VideoRecord},
+    store::{StoreError, Stored},
+};
+
+use super::{Played, middle_ms, today};
+use crate::app::App;
+
+/// The number of videos in one record.
+pub(crate) const VIDEOS_MAX: usize = 500;
+/// The number of equal parts of a video. Their bits fit into a number that every reader of JSON keeps exact.
+const PARTS: usize = 50;
+/// The number of records that one change deletes.
+const RECORDS_PER_CHANGE: usize = 100;
+
+/// The parts of a collection's videos that one person has played.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct AttendanceRecord {
+    /// The version of this shape.
+    v: u32,
+    /// The collection's `attendance_since`. So a record that outlives a pause of the recording is never shown.
+    since: Timestamp,
+    last_date: Date,
+    /// One bit for each part whose middle was played. The parts divide the video as it was then, so a person who has finished
+    /// it stays finished after cuts and with a new file.
+    parts: BTreeMap<VideoId, u64>,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    rest: UnknownFields,
+}
+
+impl AttendanceRecord {
+    /// Returns true if the collection has recorded without a pause since this record was made.
+    pub(super) fn belongs_to(&self, collection: &CollectionRecord) -> bool {
+        collection.attendance_since == Some(self.since)
+    }
+
+    /// Adds later reports.
+    pub(super) fn add(&mut self, later: &Self) {
+        if later.since != self.since {
+            self.clone_from(later);
+        }
+        self.last_date = self.last_date.max(later.last_date);
+        for (video, parts) in &later.parts {
+            if self.parts.len() < VIDEOS_MAX || self.parts.contains_key(video) {
+                *self.parts.entry(*video).or_default() |= parts;
+            }
+        }
+    }
+
+    pub(super) fn videos(&self) -> Vec<VideoId> {
+        self.parts.keys().copied().collect()
+    }
+
+    pub(super) fn keep_videos(&mut self, kept: &HashSet<VideoId>) {
+        self.parts.retain(|video, _| kept.contains(video));
+    }
+
+    /// Returns true if the record is not larger than those that this version writes.
+    pub(crate) fn is_within_limits(&self) -> bool {
+        self.parts.len() <= VIDEOS_MAX
+    }
+
+    /// The begun videos that have a place in the collection, in this order.
+    fn attended(&self, places: &HashMap<VideoId, usize>) -> Vec<AttendedVideo> {
+        let percent = |parts: u64| u8::try_from((parts.count_ones() as usize * 100 / PARTS).min(100)).unwrap_or(100);
+        let present = self.parts.iter().filter(|(id, _)| places.contains_key(id));
+        let mut videos: Vec<_> = present.map(|(&id, &parts)| AttendedVideo { id, percent: percent(parts) }).collect();
+        videos.sort_by_key(|video| places.get(&video.id));
+        videos
+    }
+}
+
+/// Records a report of a person who may watch the video.
+pub(crate) fn record(
+    app: &App,
+    person: UserId,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+    report: &PlayReport,
+) -> Result<(), ApiError> {
+    let Some((collection, since)) = home.and_then(|home| Some((home.id, home.attendance_since?))) else {
+        return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
+    };
+    let played = Played::checked(video, report)?;
+    app.reports.pending.check_room()?;
+    let was_played = |part: &usize| {
+        let middle_ms = middle_ms(*part, PARTS, played.duration_ms);
+        played.ranges_ms.iter().any(|range| range.contains(&middle_ms))
+    };
+    let parts = [(video.id, (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum())].into();
+    let record = AttendanceRecord { v: 1, since, last_date: today(), parts, rest: UnknownFields::new() };
+    app.reports.pending.add_attendance(collection, person, record);
+    Ok(())
+}
+
+/// The people who have begun any of these videos of a collection, sorted by name.
+pub(crate) async fn attendees(
+    app: &App,
+    collection: &CollectionRecord,
+    videos: &[VideoId],
+) -> Result<Vec<(UserId, Attendee)>, StoreError> {
+    let places: HashMap<VideoId, usize> = videos.iter().copied().zip(0..).collect();
+    let mut attendees = Vec::new();
+    for (key, Stored { value: record, .. }) in records_of(app, collection.id).await? {
+        let videos = record.attended(&places);
+        let is_shown = record.belongs_to(collection) && !videos.is_empty();
+        let Some((_, person)) = key.attendee().filter(|_| is_shown) else { continue };
+        let Some(user) = app.accounts.user(person).await? else { continue };
+        let finished = videos.iter().filter(|video| video.percent >= FINISHED_PERCENT).count();
+        let (name, display_name, last_date) = (user.name, user.display_name, record.last_date);
+        attendees.push((person, Attendee { name, display_name, last_date, finished, videos }));
+    }
+    attendees.sort_by_cached_key(|(_, attendee)| attendee.display_name.to_lowercase());
+    Ok(attendees)
+}
+
+/// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.
+pub(crate) async fn forget(app: &App, id: CollectionId) -> Result<(), ApiError> {
+    let mut records = records_of(app, id).await?;
+    // Somebody may have turned the recording on again.
+    if let Some(collection) = app.store.collection(id).await? {
+        records.retain(|(_, record)| !record.value.belongs_to(&collection.value));
+    }
+    for some in records.chunks(RECORDS_PER_CHANGE) {
+        let change = some.iter().fold(Change::new(), |change, (key, _)| change.delete(key.clone(), Expect::Anything));
+        app.journal.commit(change).await?;
+    }
+    Ok(())
+}
+
+async fn records_of(app: &App, id: CollectionId) -> Result<Vec<(RecordKey, Stored<AttendanceRecord>)>, StoreError> {
+    // The limit on the number of people bounds this list.
+    app.store.list(&RecordKey::attendance_prefix(id), u32::MAX).await
+}

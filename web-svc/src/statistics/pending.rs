@@ -1,0 +1,65 @@
+//! The sums of the reports that wait for their commit.
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use triton_api::{CollectionId, ProblemType, UserId, VideoId};
+use triton_http::ApiError;
+
+use super::{Counters, attendance::AttendanceRecord};
+
+/// The number of records that may wait. The counters of a video take about 2 KiB.
+const RECORDS_MAX: usize = 20_000;
+const RETRY_AFTER_SECONDS: u32 = 30;
+
+/// An addition to one record.
+#[derive(Debug)]
+pub(super) enum Addition {
+    Counters(VideoId, Counters),
+    Attendance(CollectionId, UserId, AttendanceRecord),
+}
+
+/// Cloning is cheap.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Pending(Arc<Mutex<Sums>>);
+
+#[derive(Debug, Default)]
+struct Sums {
+    counters: BTreeMap<VideoId, Counters>,
+    attendance: BTreeMap<(CollectionId, UserId), AttendanceRecord>,
+}
+
+impl Pending {
+    /// Refuses reports while too many records wait.
+    pub(super) fn check_room(&self) -> Result<(), ApiError> {
+        let sums = self.lock();
+        if sums.counters.len() + sums.attendance.len() < RECORDS_MAX {
+            return Ok(());
+        }
+        let detail = "Too many statistics wait to be saved. Send the report again later.";
+        Err(ApiError::new(ProblemType::Unavailable, detail).with_retry_after_seconds(RETRY_AFTER_SECONDS))
+    }
+
+    pub(super) fn add_counters(&self, video: VideoId, counters: Counters) {
+        self.lock().counters.entry(video).or_default().add(counters);
+    }
+
+    pub(super) fn add_attendance(&self, collection: CollectionId, person: UserId, record: AttendanceRecord) {
+        self.lock().attendance.entry((collection, person)).and_modify(|sum| sum.add(&record)).or_insert(record);
+    }
+
+    /// Removes all sums. Each of them belongs to another record.
+    pub(super) fn take(&self) -> VecDeque<Addition> {
+        let Sums { counters, attendance } = std::mem::take(&mut *self.lock());
+        let counters = counters.into_iter().map(|(video, counters)| Addition::Counters(video, counters));
+        let attendance = attendance.into_iter().map(|((home, person), sum)| Addition::Attendance(home, person, sum));
+        counters.chain(attendance).collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Sums> {
+        // After a panic, at most one report is counted in part.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
