@@ -29,7 +29,7 @@ pub(super) async fn extract(
     };
     let (mut records, keep) = (Vec::new(), plan.kept_times());
     for (number, (track, text)) in plan.info.text_tracks().zip(extracted.texts).enumerate() {
-        if let Some(text) = text.and_then(|text| cut_captions(&text, Timeline(&keep))) {
+        if let Some(text) = text.and_then(|text| cut_captions(&text, Timeline(&keep), plan.info.duration_ms())) {
             records.push(put(app, leased, track, number, text).await?);
         }
     }

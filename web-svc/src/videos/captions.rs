@@ -59,7 +59,7 @@ impl NewCaption {
             value.captions.retain(|caption| caption.language != self.language);
             value.captions.push(record.clone());
             value.give_way_to_captions(&self.language);
-            let dropped = former.as_ref().map(|former| &former.file).filter(|file| **file != record.file);
+            let dropped = former.as_ref().map(|former| &former.file).filter(|file| !is_kept(&value, file));
             let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
             Ok(((former.is_none(), value), Some(with_trash(change, id, dropped)?)))
         })
@@ -127,7 +127,7 @@ pub(crate) async fn delete(
             value.transcription.take_if(|transcription| transcription.language.as_ref() == Some(language));
         }
         let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
-        Ok((value.generation, Some(with_trash(change, id, Some(&dropped.file))?)))
+        Ok((value.generation, Some(with_trash(change, id, Some(&dropped.file).filter(|file| !is_kept(&value, file)))?)))
     })
     .await?;
     delete_old_jobs(app, id, generation).await;
@@ -141,6 +141,11 @@ pub(crate) async fn discard(app: &App, id: VideoId, file: &str) {
     {
         tracing::warn!(%key, %error, "unused captions stay until the next search for orphans");
     }
+}
+
+/// A former file can still need the text that the video has dropped.
+fn is_kept(video: &VideoRecord, file: &str) -> bool {
+    video.kept_captions().any(|caption| caption.file == file)
 }
 
 fn etag(video: &VideoRecord, language: &Language) -> Option<String> {

@@ -69,7 +69,10 @@ async fn features_wait_until_every_process_knows_them() {
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");
     let replacement = owner.request(Method::PUT, &format!("{path}/file"));
-    assert_eq!(replacement.multipart(Form::new().file("file", &clip).await.unwrap()).send().await.unwrap().status(), 409);
+    assert_eq!(
+        replacement.multipart(Form::new().file("file", &clip).await.unwrap()).send().await.unwrap().status(),
+        409
+    );
     // It would also publish uploads that name no audience.
     let set_default = async |visibility: &str, status| {
         admin.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": visibility}), status).await

@@ -82,6 +82,40 @@ async fn new_file_keeps_the_address_and_the_former_one_returns_with_its_cuts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn former_file_returns_with_its_own_captions_and_chapters() {
+    const CAPTIONS: &str = "WEBVTT\n\n00:01.000 --> 00:02.000\nsecret\n\n00:05.000 --> 00:06.000\nHello\n";
+    let web = WebService::start(&["--orphan-interval-seconds", "1", "--orphan-age-seconds", "0"]).await;
+    let video = EditedVideo::of(&Caller::anonymous(&web.origin)).await;
+    let describe = async |text: &str| {
+        video
+            .send(Method::PATCH, "", json!({"description": format!("0:00 secret\n0:04 A\n0:08 B\n{text}")}), 200)
+            .await;
+        let captions = video.owner.request(Method::PUT, &video.path("/captions/en")).body(CAPTIONS);
+        captions.send().await.unwrap().error_for_status().unwrap();
+    };
+    let captions = async || video.text(&format!("/media/{}/captions/en.vtt", video.id)).await;
+    describe("first").await;
+    video.cut(&[4000..12_000]).await;
+    let cut = captions().await;
+    assert!(cut.contains("Hello") && !cut.contains("secret"), "{cut}");
+
+    replace(&video, &numbered_clip(&video.dir, "25", 50, "320:180"), 202).await;
+    video.owner.ready(&video.id).await;
+    assert_eq!(captions().await, cut);
+    describe("draft").await;
+    let blobs = web.node().info().await.unwrap().blobs;
+    assert_eq!(video.owner.status(Method::DELETE, &video.path("/captions/en")).await, 204);
+    // The trash is emptied in order, so it would also have taken the text of the former file by then.
+    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs < blobs).await;
+    describe("second").await;
+
+    let back = video.send(Method::POST, &format!("/former-files/{}/restore", video.id), Value::Null, 200).await;
+    assert_eq!((&back["description"], captions().await), (&json!("0:00 A\n0:04 B\nsecond"), cut));
+    video.send(Method::DELETE, "/cuts", Value::Null, 200).await;
+    assert!(captions().await.contains("secret"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cancelled_and_expired_files_are_deleted() {
     let mut web = WebService::start(&[]).await;
     let video = EditedVideo::of(&Caller::anonymous(&web.origin)).await;

@@ -14,7 +14,7 @@ use super::{
 const REMOVED_MS_MAX: u64 = 150;
 
 /// The captions for the cut video. Returns `None` if no cue remains.
-pub fn cut_captions(complete: &str, timeline: Timeline<'_>) -> Option<String> {
+pub fn cut_captions(complete: &str, timeline: Timeline<'_>, original_ms: u64) -> Option<String> {
     if !timeline.is_cut() {
         return Some(complete.to_owned());
     }
@@ -23,20 +23,20 @@ pub fn cut_captions(complete: &str, timeline: Timeline<'_>) -> Option<String> {
     let looks =
         head.split("\n\n").map(str::trim).filter(|block| block.starts_with("STYLE") || block.starts_with("REGION"));
     let head = std::iter::once("WEBVTT").chain(looks).collect::<Vec<_>>().join("\n\n") + "\n";
-    let kept = cues.iter().filter(|cue| remains(cue, timeline));
+    let kept = cues.iter().filter(|cue| remains(cue, timeline, original_ms));
     let cues = kept.map(|cue| moved(cue, timeline.to_cut(cue.start_ms)..timeline.to_cut(cue.end_ms))).collect();
     Captions { head, cues, tail: String::new() }.into_webvtt()
 }
 
 /// Moves captions that were written for the cut video to the time of the original. Adds the cues that the cuts have taken
 /// from the `earlier` complete captions.
-pub fn uncut_captions(cut: &str, earlier: Option<&str>, timeline: Timeline<'_>) -> Option<String> {
+pub fn uncut_captions(cut: &str, earlier: Option<&str>, timeline: Timeline<'_>, original_ms: u64) -> Option<String> {
     if !timeline.is_cut() {
         return Some(cut.to_owned());
     }
     let Captions { head, cues: written, tail } = parse(cut)?;
     let mut cues = earlier.and_then(parse).map(|earlier| earlier.cues).unwrap_or_default();
-    cues.retain(|cue| !remains(cue, timeline));
+    cues.retain(|cue| !remains(cue, timeline, original_ms));
     for cue in &written {
         // A cue across a cut is repeated on each side, because the next cuts would drop one that spans removed time.
         let mut ranges: Vec<_> = timeline.original_ranges(cue.start_ms..cue.end_ms).collect();
@@ -52,9 +52,10 @@ fn parse(webvtt: &str) -> Option<Captions> {
     formats::parse(webvtt, &mut Warnings::default()).ok()
 }
 
-fn remains(cue: &Cue, timeline: Timeline<'_>) -> bool {
+fn remains(cue: &Cue, timeline: Timeline<'_>, original_ms: u64) -> bool {
     let kept_ms = timeline.kept_ms(cue.start_ms..cue.end_ms);
-    let removed_ms = cue.end_ms.saturating_sub(cue.start_ms).saturating_sub(kept_ms);
+    // The last cue often outlasts the video.
+    let removed_ms = cue.end_ms.min(original_ms).saturating_sub(cue.start_ms).saturating_sub(kept_ms);
     removed_ms <= REMOVED_MS_MAX && kept_ms > removed_ms
 }
 
@@ -79,20 +80,27 @@ mod tests {
     #[test]
     fn only_cues_that_the_cuts_spare_remain() {
         assert_eq!(
-            cut_captions(COMPLETE, Timeline(&KEEP)).unwrap(),
+            cut_captions(COMPLETE, Timeline(&KEEP), 9000).unwrap(),
             "WEBVTT\n\nSTYLE\n::cue { color: red }\n\n00:00:00.000 --> 00:00:01.900 align:left\nHello all\n\n\
              00:00:03.900 --> 00:00:04.900\nBye\n"
         );
-        assert_eq!(cut_captions(COMPLETE, Timeline(&[TimeRange { start_ms: 8000, end_ms: 9000 }])), None);
+        assert_eq!(cut_captions(COMPLETE, Timeline(&[TimeRange { start_ms: 8000, end_ms: 9000 }]), 9000), None);
+    }
+
+    #[test]
+    fn time_after_the_end_of_the_video_is_not_removed() {
+        let late = "WEBVTT\n\n00:08.000 --> 00:10.000\nThanks\n";
+        assert!(cut_captions(late, Timeline(&KEEP), 9000).is_some());
+        assert!(cut_captions(late, Timeline(&KEEP), 10_000).is_none());
     }
 
     #[test]
     fn corrections_join_the_removed_cues() {
         let corrected = "WEBVTT\n\n00:00:02.000 --> 00:00:04.000\nacross\n";
-        let complete = uncut_captions(corrected, Some(COMPLETE), Timeline(&KEEP)).unwrap();
+        let complete = uncut_captions(corrected, Some(COMPLETE), Timeline(&KEEP), 9000).unwrap();
         let cues: Vec<_> = parse(&complete).unwrap().cues.into_iter().map(|cue| (cue.start_ms, cue.payload)).collect();
         let expected = [(3000, "half secret"), (3100, "across"), (5000, "secret"), (6000, "across")];
         assert_eq!(cues, expected.map(|(start_ms, text)| (start_ms, text.to_owned())));
-        assert_eq!(cut_captions(&complete, Timeline(&KEEP)).unwrap().matches("across").count(), 2);
+        assert_eq!(cut_captions(&complete, Timeline(&KEEP), 9000).unwrap().matches("across").count(), 2);
     }
 }

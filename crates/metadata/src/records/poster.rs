@@ -11,9 +11,9 @@ const FOLDER: &str = "posters";
 /// The ending of the names of uploaded pictures. The names of frames end with their time in the original.
 const PICTURE_ENDING: &str = "-picture";
 
-/// Returns true if a chosen poster is certainly no frame of the video. The names of earlier versions have no ending.
-pub(super) fn is_uploaded_picture(name: &str) -> bool {
-    name.ends_with(PICTURE_ENDING)
+/// The time of a poster that is a frame. The names of earlier versions have no ending, so they may be frames, too.
+pub(super) fn frame_ms(name: &str) -> Option<u64> {
+    name.split_once('-').and_then(|(_, ending)| ending.parse::<u32>().ok()).map(u64::from)
 }
 
 impl VideoRecord {
@@ -27,9 +27,8 @@ impl VideoRecord {
     /// The name of the chosen poster, unless it may show a part that the cuts have removed.
     pub fn shown_poster(&self) -> Option<&str> {
         let (name, timeline) = (self.chosen_poster.as_deref()?, self.timeline());
-        let frame_ms = name.split_once('-').and_then(|(_, ending)| ending.parse::<u32>().ok()).map(u64::from);
-        let is_kept = frame_ms.is_some_and(|frame_ms| timeline.kept_ms(frame_ms..frame_ms + 1) > 0);
-        (!timeline.is_cut() || is_uploaded_picture(name) || is_kept).then_some(name)
+        let is_kept = frame_ms(name).is_some_and(|frame_ms| timeline.kept_ms(frame_ms..frame_ms + 1) > 0);
+        (!timeline.is_cut() || name.ends_with(PICTURE_ENDING) || is_kept).then_some(name)
     }
 
     /// The key of a chosen poster.

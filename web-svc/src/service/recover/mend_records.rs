@@ -62,7 +62,7 @@ impl Records<'_> {
         for (&id, files) in all {
             match self.store.video(id).await?.map(|video| video.value) {
                 Some(_) if claimed.contains(&id) && is_outdated => {
-                    self.delete_all(RecordKey::video(id).as_str()).await?
+                    self.delete_all(RecordKey::video(id).as_str()).await?;
                 }
                 Some(video) if is_outdated => self.correct(video, files, found, &mut report).await?,
                 None if !claimed.contains(&id) && !self.is_accounted_for(id).await? => {
@@ -242,8 +242,15 @@ fn take_uploaded_files(video: &mut VideoRecord, files: &FoundFiles) {
         let upload = video.original.upload.map(|id| Uuid::from_bytes(*id.as_bytes()).simple().to_string());
         CaptionRecord::is_automatic_file(file) && upload.is_some_and(|upload| name < upload.as_str())
     };
+    // If the cut captions of a language were deleted, the newest remaining ones are complete.
+    let is_cut = video.timeline().is_cut();
+    let is_complete = |file: &String| {
+        let language = |file: &'_ str| file.rsplit_once('-').map(|(tag, _)| tag.to_owned());
+        is_cut && files.deleted_files.iter().any(|later| later > file && language(later) == language(file))
+    };
     let is_new = |name: &String| exists(name) && !known.contains(name);
-    let new_captions: Vec<_> = files.captions.iter().filter(|(file, _)| is_new(file) && !is_outdated(file)).collect();
+    let new_captions: Vec<_> =
+        files.captions.iter().filter(|(file, _)| is_new(file) && !is_outdated(file) && !is_complete(file)).collect();
     for (file, blake3) in new_captions {
         let Some(language) = file.rsplit_once('-').and_then(|(tag, _)| tag.parse::<Language>().ok()) else { continue };
         let (file, blake3) = (file.clone(), *blake3);

@@ -44,7 +44,7 @@ pub(crate) async fn read<'a>(
                 Some(earlier) => Some(text(&earlier.record).await?),
                 None => None,
             };
-            let joined = uncut_captions(&text(record).await?, earlier.as_deref(), video.timeline());
+            let joined = uncut_captions(&text(record).await?, earlier.as_deref(), video.timeline(), original_ms(video));
             return Ok(joined.map(|text| CompleteText { record, stored: None, text }));
         }
     };
@@ -79,7 +79,7 @@ pub(crate) async fn move_captions(app: &App, video: &mut VideoRecord, keep: &[Ti
             shown.push(whole);
             continue;
         }
-        let cut = match cut_captions(&text, Timeline(keep)) {
+        let cut = match cut_captions(&text, Timeline(keep), original_ms(video)) {
             Some(text) => Some(store(app, video.id, record, text).await?),
             None => None,
         };
@@ -94,6 +94,10 @@ pub(crate) async fn move_captions(app: &App, video: &mut VideoRecord, keep: &[Ti
     video.captions = shown;
     video.cuts.get_or_insert_default().captions = complete;
     Ok(())
+}
+
+fn original_ms(video: &VideoRecord) -> u64 {
+    video.uncut().map_or(u64::MAX, |uncut| uncut.duration_ms)
 }
 
 fn earlier(video: &VideoRecord) -> impl Iterator<Item = &CompleteCaption> {

@@ -34,6 +34,8 @@ pub(crate) async fn check(app: &App, caller: &Identity, id: VideoId) -> Result<S
     };
     let detail = if video.value.state == VideoState::Uploading {
         "The video is still being uploaded. Replace its file when it has arrived.".to_owned()
+    } else if is_busy(&video.value) {
+        "The video is still being processed. Replace its file when it is ready.".to_owned()
     } else if video.value.former_files.len() >= FORMER_FILES_MAX {
         format!("The video already has {FORMER_FILES_MAX} former files. Delete one of them first.")
     } else {
@@ -125,6 +127,13 @@ pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
         }
     }
     Ok(())
+}
+
+/// Returns true if a replacement would stop work that viewers depend on: a video that plays while it grows, or pending cuts.
+fn is_busy(video: &VideoRecord) -> bool {
+    let is_growing = video.published.as_ref().is_some_and(|published| published.growing_since.is_some());
+    let is_being_cut = video.replacement.is_none() && video.cuts.as_ref().is_some_and(|cuts| cuts.is_pending);
+    video.state != VideoState::Failed && (is_growing || is_being_cut)
 }
 
 /// Only administrators upload without an account.

@@ -65,6 +65,25 @@ pub(super) fn uncut_description(current: &str, earlier: Option<&str>, timeline: 
     lines.join("\n")
 }
 
+/// The lines of a description that list its chapters.
+pub(super) fn chapter_lines(description: &str) -> Vec<String> {
+    let lines: Vec<_> = description.lines().collect();
+    entries(description, None).iter().filter_map(|entry| Some((*lines.get(entry.line)?).to_owned())).collect()
+}
+
+/// Replaces the chapters of a description, and keeps its other text.
+pub(super) fn with_chapter_lines(description: &str, chapters: &[String]) -> String {
+    if chapter_lines(description) == chapters {
+        return description.to_owned();
+    }
+    let listed: Vec<usize> = entries(description, None).iter().map(|entry| entry.line).collect();
+    let others = description.lines().enumerate().filter(|(number, _)| !listed.contains(number));
+    let mut lines: Vec<&str> = others.map(|(_, text)| text).collect();
+    let at = listed.first().copied().unwrap_or(lines.len());
+    lines.splice(at..at, chapters.iter().map(String::as_str));
+    lines.join("\n")
+}
+
 /// The chapters of a description, each with its line after the cuts if it remains.
 fn cut_entries<'a>(description: &'a str, timeline: Timeline<'_>) -> Vec<(Entry<'a>, Option<String>)> {
     let entries = entries(description, None);
@@ -116,6 +135,14 @@ mod tests {
             "Week 4\n0:00 Waiting\n1:00 Welcome\n2:00 Grades\n3:00 Proof\n3:39 Questions\nBye"
         );
         assert_eq!(uncut_description("0:00 A\n0:10 B", None, Timeline(&KEEP)), "0:00 A\n1:20 B");
+    }
+
+    #[test]
+    fn other_chapters_take_the_place_of_the_listed_ones() {
+        let chapters = chapter_lines("Old\n0:00 A\n0:10 B");
+        assert_eq!(with_chapter_lines(COMPLETE, &chapters), "Week 3\n0:00 A\n0:10 B\nSee you");
+        assert_eq!(with_chapter_lines("New", &chapters), "New\n0:00 A\n0:10 B");
+        assert_eq!(with_chapter_lines(COMPLETE, &[]), "Week 3\nSee you");
     }
 
     #[test]

@@ -4,7 +4,8 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, VideoId};
 
-use crate::records::{CaptionRecord, CutsRecord, Original, Published, VideoRecord, poster::is_uploaded_picture};
+use super::cut_chapters::{chapter_lines, with_chapter_lines};
+use crate::records::{CaptionRecord, CutsRecord, Original, Published, VideoRecord, poster::frame_ms};
 
 /// A replaced file with everything that was made from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,9 +17,12 @@ pub struct FormerFileRecord {
     pub published: Option<Published>,
     #[serde(default)]
     pub cuts: Option<CutsRecord>,
-    /// Its automatic captions. Uploaded ones stay with the video.
+    /// The captions that viewers got. The next file begins with the uploaded ones, and shares their blobs.
     #[serde(default)]
     pub captions: Vec<CaptionRecord>,
+    /// The lines of the description that listed the chapters.
+    #[serde(default)]
+    pub chapters: Vec<String>,
     /// The frame that was chosen as the poster.
     #[serde(default)]
     pub chosen_poster: Option<String>,
@@ -39,16 +43,21 @@ impl VideoRecord {
     }
 
     /// Makes another file the original, and keeps the present one as a former file. Nothing is published afterwards.
+    ///
+    /// Captions and chapters stay in their cut versions, because the new file may lack the removed parts, too.
     pub fn switch_file(&mut self, original: Original) {
+        let is_poster_hidden = self.shown_poster().is_none();
         self.former_files.push(FormerFileRecord {
             original: std::mem::replace(&mut self.original, original),
             replaced_at: Timestamp::now(),
             published: self.published.take().filter(|published| published.growing_since.is_none()),
             cuts: self.cuts.take(),
-            captions: self.captions.extract_if(.., |caption| caption.is_automatic()).collect(),
-            chosen_poster: self.chosen_poster.take_if(|name| !is_uploaded_picture(name)),
+            captions: self.captions.clone(),
+            chapters: chapter_lines(&self.description),
+            chosen_poster: self.chosen_poster.take_if(|name| is_poster_hidden || frame_ms(name).is_some()),
             rest: UnknownFields::new(),
         });
+        self.captions.retain(|caption| !caption.is_automatic());
         (self.replacement, self.transcription) = (None, None);
     }
 
@@ -58,13 +67,12 @@ impl VideoRecord {
         Some(self.former_files.remove(at))
     }
 
-    /// Makes a former file the original again. Captions and a picture that somebody has uploaded meanwhile stay.
+    /// Makes a former file the original again, with the captions and chapters that it had. Later ones may quote its removed parts.
     pub fn bring_back(&mut self, former: FormerFileRecord) {
-        let FormerFileRecord { original, published, cuts, mut captions, chosen_poster, .. } = former;
+        let FormerFileRecord { original, published, cuts, captions, chapters, chosen_poster, .. } = former;
         self.switch_file(original);
-        captions.retain(|automatic| self.captions.iter().all(|own| own.language != automatic.language));
-        self.captions.extend(captions);
-        (self.published, self.cuts) = (published, cuts);
+        (self.published, self.cuts, self.captions) = (published, cuts, captions);
+        self.description = with_chapter_lines(&self.description, &chapters);
         self.chosen_poster = self.chosen_poster.take().or(chosen_poster);
     }
 }

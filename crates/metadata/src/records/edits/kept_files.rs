@@ -40,11 +40,12 @@ impl VideoRecord {
         all.filter(|generation| generation.get() > 0).collect()
     }
 
-    /// The uploaded and automatic captions.
+    /// The uploaded and automatic captions, one for each blob.
     pub fn kept_captions(&self) -> impl Iterator<Item = &CaptionRecord> {
         let former = self.former_files.iter().flat_map(|former| &former.captions);
         let complete = self.all_cuts().flat_map(|cuts| &cuts.captions).map(|complete| &complete.record);
-        self.captions.iter().chain(former).chain(complete)
+        let mut seen = BTreeSet::new();
+        self.captions.iter().chain(former).chain(complete).filter(move |&caption| seen.insert(&caption.file))
     }
 
     /// The names of the chosen posters.
