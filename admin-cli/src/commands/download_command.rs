@@ -27,6 +27,9 @@ pub(crate) struct DownloadCommand {
     /// Download one ZIP file with all of them. An --output that ends with .zip does so, too
     #[arg(long)]
     zip: bool,
+    /// Download videos with their cuts, as viewers get them
+    #[arg(long, conflicts_with = "zip")]
+    cut: bool,
     #[command(flatten)]
     target: Target,
 }
@@ -40,10 +43,13 @@ pub(crate) struct Target {
 
 pub(crate) async fn run(
     session: &Session,
-    DownloadCommand { ids, zip, target }: DownloadCommand,
+    DownloadCommand { ids, zip, cut, target }: DownloadCommand,
 ) -> Result<(), Failure> {
     let is_folder = target.output.is_dir();
     if zip || (!is_folder && target.output.extension().is_some_and(|extension| extension == "zip")) {
+        if cut {
+            return Err(Failure::Usage("--cut does not work with a ZIP file.".to_owned()));
+        }
         if ids.len() > DOWNLOAD_SELECTION_MAX {
             return Err(Failure::Usage(format!("A ZIP file can have at most {DOWNLOAD_SELECTION_MAX} chosen videos.")));
         }
@@ -55,7 +61,9 @@ pub(crate) async fn run(
         ));
     }
     for id in ids {
-        target.save(session, session.client.download_video(id).await?).await?;
+        let client = &session.client;
+        let download = if cut { client.download_cut_video(id).await } else { client.download_video(id).await };
+        target.save(session, download?).await?;
     }
     Ok(())
 }

@@ -8,6 +8,7 @@ pub(crate) mod cluster_command;
 pub(crate) mod collection;
 mod doctor_command;
 mod download_command;
+mod editing;
 pub(crate) mod group_command;
 pub(crate) mod job_command;
 pub(crate) mod metadata;

@@ -113,6 +113,14 @@ async fn upload(
 
 /// Sends a file. The inner result is that of the request.
 async fn send(session: &Session, path: &Path, details: &UploadDetails) -> Result<Result<Video, ClientError>, Failure> {
+    let (part, bar) = file_part(path).await?;
+    let sent = session.client.upload_with(details, part).await;
+    bar.finish_and_clear();
+    Ok(sent)
+}
+
+/// A file as a part of a form, and the bar that shows how much of it has been sent.
+pub(crate) async fn file_part(path: &Path) -> Result<(Part, ProgressBar), Failure> {
     let unreadable = |error: std::io::Error| Failure::Failed(format!("Cannot read {}: {error}.", path.display()));
     let file = File::open(path).await.map_err(unreadable)?;
     let metadata = file.metadata().await.map_err(unreadable)?;
@@ -122,10 +130,7 @@ async fn send(session: &Session, path: &Path, details: &UploadDetails) -> Result
     let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
     let bar = bar(metadata.len(), &name);
     let content = Body::wrap_stream(ReaderStream::with_capacity(bar.wrap_async_read(file), CHUNK_BYTES));
-    let part = Part::stream_with_length(content, metadata.len()).file_name(name);
-    let sent = session.client.upload_with(details, part).await;
-    bar.finish_and_clear();
-    Ok(sent)
+    Ok((Part::stream_with_length(content, metadata.len()).file_name(name), bar))
 }
 
 /// Draws to standard error, and only if that is a terminal.

@@ -15,6 +15,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
     Video {
         cuts: None,
         files: None,
+        takes_attendance: false,
         id: "AZqxJ2QkcYuS5T3mVb0aXw".parse().unwrap(),
         title: title.to_owned(),
         description: String::new(),

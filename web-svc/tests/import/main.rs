@@ -5,6 +5,7 @@ mod archives;
 #[allow(dead_code, reason = "the tests of accounts need more of it")]
 #[path = "../accounts/callers.rs"]
 mod callers;
+mod editing_commands;
 mod library_commands;
 mod other_formats;
 mod repetition;

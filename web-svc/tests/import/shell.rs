@@ -42,7 +42,10 @@ impl Shell {
     }
 
     pub(crate) async fn start_with(args: &[&str]) -> Self {
-        let web = WebService::start(&[&["--transcode-slots", "0"], args].concat()).await;
+        Self::of(WebService::start(&[&["--transcode-slots", "0"], args].concat()).await)
+    }
+
+    pub(crate) fn of(web: WebService) -> Self {
         let me = Caller::anonymous(&web.origin);
         Self { web, me, dir: tempfile::tempdir().unwrap(), count: AtomicU32::new(0) }
     }

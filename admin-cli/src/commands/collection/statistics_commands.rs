@@ -68,7 +68,7 @@ fn curve(Statistics { retention, chapters, .. }: &Statistics) -> String {
             [clock(point.time_ms), format!("{:.0}%", point.share * 100.0), bar, title.unwrap_or_default()],
         );
     }
-    table::render(&rows, &format!("The curve appears after {CURVE_VIEWERS_MIN} people have watched a video."))
+    table::render(&rows, &format!("The curve appears after {CURVE_VIEWERS_MIN} viewers."))
 }
 
 fn videos(statistics: &Statistics) -> String {

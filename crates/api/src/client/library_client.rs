@@ -116,6 +116,11 @@ impl WebClient {
         self.download(&video::route::DOWNLOAD.replace("{id}", &id.to_string())).await
     }
 
+    /// Downloads a video as its viewers get it: with its cuts, if it has any.
+    pub async fn download_cut_video(&self, id: VideoId) -> Result<Download, ClientError> {
+        self.download(&format!("{}?cut=true", video::route::DOWNLOAD.replace("{id}", &id.to_string()))).await
+    }
+
     /// Downloads several originals as a ZIP file.
     pub async fn download_videos(&self, ids: &[VideoId]) -> Result<Download, ClientError> {
         let ids: Vec<String> = ids.iter().map(VideoId::to_string).collect();

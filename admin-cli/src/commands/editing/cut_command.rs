@@ -1,0 +1,108 @@
+//! `tritonctl video cut`.
+
+use clap::Args;
+use triton_api::{
+    VideoId,
+    rest::editing::{Cuts, NewCuts, TimeRange},
+};
+
+use crate::{connection::Session, failure::Failure, quantities};
+
+/// The end of a part that has none. It is after the end of every video.
+const OPEN_END_MS: u64 = 1000 * 3600 * 1000;
+
+#[derive(Debug, Args)]
+pub(crate) struct CutCommand {
+    /// The video
+    #[arg(value_parser = quantities::id::<VideoId>)]
+    id: VideoId,
+    #[command(flatten)]
+    choice: Choice,
+    /// Return as soon as the server has accepted the cuts
+    #[arg(long)]
+    no_wait: bool,
+}
+
+#[derive(Debug, Args)]
+#[group(required = true, multiple = false)]
+struct Choice {
+    /// The parts that stay, in order and in the time of the original, such as 1:00-12:30 14:05.5-end. They replace all
+    /// earlier cuts
+    #[arg(long, value_name = "START-END", num_args = 1.., value_delimiter = ',', value_parser = part)]
+    keep: Vec<TimeRange>,
+    /// Undo all cuts
+    #[arg(long)]
+    undo: bool,
+}
+
+pub(crate) async fn run(session: &Session, CutCommand { id, choice, no_wait }: CutCommand) -> Result<(), Failure> {
+    if choice.undo {
+        return super::finish(session, session.client.undo_cuts(id).await?, false).await;
+    }
+    let video = session.client.cut(id, &NewCuts { keep: choice.keep }).await?;
+    super::finish(session, video, !no_wait).await
+}
+
+/// The kept parts, written as `--keep` reads them.
+pub(crate) fn describe(cuts: &Cuts) -> String {
+    let parts = cuts.keep.iter().map(|part| format!("{}-{}", exact_clock(part.start_ms), exact_clock(part.end_ms)));
+    parts.chain(cuts.pending.then(|| "(pending)".to_owned())).collect::<Vec<_>>().join(" ")
+}
+
+fn exact_clock(time_ms: u64) -> String {
+    match time_ms % 1000 {
+        _ if time_ms == OPEN_END_MS => "end".to_owned(),
+        0 => quantities::clock(time_ms),
+        fraction_ms => format!("{}.{fraction_ms:03}", quantities::clock(time_ms - fraction_ms)),
+    }
+}
+
+/// The server checks the order and the lengths of the parts.
+fn part(text: &str) -> Result<TimeRange, String> {
+    let parse = || {
+        let (start, end) = text.split_once('-')?;
+        let end_ms = if end == "end" { OPEN_END_MS } else { exact_position_ms(end)? };
+        Some(TimeRange { start_ms: exact_position_ms(start)?, end_ms })
+    };
+    parse().ok_or_else(|| format!("`{text}` is not a part such as 1:00-12:30, 0-59.96 or 1:02:03-end"))
+}
+
+fn exact_position_ms(text: &str) -> Option<u64> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
+    if !(1..=3).contains(&fraction.len()) || !fraction.bytes().all(|digit| digit.is_ascii_digit()) {
+        return None;
+    }
+    quantities::position_ms(whole).ok()?.checked_add(format!("{fraction:0<3}").parse().ok()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{prelude::*, test_runner::RngSeed};
+
+    use super::*;
+
+    #[test]
+    fn parts_have_fractions_and_may_last_until_the_end() {
+        assert_eq!(part("1:00-12:30"), Ok(TimeRange { start_ms: 60_000, end_ms: 750_000 }));
+        assert_eq!(part("0.5-1:02:03.04"), Ok(TimeRange { start_ms: 500, end_ms: 3_723_040 }));
+        assert_eq!(part("7-end"), Ok(TimeRange { start_ms: 7_000, end_ms: OPEN_END_MS }));
+        for bad in ["", "1:00", "-5", "5-", "end-5", "1-2-3", "1.-2", "1.2345-2", "1.+2-3", "0-18446744073709551.999"] {
+            assert!(part(bad).is_err(), "{bad}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn shown_parts_can_be_typed_again(start_ms in 0..OPEN_END_MS, end_ms in 0..=OPEN_END_MS) {
+            let range = TimeRange { start_ms, end_ms };
+            prop_assert_eq!(part(&describe(&Cuts { keep: vec![range], pending: false })), Ok(range));
+        }
+
+        #[test]
+        fn any_text_is_a_part_or_named_in_the_error(text in "[0-9:.ä+-]{0,30}") {
+            prop_assert!(part(&text).err().is_none_or(|error| error.contains(&text)));
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! Cuts videos and replaces their files.
+
+use http::Method;
+use reqwest::multipart::{Form, Part};
+
+use super::{ClientError, WebClient};
+use crate::{
+    VideoId,
+    rest::{
+        editing::{NewCuts, route},
+        video::Video,
+    },
+};
+
+impl WebClient {
+    /// Starts to cut a video. The former version plays until the cuts are ready.
+    pub async fn cut(&self, id: VideoId, cuts: &NewCuts) -> Result<Video, ClientError> {
+        self.call(Method::PUT, &path(route::CUTS, id), Some(cuts)).await
+    }
+
+    /// Undoes all cuts at once.
+    pub async fn undo_cuts(&self, id: VideoId) -> Result<Video, ClientError> {
+        self.call(Method::DELETE, &path(route::CUTS, id), None::<&()>).await
+    }
+
+    /// Uploads a file that replaces the current one as soon as it is processed.
+    pub async fn replace_file(&self, id: VideoId, file: Part) -> Result<Video, ClientError> {
+        let url = format!("{}{}", self.origin, path(route::FILE, id));
+        // There is no total time limit, because a large file can take hours.
+        let request = self.caller.request(Method::PUT, &url).multipart(Form::new().part("file", file));
+        self.caller.json(&url, request).await
+    }
+
+    /// Discards a file that has not replaced the current one yet.
+    pub async fn cancel_replacement(&self, id: VideoId) -> Result<Video, ClientError> {
+        self.call(Method::DELETE, &path(route::FILE, id), None::<&()>).await
+    }
+
+    /// Brings back a former file with its cuts.
+    pub async fn restore_former_file(&self, id: VideoId, file: VideoId) -> Result<Video, ClientError> {
+        self.post(&file_path(route::FORMER_FILE_RESTORE, id, file)).await
+    }
+
+    /// Deletes a former file permanently.
+    pub async fn delete_former_file(&self, id: VideoId, file: VideoId) -> Result<Video, ClientError> {
+        self.call(Method::DELETE, &file_path(route::FORMER_FILE, id, file), None::<&()>).await
+    }
+}
+
+fn path(route: &str, id: VideoId) -> String {
+    route.replace("{id}", &id.to_string())
+}
+
+fn file_path(route: &str, id: VideoId, file: VideoId) -> String {
+    path(route, id).replace("{file}", &file.to_string())
+}
