@@ -207,7 +207,7 @@ async fn storage_outage_does_not_end_a_new_upload() {
 }
 
 /// Changes the record of an upload while no request is working on it.
-async fn edit(web: &WebService, path: &str, change: impl Fn(&mut UploadRecord)) {
+pub(crate) async fn edit(web: &WebService, path: &str, change: impl Fn(&mut UploadRecord)) {
     let store =
         Store::open(&web.data_dir().join("catalog.db"), triton_metadata::store::Durability::Full).await.unwrap();
     let key = RecordKey::upload(id_of(path).parse().unwrap());

@@ -7,6 +7,7 @@ mod clip;
 mod deferred_length;
 mod ended_uploads;
 mod integrity;
+mod recordings;
 mod resumed_uploads;
 mod slow_checks;
 mod tus_rules;

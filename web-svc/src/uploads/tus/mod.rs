@@ -13,6 +13,7 @@ mod concat;
 mod create;
 mod end;
 mod error;
+mod recording;
 mod sweep;
 mod touch;
 mod tus_metadata;
@@ -34,6 +35,7 @@ use claim::Claim;
 
 pub use chunk_checksum::Checksum;
 pub use claim::{find, find_any};
+pub(crate) use complete::FINISHED_RECORD_TTL;
 pub use complete::queue_if_complete;
 pub use concat::join;
 pub use create::{NewUpload, create};

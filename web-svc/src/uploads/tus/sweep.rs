@@ -1,5 +1,5 @@
-//! The janitor's work on uploads: ends expired ones, finishes complete ones that no request is working on, and deletes
-//! the records of ended ones once nothing else is left of them.
+//! The janitor's work on uploads: ends expired ones, finishes abandoned recordings and complete uploads that no
+//! request is working on, and deletes the records of ended ones once nothing else is left of them.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -19,6 +19,7 @@ use super::{
     complete::queue_if_complete,
     concat::join,
     end::end,
+    recording,
 };
 use crate::{
     app::App,
@@ -63,6 +64,8 @@ enum Step {
     End,
     /// Finish it, because all its bytes are available and no request is working on it.
     Finish,
+    /// Finish it with the bytes that have arrived, because it is a recording whose sender is gone.
+    FinishRecording,
     /// Delete its remaining tails, and its record once that has expired.
     CleanUp,
 }
@@ -76,6 +79,10 @@ fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Optio
         UploadKind::Final => true,
     };
     match record.state {
+        // A recording does not expire, even if no web service has run for days.
+        UploadState::Open if recording::is_running(record) => {
+            (unchanged_for >= recording::ABANDONED_AFTER.get()).then_some(Step::FinishRecording)
+        }
         // Expiry takes hours, so differences between wall clocks do not matter.
         UploadState::Open if record.has_expired(now) => Some(Step::End),
         UploadState::Open if is_unattended && can_finish => Some(Step::Finish),
@@ -101,6 +108,7 @@ pub async fn sweep(app: &App, last_changes: &mut LastChanges) -> Result<(), Stor
             _ if app.shutdown.is_cancelled() => return Ok(()),
             Step::End => end_expired(app, &upload.value).await,
             Step::Finish => finish_unattended(app, upload).await,
+            Step::FinishRecording => finish_recording(app, upload).await,
             Step::CleanUp => clean_up(app, id).await,
         };
         match done {
@@ -124,6 +132,24 @@ async fn end_expired(app: &App, upload: &UploadRecord) -> Result<(), TusError> {
     match is_complete_on_nodes {
         Some(true) => forget_upload(app, upload.id).await,
         Some(false) => end(app, upload.id, None).await?,
+        // A later round asks the nodes again.
+        None => {}
+    }
+    Ok(())
+}
+
+/// Gives an abandoned recording the length that it has reached, and finishes it. If the metadata comes from a backup, the
+/// recording may have become a video after it. Then its file stays.
+async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
+    let Stored { value: record, revision } = upload;
+    match was_processed(app, record.id).await {
+        Some(true) => forget_upload(app, record.id).await,
+        Some(false) => {
+            let record = recording::with_stored_length(&app.ring, record).await?;
+            tracing::info!(upload.id = %record.id, len_bytes = record.len_bytes, "ending an abandoned recording");
+            let value = UploadRecord { expires_at: Timestamp::now() + app.uploads.expiry, ..record };
+            finish_unattended(app, Stored { value, revision }).await?;
+        }
         // A later round asks the nodes again.
         None => {}
     }
@@ -237,6 +263,26 @@ mod tests {
             let record = upload(kind, state, offset, left_s);
             let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
             assert_eq!(step, expected, "{kind:?} {state:?} {offset} {unchanged_s} {left_s}");
+        }
+    }
+
+    #[test]
+    fn only_silent_recordings_are_finished_without_their_length() {
+        use UploadKind::{Partial, Single};
+        for (kind, metadata, is_length_deferred, unchanged_s, left_s, expected) in [
+            (Single, "recording", true, 299, 1, None),
+            (Single, "recording", true, 300, 1, Some(Step::FinishRecording)),
+            (Single, "title YQ==,Recording MQ==", true, 300, 1, Some(Step::FinishRecording)),
+            (Single, "recording", true, 299, 0, None),
+            (Single, "recording", true, 300, 0, Some(Step::FinishRecording)),
+            (Single, "recording", false, 300, 1, None),
+            (Single, "recordings,title recording", true, 300, 1, None),
+            (Partial, "recording", true, 300, 1, None),
+        ] {
+            let record = upload(kind, UploadState::Open, 5, left_s);
+            let record = UploadRecord { metadata: metadata.to_owned(), is_length_deferred, ..record };
+            let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
+            assert_eq!(step, expected, "{kind:?} {metadata} {is_length_deferred} {unchanged_s} {left_s}");
         }
     }
 
