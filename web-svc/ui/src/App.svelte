@@ -10,6 +10,7 @@
   import { toaster } from './lib/toast.svelte';
   import { PAGES } from './pages';
   import { m } from './paraglide/messages';
+  import { recordingStatus } from './record/recording-status.svelte';
   import Shell from './shell/Shell.svelte';
   import { site } from './site/site.svelte';
   import { uploadStatus } from './upload/upload-status.svelte';
@@ -75,11 +76,12 @@
   });
 
   /**
-   * Reloads the page, because it still shows the earlier person's videos. During uploads, opens the upload page instead, which
-   * asks people to sign in. The edit form stays, so that its text is not lost.
+   * Reloads the page, because it still shows the earlier person's videos. During uploads and recordings, opens their page instead,
+   * which asks people to sign in. The edit form stays, so that its text is not lost.
    */
   function startAnew(): void {
-    if (uploadStatus.sending) navigation.go('/upload');
+    if (recordingStatus.label) navigation.go('/record');
+    else if (uploadStatus.sending) navigation.go('/upload');
     else if (!navigation.beforeLeaving) setTimeout(() => location.reload(), Math.max(0, RELOAD_PAUSE_MS - performance.now()));
   }
 

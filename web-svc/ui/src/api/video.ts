@@ -53,6 +53,20 @@ export function isPlayable(video: Video): boolean {
   return video.playable && Boolean(video.playback);
 }
 
+/** True while only the beginning or a first quality plays. A video that is cut or replaced is whole, so it has its storyboard. */
+export function isGrowing(video: Video): boolean {
+  return video.state === 'processing' && video.playable && !video.playback?.storyboard && !pendingEdit(video);
+}
+
+/** The change that viewers do not get yet. Only the people who manage the video see it. */
+export function pendingEdit({ cuts, files }: Video): 'cuts' | 'file' | null {
+  return files?.replacement ? 'file' : cuts?.pending ? 'cuts' : null;
+}
+
+export function canBeCut(video: Video): boolean {
+  return Boolean(video.files) && (video.state === 'ready' || pendingEdit(video) === 'cuts');
+}
+
 /** The tags of a video. During an upgrade, an older web service may answer, which sends none. */
 export function tagsOf({ tags = [] }: Partial<Video>): string[] {
   return tags;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { CircleAlert, Film } from 'lucide';
-  import { isPlayable, thumbnailUrl, type Video } from '../api/video';
+  import { isGrowing, isPlayable, thumbnailUrl, type Video } from '../api/video';
   import { formatDuration, formatLeft } from '../lib/format';
   import { m } from '../paraglide/messages';
   import Icon from '../components/Icon.svelte';
@@ -29,7 +29,7 @@
   {#if poster && poster !== brokenPoster}
     {#if isPortrait}<img src={poster} alt="" loading="lazy" decoding="async" />{/if}
     <img src={poster} alt="" loading={urgent ? 'eager' : 'lazy'} fetchpriority={urgent ? 'high' : 'low'} decoding="async" onerror={() => (brokenPoster = poster)} />
-  {:else if video.state === 'failed'}
+  {:else if video.state === 'failed' && !isPlayable(video)}
     <span class="soon"><Icon icon={CircleAlert} size_px={28} />{m.home_failed()}</span>
   {:else if isPlayable(video)}
     <span class="soon"><Icon icon={Film} size_px={28} /></span>
@@ -40,7 +40,7 @@
     </span>
   {/if}
   <!-- Everybody else just watches it. -->
-  {#if video.can_manage && isPlayable(video) && video.state === 'processing' && !video.deleted_at}
+  {#if video.can_manage && isGrowing(video) && !video.deleted_at}
     <span class="on-picture state" title={m.watch_more_soon()}><span class="ring" style:--value={video.progress}></span>{m.home_more_soon()}</span>
   {/if}
   {#if duration_ms !== null && isPlayable(video)}

@@ -1,13 +1,13 @@
 /** Actions in the menus of video cards. Those that remove a card take effect at once and can be undone. */
 
-import { Bookmark, Link, ListPlus, Pencil, Share2, Trash2 } from 'lucide';
+import { Bookmark, ChartNoAxesColumn, Link, ListPlus, Pencil, Scissors, Share2, Trash2 } from 'lucide';
 import { flushSync } from 'svelte';
 import { cancelUpload, deleteVideo, restoreVideo } from '../api/client';
 import { explain } from '../api/problem';
-import type { Video } from '../api/video';
+import { canBeCut, type Video } from '../api/video';
 import type { MenuEntry } from '../components/Menu.svelte';
 import { loadOrExplain } from '../lib/load-code';
-import { editPath } from '../lib/route';
+import { cutPath, editPath, statisticsPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
@@ -44,6 +44,8 @@ export function videoEntries(video: Video, cardList: CardList, others: MenuEntry
         ? removeWithUndo(m.upload_cancelled({ title }), hide, () => cancelUpload(id), null)
         : removeWithUndo(m.home_deleted({ title }), hide, () => deleteVideo(id), () => restoreVideo(id)));
     entries.push({ label: m.home_edit(), icon: Pencil, href: editPath(video.id) });
+    if (canBeCut(video)) entries.push({ label: m.cut_title(), icon: Scissors, href: cutPath(video.id) });
+    if (video.playable) entries.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', id) });
     return [...entries, ...others, 'line', { label: m.home_delete(), icon: Trash2, onSelect: onDelete, danger: true }];
   }
   return [...entries, ...others];

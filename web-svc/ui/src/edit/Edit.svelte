@@ -10,6 +10,7 @@
   import { navigation } from '../lib/navigation.svelte';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
+  import VideoFile from '../replace/VideoFile.svelte';
   import { pageTitle } from '../site/site.svelte';
   import { dropPrepared } from '../watch/prepare';
   import { WatchedVideo } from '../watch/watched-video.svelte';
@@ -33,7 +34,7 @@
     void loading.run(async () => {
       start = await watched.latest();
       await tick();
-      if (location.hash === '#captions') document.getElementById('captions')?.scrollIntoView();
+      if (['#captions', '#file'].includes(location.hash)) document.querySelector(location.hash)?.scrollIntoView();
     });
     return () => watched.close();
   });
@@ -59,6 +60,7 @@
     </div>
     {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice) => watched.choosePoster(choice)} />{/if}
     <EditForm {start} onDone={leave} />
+    {#if watched.video.files && watched.video.state !== 'uploading'}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
   </div>
 {/if}

@@ -3,7 +3,9 @@
   import { isPlayable, type Video } from '../api/video';
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
+  import { PlayerState } from '../player/player-state.svelte';
   import { site } from '../site/site.svelte';
+  import AttendanceNote from '../statistics/AttendanceNote.svelte';
 
   interface Props {
     /** Null while the video loads. */
@@ -28,7 +30,11 @@
   {#if message}
     <p>{message}</p>
   {:else if video && isPlayable(video) && video.playback}
-    {#key video.id}<LazyPlayer {video} playback={video.playback} {start_s} {autoplay} embeddedFrom={page} {onMissing} {onEnded} />{/key}
+    {#key video.id}
+      {@const player = new PlayerState()}
+      <LazyPlayer {video} playback={video.playback} {start_s} {autoplay} {player} embeddedFrom={page} {onMissing} {onEnded} />
+      {#if video.takes_attendance}<div data-theme="dark"><AttendanceNote id={video.id} {player} /></div>{/if}
+    {/key}
   {:else if video?.state === 'failed'}
     <p>{m.guest_embed_failed()}</p>
   {:else if video}
@@ -48,7 +54,7 @@
     position: fixed;
     inset: 0;
     display: grid;
-    grid-template: minmax(0, 1fr) auto / minmax(0, 1fr);
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     background: #000;
     color: var(--media-text);
   }

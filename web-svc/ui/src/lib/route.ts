@@ -10,9 +10,12 @@ export type Route =
   | { page: 'saved'; q?: string }
   | ({ page: 'studio' } & StudioFilters)
   | { page: 'upload'; collection?: string }
+  | { page: 'record'; collection?: string }
   | { page: 'hand-in'; token: string }
   | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string }
   | { page: 'edit'; id: string }
+  | { page: 'cut'; id: string }
+  | { page: 'statistics'; id: string; of: 'video' | 'collection' }
   | { page: 'guest'; token: string; start_s: number }
   | { page: 'embed'; id: string; start_s: number; autoplay: boolean }
   | { page: 'embed-link'; token: string; start_s: number; autoplay: boolean }
@@ -99,6 +102,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
       return { page: 'saved', q: q || undefined };
     case '/upload':
       return { page: 'upload', collection: query.get('collection') || undefined };
+    case '/record':
+      return { page: 'record', collection: query.get('collection') || undefined };
     case '/activity':
       return { page: 'activity', person: query.get('person') ?? undefined };
     case '/login':
@@ -124,9 +129,11 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
 
 /** Addresses that end with an id or a token. */
 function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchParams): Route {
-  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/edit)?$/.exec(path) ?? [];
+  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/cut|\/edit|\/statistics)?$/.exec(path) ?? [];
   const name = decodeId(encoded);
+  if (name && action === '/statistics' && (folder === '/v' || folder === '/c')) return { page: 'statistics', id: name, of: folder === '/v' ? 'video' : 'collection' };
   if (!name || (action && folder !== '/v')) return { page: 'unknown' };
+  if (action === '/cut') return { page: 'cut', id: name };
   if (action) return { page: 'edit', id: name };
   const start_s = parseStart(query.get('t') ?? query.get('start') ?? fragment.get('t') ?? fragment.get('start'));
   const autoplay = query.get('autoplay') === '1';
@@ -204,6 +211,11 @@ export function uploadPath(collection?: string): string {
   return withQuery('/upload', { collection });
 }
 
+/** The page for recording. With `collection`, the video goes into it. */
+export function recordPath(collection?: string): string {
+  return withQuery('/record', { collection });
+}
+
 /** The page behind a guest link of a collection. It begins with `video`, or else with the first one. */
 export function guestCollectionPath(token: string, video?: string): string {
   return withQuery(`/cs/${encodeURIComponent(token)}`, { v: video });
@@ -216,6 +228,14 @@ export function embedCollectionPath(id: string, token?: string): string {
 
 export function editPath(id: string): string {
   return `${watchPath(id)}/edit`;
+}
+
+export function cutPath(id: string): string {
+  return `${watchPath(id)}/cut`;
+}
+
+export function statisticsPath(of: 'video' | 'collection', id: string): string {
+  return `${of === 'video' ? watchPath(id) : collectionPath(id)}/statistics`;
 }
 
 export function guestPath(token: string): string {

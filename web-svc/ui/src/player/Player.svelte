@@ -1,12 +1,13 @@
 <script lang="ts">
   import { Play, VolumeX } from 'lucide';
-  import { tick } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import { captionName } from '../api/caption-names';
   import { thumbnailUrl, type Playback, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { getLocale } from '../paraglide/runtime';
+  import { reportPlayed } from '../statistics/played-reports';
   import { CaptionChoice } from './captions.svelte';
   import CaptionTrack from './CaptionTrack.svelte';
   import { addChapterTrack, chapterAt } from './chapters';
@@ -15,6 +16,7 @@
   import { doubleTap } from './controls/double-tap';
   import ShortcutHelp from './controls/ShortcutHelp.svelte';
   import { actionFor, type PlayerAction } from './controls/shortcuts';
+  import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
   import './media-chrome';
@@ -71,9 +73,17 @@
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
 
   $effect(() => (media ? loader.attach(media) : undefined));
+  $effect(() => {
+    const edition = editionOf(video);
+    untrack(() => loader.followEdition(edition));
+  });
   $effect(() => (media ? loader.followWaiting(media) : undefined));
   $effect(() => (media ? captionChoice.attach(media) : undefined));
   $effect(() => (media ? player.attach(media) : undefined));
+  // The last report is sent when the props are already gone.
+  let reportAddress: string | null | undefined;
+  $effect(() => void (reportAddress = playback.played));
+  $effect(() => (media ? reportPlayed(media, () => reportAddress) : undefined));
   $effect(() => (media ? addChapterTrack(media, video.chapters, total_s) : undefined));
   $effect(() => {
     if (controller) controller.fullscreenElement = document.documentElement;
@@ -163,7 +173,8 @@
     onvolumechange={onVolumeChange}
   >
     {#if playback.storyboard}
-      <track kind="metadata" label="thumbnails" src={playback.storyboard} default />
+      <!-- Cuts change the storyboard, but not its address. -->
+      {#key video.duration_ms}<track kind="metadata" label="thumbnails" src={playback.storyboard} default />{/key}
     {/if}
     {#if loader.hasOwnTracks}
       {#each captions as caption (caption.language)}<CaptionTrack {caption} />{/each}

@@ -1,8 +1,9 @@
 /** Loads a video into its media element: again after a failure, and with new addresses after the old ones have expired. */
 
-import { untrack } from 'svelte';
+import { tick, untrack } from 'svelte';
 import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
+import { differs, matchingTime_s, type Edition } from './edition';
 import { Engine, type Failure, type PreparedPlayer, type Source } from './engine';
 
 /** If the same address goes missing again this soon, another request does not help. */
@@ -45,6 +46,8 @@ export class Loader {
   #renewed_ms = -Infinity;
   /** The address that was loaded last. */
   #address = '';
+  /** The version of the video that was loaded last, and the one that the server has. */
+  #editions: { loaded: Edition; latest: Edition } | null = null;
 
   constructor(options: Options) {
     this.#options = options;
@@ -105,6 +108,13 @@ export class Loader {
     };
   }
 
+  /** Loads the video again if it has been cut or replaced. */
+  followEdition(latest: Edition): void {
+    const known = this.#editions?.loaded;
+    this.#editions = { loaded: known?.duration_ms ? known : latest, latest };
+    if (known && differs(known, latest) && !this.#renewing) this.#reload();
+  }
+
   /** Null gives the choice back to the player. */
   choose(trackId: number | null): void {
     this.pickedQuality = trackId;
@@ -128,6 +138,13 @@ export class Loader {
   #reload(): void {
     const media = this.#media;
     if (media && media.currentTime > 0) this.#from = { time_s: media.currentTime, playing: !media.paused };
+    const editions = this.#editions;
+    if (editions && differs(editions.loaded, editions.latest)) {
+      this.#from.time_s = matchingTime_s(this.#from.time_s, editions.loaded, editions.latest);
+      editions.loaded = editions.latest;
+      // The next cut may follow soon.
+      this.#renewed_ms = -Infinity;
+    }
     this.failure = null;
     this.pickedQuality = null;
     this.#attempt += 1;
@@ -138,6 +155,8 @@ export class Loader {
     if (failure.isMissing && Date.now() - this.#renewed_ms > RENEWAL_PAUSE_MS) {
       this.#renewing = true;
       const isRenewed = await this.#options.onMissing();
+      // The player passes on the edition of the renewed video.
+      await tick();
       this.#renewing = false;
       this.#renewed_ms = Date.now();
       if (isRenewed) return this.#reload();

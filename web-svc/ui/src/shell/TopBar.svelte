@@ -1,17 +1,16 @@
 <script lang="ts">
-  import { ArrowLeft, PanelLeft, Search, Upload } from 'lucide';
+  import { ArrowLeft, PanelLeft, Search } from 'lucide';
   import { flushSync } from 'svelte';
   import Icon from '../components/Icon.svelte';
-  import { formatPercent } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
   import { loginPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
-  import { uploadStatus } from '../upload/upload-status.svelte';
   import AccountMenu from './AccountMenu.svelte';
   import Brand from './Brand.svelte';
   import SearchField from './SearchField.svelte';
   import { sidebar } from './sidebar-width.svelte';
+  import UploadMenu from './UploadMenu.svelte';
 
   let searchField: SearchField | undefined = $state();
   /** On phones, the field takes the place of the logo while somebody searches. */
@@ -38,17 +37,7 @@
     <!-- The buttons depend on the person, and they must not move. -->
     {#if session.settled}
       <a class="icon-button search-button" href="/search" aria-label={m.shell_search()} onclick={openSearch}><Icon icon={Search} /></a>
-      {#if session.mayUpload}
-        <a class="button primary upload" href="/upload" aria-current={navigation.route.page === 'upload' ? 'page' : undefined}>
-          <Icon icon={Upload} />
-          {#if uploadStatus.sending}
-            <span class="number">{formatPercent(uploadStatus.progress)}</span>
-            <span class="visually-hidden">{m.shell_uploaded()}</span>
-          {:else}
-            {m.shell_upload()}
-          {/if}
-        </a>
-      {/if}
+      <UploadMenu />
       <AccountMenu />
       {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
     {/if}

@@ -1,13 +1,13 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video, type VideoPatch } from '../api/video';
+  import { canBeCut, DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video, type VideoPatch } from '../api/video';
   import Thumbnail from '../cards/Thumbnail.svelte';
   import Notice from '../components/Notice.svelte';
   import TagsField from '../edit/TagsField.svelte';
   import TimeField from '../edit/TimeField.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatBytes } from '../lib/format';
-  import { editPath, watchPath } from '../lib/route';
+  import { cutPath, editPath, watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { whoCanWatch } from '../sharing/who-can-watch';
   import { reportFailure, type VideoChanges } from './video-changes';
@@ -120,6 +120,13 @@
     </dd>
     <dt>{m.studio_original()}</dt>
     <dd>{formatBytes(video.original_bytes)}{size}</dd>
+    {#if video.files}
+      <dt>{m.replace_title()}</dt>
+      <dd>
+        {#if canBeCut(video)}<a class="link-button" href={cutPath(video.id)}>{m.cut_title()}</a><br />{/if}
+        <a class="link-button" href="{editPath(video.id)}#file">{m.replace_choose()}</a>
+      </dd>
+    {/if}
   </dl>
   <p class="muted" role="status">{hasSaved ? m.edit_saved() : m.studio_saves_itself()}</p>
 </div>

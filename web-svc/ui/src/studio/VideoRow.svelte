@@ -3,7 +3,7 @@
   import { tick } from 'svelte';
   import { AUDIENCES } from '../api/audiences';
   import { explainFailure } from '../api/problem';
-  import { isActive, isPlayable, TITLE_CHARS_MAX, type Video } from '../api/video';
+  import { isActive, isPlayable, pendingEdit, TITLE_CHARS_MAX, type Video } from '../api/video';
   import Thumbnail from '../cards/Thumbnail.svelte';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
@@ -32,6 +32,7 @@
   let titleButton: HTMLButtonElement | undefined = $state();
 
   const title = $derived(video.title || m.shell_untitled());
+  const edit = $derived(pendingEdit(video));
   const who = $derived(whoCanWatch(video));
   const about = $derived([video.home?.title, video.tags.join(', ')].filter(Boolean).join(' · '));
   const menu: MenuEntry[] = $derived([
@@ -100,14 +101,17 @@
           <p class="state danger">
             <Icon icon={CircleAlert} small />
             <span>
-              {explainFailure(video) ?? m.home_failed()}
+              {#if edit}{edit === 'cuts' ? m.cut_failed() : m.replace_failed({ name: video.files?.replacement ?? '' })}{/if}
+              {explainFailure(video) ?? (edit ? '' : m.home_failed())}
               <button class="link-button" type="button" onclick={() => changes.retry([video])}>{m.shell_try_again()}</button>
             </span>
           </p>
         {:else if isActive(video)}
           <p class="state">
             <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>
-            {#if video.state === 'uploading'}{m.home_arriving()}{:else}{isPlayable(video) ? m.watch_more_soon() : m.home_plays_soon()}{/if}
+            {#if video.state === 'uploading'}{m.home_arriving()}
+            {:else if edit}{edit === 'cuts' ? m.cut_state() : m.replace_state()}
+            {:else}{isPlayable(video) ? m.watch_more_soon() : m.home_plays_soon()}{/if}
           </p>
         {/if}
         {#if about}<p class="about">{about}</p>{/if}

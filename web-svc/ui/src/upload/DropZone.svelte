@@ -1,6 +1,7 @@
 <script lang="ts">
-  import { Film, FolderOpen, Plus, Upload } from 'lucide';
+  import { Film, FolderOpen, Plus, Upload, Video } from 'lucide';
   import Icon from '../components/Icon.svelte';
+  import { recordPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { uploadQueue as queue } from './upload-queue.svelte';
 
@@ -32,6 +33,7 @@
     <div class="buttons">
       <button class="button primary" type="button" onclick={onBrowse}><Icon icon={Film} />{m.upload_choose()}</button>
       <button class="button" type="button" onclick={() => input?.click()}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
+      <a class="button" href={recordPath(collection)}><Icon icon={Video} />{m.shell_record()}</a>
     </div>
     {#if !collection}<p>{m.collect_folder_hint()}</p>{/if}
   </div>
@@ -41,13 +43,21 @@
       <Icon icon={Plus} /><span class="with-mouse">{m.upload_more()}</span><span class="with-touch">{m.upload_choose()}</span>
     </button>
     <button class="drop" type="button" onclick={() => input?.click()}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
+    <a class="drop" href={recordPath(collection)}><Icon icon={Video} />{m.shell_record()}</a>
   </div>
 {/if}
 
 <style>
   .more {
     display: flex;
-    gap: var(--space-3);
+    flex-wrap: wrap;
+    gap: 0 var(--space-3);
+  }
+
+  .more > .drop {
+    flex: 1 1 9rem;
+    padding-inline: var(--space-2);
+    text-decoration: none;
   }
 
   .drop {

@@ -21,6 +21,8 @@ export interface FirstDetails {
   collection?: string;
   /** The name of somebody who hands a video in. */
   from?: string;
+  /** The id of the video whose file this one replaces. */
+  replaces?: string;
 }
 
 /** Further headers of each request, such as the token of a hand-in link. */

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { Bookmark, BookmarkCheck, Captions, Clock, Download, Ellipsis, Info, Link, Pencil, Share2, Trash2 } from 'lucide';
+  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import { dateOf, tagsOf, type Video } from '../api/video';
+  import { canBeCut, dateOf, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
   import Icon from '../components/Icon.svelte';
@@ -11,7 +11,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDate, formatDuration } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
-  import { collectionPath, editPath, videosPath, watchPath } from '../lib/route';
+  import { collectionPath, cutPath, editPath, statisticsPath, videosPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
@@ -19,9 +19,11 @@
   import { isWithheld, widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
   import { whoCanWatch } from '../sharing/who-can-watch';
+  import AttendanceNote from '../statistics/AttendanceNote.svelte';
   import CaptionProgress from './CaptionProgress.svelte';
   import Description from './Description.svelte';
   import FileNotices from './FileNotices.svelte';
+  import PendingEdit from './PendingEdit.svelte';
   import Progress from './Progress.svelte';
   import Release from './Release.svelte';
   import TechnicalDetails from './TechnicalDetails.svelte';
@@ -41,7 +43,6 @@
     icon: isWithheld(video) ? Clock : AUDIENCES[widestVisibility(video)].icon,
     name: hasReasons ? whoCanWatch(video) : AUDIENCES[video.visibility].name(),
   });
-  const isGrowing = $derived(video.state === 'processing' && video.playable);
   const second = $derived(Math.floor(player.linkTime_s));
   let detailsOpen = $state(false);
 
@@ -59,7 +60,11 @@
     return [
       'line',
       { label: m.watch_edit_details(), icon: Pencil, href: editPath(video.id) },
+      ...(canBeCut(video) ? [{ label: m.cut_title(), icon: Scissors, href: cutPath(video.id) }] : []),
+      { label: m.replace_choose(), icon: Replace, href: `${editPath(video.id)}#file` },
       { label: m.watch_captions(), icon: Captions, href: `${editPath(video.id)}#captions` },
+      ...(video.cuts && video.files ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
+      { label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', video.id) },
       { label: m.watch_technical(), icon: Info, onSelect: () => (detailsOpen = true) },
       'line',
       { label: m.watch_delete(), icon: Trash2, onSelect: remove, danger: true },
@@ -98,6 +103,7 @@
 {/snippet}
 
 <article>
+  {#if video.takes_attendance}<div class="attendance"><AttendanceNote id={video.id} {player} /></div>{/if}
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
   <div class="about">
     <div class="facts">
@@ -107,7 +113,7 @@
         {video.recorded_at ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
       </time>
       {#if video.can_manage && !hasReasons}{@render badge()}{/if}
-      {#if isGrowing}<Progress {video} />{/if}
+      {#if isGrowing(video)}<Progress {video} />{/if}
       <CaptionProgress {video} />
     </div>
     <div class="actions">
@@ -125,6 +131,7 @@
   </div>
   {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
+  {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
   {#if video.hand_in}<Release id={video.id} handIn={video.hand_in} onChange={(changed) => watched.replace(changed)} />{/if}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
@@ -163,7 +170,12 @@
     font-weight: 600;
   }
 
-  .reasons {
+  .attendance {
+    margin-bottom: var(--space-3);
+  }
+
+  .reasons,
+  .pending {
     margin-top: var(--space-3);
   }
 

@@ -1,7 +1,7 @@
 /** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../api/client';
-import { editPath, parseRoute, type Route } from '../lib/route';
+import { cutPath, editPath, parseRoute, type Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import type { PreparedPlayer } from '../player/engine';
 import { resumeAt_s } from './resume';
@@ -39,8 +39,8 @@ export function prepareVideo(event: Event): void {
   if (!(link instanceof HTMLAnchorElement) || link.origin !== location.origin) return;
   const route = parseRoute(link.pathname, link.search, link.hash);
   if (route.page !== 'watch' || link.pathname === location.pathname) return;
-  // That page saves its changes when somebody leaves it, and the video must be loaded after that.
-  if (location.pathname === editPath(route.id)) return;
+  // These pages save their changes when somebody leaves them, and the video must be loaded after that.
+  if ([editPath(route.id), cutPath(route.id)].includes(location.pathname)) return;
   void loadCode();
   // A press also moves the focus, which must not delay anything.
   if (event.type === 'pointerdown' || event.type === 'click') prepare(route);

@@ -23,6 +23,11 @@ import { resumeAt_s } from './resume';
 /** The video of the page that was opened last. */
 let current: WatchedVideo | null = null;
 
+/** Loads the video of the open page again. A task can outlive the page on which it began. */
+export async function renewOpenVideo(): Promise<void> {
+  await current?.renew();
+}
+
 export class WatchedVideo {
   video: Video | null = $state.raw(null);
   /** The position at which the person continues. Only the first response of the server counts. */
@@ -113,7 +118,7 @@ export class WatchedVideo {
     return async () => {
       await putCaption(this.#id, { language, kind, label: label ?? '', file });
       // The person may have gone on from the form to the video.
-      await current?.renew();
+      await renewOpenVideo();
     };
   }
 

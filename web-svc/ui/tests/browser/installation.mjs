@@ -29,6 +29,8 @@ export class Installation {
   #addresses = new Map();
   /** The ids of all videos whose upload has succeeded. */
   videos = [];
+  /** Further environment variables of the processes. */
+  variables = {};
 
   static async create() {
     const installation = new Installation();
@@ -98,7 +100,7 @@ export class Installation {
     const logFile = path.join(this.dir, `${name}.log`);
     const log = openSync(logFile, 'a');
     // With these variables, web-svc takes 127.0.0.2, 127.0.0.3 and so on for other machines, and downloads no speech model.
-    const env = { PATH: process.env.PATH, TRITON_TEST_LOOPBACK_MACHINES: '1', TRITON_SPEECH_MODEL: 'off' };
+    const env = { PATH: process.env.PATH, TRITON_TEST_LOOPBACK_MACHINES: '1', TRITON_SPEECH_MODEL: 'off', ...this.variables };
     const child = spawn(path.join(PROGRAMS, program), flags, { env, stdio: ['ignore', 'pipe', log] });
     closeSync(log);
     this.#processes.set(name, child);

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright-core';
 
-const CHROMIUM = process.env.TRITON_CHROMIUM ?? '/usr/bin/chromium';
-const FLAGS = [
+export const CHROMIUM = process.env.TRITON_CHROMIUM ?? '/usr/bin/chromium';
+export const FLAGS = [
   '--headless',
   '--no-sandbox',
   '--disable-gpu',
@@ -65,12 +65,12 @@ export class Session {
     this.#listen();
   }
 
-  /** @param {string[]} ignoredFlags flags that Playwright would add */
-  static async open(base = fromEnvironment('TRITON_URL'), ignoredFlags = []) {
+  /** @param {string[]} ignoredFlags flags that Playwright would add @param {string[]} flags further ones */
+  static async open(base = fromEnvironment('TRITON_URL'), ignoredFlags = [], flags = []) {
     const profile = await mkdtemp(path.join(tmpdir(), 'triton-browser-'));
     const context = await chromium.launchPersistentContext(profile, {
       executablePath: CHROMIUM,
-      args: FLAGS,
+      args: [...FLAGS, ...flags],
       ignoreDefaultArgs: ignoredFlags,
       viewport: WIDTHS.desktop,
       locale: 'en-GB',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { activityPath, collectionPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
+import { activityPath, collectionPath, cutPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
 
 describe('an address', () => {
   it('names its page', () => {
@@ -27,6 +27,7 @@ describe('an address', () => {
     const id = 'a/b ?#%';
     expect(parseRoute(watchPath(id), '')).toEqual({ page: 'watch', id, start_s: 0 });
     expect(parseRoute(editPath(id), '')).toEqual({ page: 'edit', id });
+    expect(parseRoute(cutPath(id), '')).toEqual({ page: 'cut', id });
     expect(parseRoute(guestPath(id), '')).toEqual({ page: 'guest', token: id, start_s: 0 });
     expect(parseRoute(embedPath(id), '?t=5')).toEqual({ page: 'embed', id, start_s: 5, autoplay: false });
     expect(parseRoute(embedLinkPath(id), '?autoplay=1')).toEqual({ page: 'embed-link', token: id, start_s: 0, autoplay: true });

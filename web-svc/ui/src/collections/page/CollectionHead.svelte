@@ -1,5 +1,19 @@
 <script lang="ts">
-  import { Download, Ellipsis, Inbox, Pencil, Pin, PinOff, Play, Rss, Share2, StepForward, Trash2, Upload } from 'lucide';
+  import {
+    ChartNoAxesColumn,
+    Download,
+    Ellipsis,
+    Inbox,
+    Pencil,
+    Pin,
+    PinOff,
+    Play,
+    Rss,
+    Share2,
+    StepForward,
+    Trash2,
+    Upload,
+  } from 'lucide';
   import { untrack } from 'svelte';
   import { deleteCollection, getCollection, type Collection } from '../../api/collections';
   import { explain } from '../../api/problem';
@@ -13,7 +27,7 @@
   import { formatList, formatRough } from '../../lib/format';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/navigation.svelte';
-  import { collectionPath, uploadPath, watchPath } from '../../lib/route';
+  import { collectionPath, statisticsPath, uploadPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
@@ -68,6 +82,7 @@
     if (download) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
     if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
     if (is_saved || !can_manage) return found;
+    found.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('collection', id) });
     add(m.collections_hand_in(), Inbox, () => (dialog = 'hand-in'));
     add(m.collections_edit(), Pencil, () => (dialog = 'edit'));
     if (!can_own) return found;

@@ -42,10 +42,14 @@ export function spoken({ speaker, text }: CueText): string {
   return speaker ? `${speaker}: ${text}` : text;
 }
 
+export function endsSentence(text: string): boolean {
+  return SENTENCE_END.test(text);
+}
+
 function isSameSentence(line: CueText, next: CueText): boolean {
   const isDialogue = line.text.includes('\n') || next.text.includes('\n') || /^[-–—♪[(]/.test(next.text);
   const isShort = line.text.length + next.text.length < LINE_CHARS_MAX && next.end_s - line.start_s <= LINE_MAX_S;
-  return !isDialogue && isShort && !SENTENCE_END.test(line.text) && next.start_s - line.end_s < PAUSE_S;
+  return !isDialogue && isShort && !endsSentence(line.text) && next.start_s - line.end_s < PAUSE_S;
 }
 
 /** The time until which a line counts as the current one. */

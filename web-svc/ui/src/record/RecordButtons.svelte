@@ -1,0 +1,85 @@
+<!-- The buttons that start, pause, stop and discard a recording. -->
+<script lang="ts">
+  import { Circle, Download, Monitor, Pause, Play, Square, Trash2, Video } from 'lucide';
+  import Dialog from '../components/Dialog.svelte';
+  import Icon from '../components/Icon.svelte';
+  import { m } from '../paraglide/messages';
+  import { recorder } from './recorder.svelte';
+
+  const { capture } = recorder;
+  const { recording } = $derived(recorder);
+
+  let isAsking = $state(false);
+  let mainButton: HTMLElement | undefined = $state();
+
+  /** One button leads through all steps, so that it keeps the focus. */
+  const main = $derived.by(() => {
+    if (recording?.isRunning) return { icon: Square, label: m.record_stop(), run: () => recording.stop() };
+    if (recording?.stage === 'refused') return { icon: Download, label: m.record_save_file(), run: () => recording.saveFile() };
+    if (recording) return { icon: Square, label: m.record_stop(), run: null };
+    if (capture.stream) return { icon: Circle, label: m.record_start(), run: recorder.isStarting ? null : () => void recorder.start() };
+    const run = capture.isOpening ? null : () => void capture.open();
+    return capture.source === 'camera'
+      ? { icon: Video, label: m.record_open_camera(), run }
+      : { icon: Monitor, label: m.record_open_screen(), run };
+  });
+
+  function shareOther(): void {
+    capture.release('screen');
+    void capture.open();
+    mainButton?.focus();
+  }
+
+  function discard(): void {
+    isAsking = false;
+    if (recording?.stage === 'refused') recording.close();
+    else recording?.discard();
+  }
+</script>
+
+<div class="buttons">
+  <button bind:this={mainButton} class="button primary" type="button" aria-disabled={!main.run} onclick={() => main.run?.()}>
+    <Icon icon={main.icon} />{main.label}
+  </button>
+  {#if recording?.isRunning}
+    {@const isPaused = recording.stage === 'paused'}
+    <button class="button" type="button" onclick={() => (isPaused ? recording.resume() : recording.pause())}>
+      <Icon icon={isPaused ? Play : Pause} />{isPaused ? m.record_resume() : m.record_pause()}
+    </button>
+  {:else if capture.stream && capture.source !== 'camera' && !recorder.isStarting}
+    <button class="button" type="button" onclick={shareOther}>{m.record_other_screen()}</button>
+  {/if}
+  {#if recording && recording.stage !== 'discarding'}
+    <button class="button quiet" type="button" onclick={() => (isAsking = true)}>
+      {#if recording.stage === 'refused'}{m.shell_close()}{:else}<Icon icon={Trash2} />{m.record_discard()}{/if}
+    </button>
+  {/if}
+</div>
+
+{#if recording}
+  {@const isRefused = recording.stage === 'refused'}
+  <Dialog title={isRefused ? m.record_close_question() : m.record_discard_question()} bind:open={isAsking}>
+    <p>{isRefused ? m.record_close_hint() : m.record_discard_hint()}</p>
+    {#snippet footer()}
+      <button class="button" type="button" data-focus onclick={() => (isAsking = false)}>{m.record_keep()}</button>
+      <button class="button danger" type="button" onclick={discard}>{isRefused ? m.record_close() : m.record_discard_confirm()}</button>
+    {/snippet}
+  </Dialog>
+{/if}
+
+<style>
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--space-2);
+  }
+
+  .quiet {
+    margin-left: auto;
+  }
+
+  [aria-disabled='true'] {
+    opacity: 0.6;
+    cursor: default;
+  }
+</style>

@@ -1,0 +1,47 @@
+<!-- The link, the title and the audience of the video that a recording becomes. -->
+<script lang="ts">
+  import type { Collection } from '../api/collections';
+  import { TITLE_CHARS_MAX } from '../api/video';
+  import CopyField from '../components/CopyField.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { watchPath } from '../lib/route';
+  import { m } from '../paraglide/messages';
+  import Audience from '../sharing/Audience.svelte';
+  import { recorder } from './recorder.svelte';
+
+  interface Props {
+    home: Collection | undefined;
+  }
+  const { home }: Props = $props();
+
+  const { draft, recording } = $derived(recorder);
+  const id = $derived(recording?.stage === 'refused' ? recording.partId : recording?.upload.id);
+</script>
+
+{#if draft.error}<Notice error={draft.error} />{/if}
+{#if id}
+  <div>
+    <CopyField label={m.upload_link()} value={location.origin + watchPath(id)} />
+    <p class="hint">{m.record_link_hint()}</p>
+  </div>
+{/if}
+<label class="field">
+  {m.upload_name()}
+  <input
+    class="input"
+    maxlength={TITLE_CHARS_MAX}
+    placeholder={m.record_title_hint()}
+    value={draft.details.title}
+    oninput={(event) => draft.change({ title: event.currentTarget.value })}
+  />
+</label>
+{#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
+<Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
+
+<style>
+  .hint {
+    margin-top: 0.375rem;
+    color: var(--text-muted);
+    font-size: var(--text-s);
+  }
+</style>

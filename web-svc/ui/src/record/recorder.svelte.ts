@@ -1,0 +1,101 @@
+/** The devices and the recording of this tab. They live as long as the tab, so that a recording goes on while people look at other pages. */
+
+import { explain, type Explanation } from '../api/problem';
+import { regionalLocale } from '../lib/format';
+import { navigation } from '../lib/navigation.svelte';
+import { watchPath } from '../lib/route';
+import { toaster } from '../lib/toast.svelte';
+import { m } from '../paraglide/messages';
+import { VideoDraft } from '../upload/video-draft.svelte';
+import { keepScreenOn } from '../upload/wake-lock';
+import { Capture } from './capture/capture.svelte';
+import { explanation, type Device } from './capture/devices';
+import { hasStatus } from './live-upload.svelte';
+import { recordingStatus } from './recording-status.svelte';
+import { Recording } from './recording.svelte';
+
+class Recorder {
+  readonly capture = new Capture((device) => this.#onLost(device));
+  draft: VideoDraft = $state.raw(new VideoDraft(''));
+  recording: Recording | null = $state.raw(null);
+  collection: string | undefined = $state();
+  isStarting: boolean = $state(false);
+  /** The reason why the last recording did not start. */
+  error: Explanation | null = $state.raw(null);
+  /** The devices without which the recording goes on. */
+  lost: Device[] = $state.raw([]);
+
+  /** Begins with new details, unless a recording is under way. */
+  prepare(collection: string | undefined): void {
+    if (this.recording || this.isStarting) return;
+    this.collection = collection;
+    this.error = null;
+    this.draft = new VideoDraft('');
+    if (collection) this.draft.becomePrivate();
+  }
+
+  /** Switches the preview off. */
+  leave(): void {
+    if (!this.recording && !this.isStarting) this.capture.close();
+  }
+
+  async start(): Promise<void> {
+    const { capture, draft, collection } = this;
+    const { stream } = capture;
+    if (!stream || this.recording || this.isStarting) return;
+    capture.sound?.wake();
+    this.isStarting = true;
+    this.error = null;
+    this.lost = [];
+    const time = new Intl.DateTimeFormat(regionalLocale(), { dateStyle: 'medium', timeStyle: 'short' }).format();
+    const title = m.record_default_title({ time });
+    try {
+      const events = { onStopped: () => capture.close(), onEnded: (id: string | null) => void this.#end(draft, id) };
+      this.recording = await Recording.start({ stream, draft, title, collection, ...events });
+      // A device has gone while the server was asked.
+      if (capture.stream !== stream) this.recording.discard();
+    } catch (error) {
+      this.error = hasStatus(error, [507]) ? explanation(m.record_no_space(), m.upload_quota_hint()) : explain(error);
+    }
+    this.isStarting = false;
+    if (navigation.route.page !== 'record') this.leave();
+  }
+
+  #onLost(device: Device): void {
+    if (!this.recording) return this.capture.release(device);
+    const isMainPicture = device === 'screen' || device === this.capture.source;
+    if (isMainPicture) this.recording.stop();
+    else this.lost = [...this.lost, device];
+  }
+
+  async #end(draft: VideoDraft, id: string | null): Promise<void> {
+    if (id) await draft.save();
+    else draft.detach();
+    const hasNewLink = Boolean(this.recording?.upload.earlierIds.length);
+    this.recording = null;
+    if (!id) return;
+    if (navigation.route.page !== 'record') {
+      return toaster.offer(hasNewLink ? m.record_new_link() : m.record_saved(), m.upload_watch(), () => navigation.go(watchPath(id)));
+    }
+    navigation.replace(watchPath(id));
+    if (hasNewLink) toaster.show(m.record_new_link());
+  }
+}
+
+export const recorder = new Recorder();
+
+addEventListener('beforeunload', (event) => {
+  if (recorder.recording) event.preventDefault();
+});
+addEventListener('pagehide', () => recorder.recording?.upload.leave());
+
+// Lives as long as the recorder.
+$effect.root(() => {
+  $effect(() => {
+    const { recording } = recorder;
+    const isLive = recording?.stage === 'recording';
+    recordingStatus.label = recording && (isLive ? recording.time : recording.stageName);
+    recordingStatus.isLive = isLive;
+  });
+  $effect(() => (recorder.recording ? keepScreenOn() : undefined));
+});

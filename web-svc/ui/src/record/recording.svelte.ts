@@ -1,0 +1,214 @@
+/** One recording, from the click on Start until it has become a video. */
+
+import { explain, type Explanation } from '../api/problem';
+import type { Visibility } from '../api/video';
+import { formatDuration } from '../lib/format';
+import { m } from '../paraglide/messages';
+import type { VideoDraft } from '../upload/video-draft.svelte';
+import { startClock } from './capture/clock';
+import { explanation } from './capture/devices';
+import { hasStatus, LiveUpload } from './live-upload.svelte';
+
+/** `finishing` sends the rest. A `refused` recording is complete only in this tab. */
+export type Stage = 'recording' | 'paused' | 'finishing' | 'discarding' | 'refused';
+
+/**
+ * Each piece is one request, and a crash loses at most one piece. Shorter ones would load the server, which writes up to 8 MiB again with
+ * each request.
+ */
+const PIECE_MS = 3_000;
+const TICK_MS = 250;
+/** A still screen has few frames, and the server can begin to decode only at keyframes. */
+const KEYFRAME_MS = 4_000;
+const VIDEO_BITS_PER_S = 3_000_000;
+const AUDIO_BITS_PER_S = 128_000;
+export const BYTES_PER_MS_MAX = (VIDEO_BITS_PER_S + AUDIO_BITS_PER_S) / 8_000;
+/** The server refuses videos of more than 12 hours. */
+const DURATION_MAX_MS = (12 * 60 - 1) * 60_000;
+
+const STAGE_NAMES = {
+  recording: m.record_recording,
+  paused: m.record_paused,
+  finishing: m.record_saving,
+  discarding: m.record_discarding,
+  refused: m.record_not_saved,
+};
+
+interface Setup {
+  stream: MediaStream;
+  draft: VideoDraft;
+  /** The title if the person has typed none. */
+  title: string;
+  collection: string | undefined;
+  /** The devices are no longer needed. */
+  onStopped(): void;
+  /** `id` is null if the recording was discarded. */
+  onEnded(id: string | null): void;
+}
+
+export class Recording {
+  stage: Stage = $state('recording');
+  elapsed_ms: number = $state(0);
+  refusal: Explanation | null = $state.raw(null);
+  /** The video with the part that arrived before the refusal. */
+  partId: string | null = $state(null);
+  readonly upload: LiveUpload;
+
+  readonly #recorder: MediaRecorder;
+  readonly #setup: Setup;
+  readonly #extension: string;
+  #counted_ms = 0;
+  #stopClock = (): void => undefined;
+
+  private constructor(setup: Setup) {
+    const { stream, draft } = setup;
+    const mimeType = chooseType(stream);
+    const options = { mimeType, videoBitsPerSecond: VIDEO_BITS_PER_S, audioBitsPerSecond: AUDIO_BITS_PER_S };
+    this.#recorder = new MediaRecorder(stream, Object.assign(options, { videoKeyFrameIntervalDuration: KEYFRAME_MS }));
+    this.#setup = setup;
+    this.#extension = mimeType?.includes('mp4') ? 'mp4' : 'webm';
+    this.upload = new LiveUpload({
+      metadata: () => ({
+        filename: `recording.${this.#extension}`,
+        title: this.#title,
+        visibility: draft.details.visibility,
+        collection: setup.collection ?? '',
+      }),
+      onCreated: (id, { title, visibility }) => {
+        draft.detach();
+        draft.attach(id, { title, visibility: visibility as Visibility });
+      },
+      onDone: (id) => this.#end(id),
+      onDiscarded: () => this.#end(null),
+      onRefused: (error, id) => this.#refuse(error, id),
+    });
+  }
+
+  /** Records only after the server has agreed, so that nobody talks in vain. */
+  static async start(setup: Setup): Promise<Recording> {
+    const recording = new Recording(setup);
+    await recording.upload.create();
+    recording.#record();
+    return recording;
+  }
+
+  /** True until the person stops. */
+  get isRunning(): boolean {
+    return this.stage === 'recording' || this.stage === 'paused';
+  }
+
+  get stageName(): string {
+    return STAGE_NAMES[this.stage]();
+  }
+
+  /** The length so far, in whole seconds. */
+  get time(): string {
+    return formatDuration(this.elapsed_ms - (this.elapsed_ms % 1000));
+  }
+
+  pause(): void {
+    if (this.stage !== 'recording') return;
+    this.#recorder.requestData();
+    this.#recorder.pause();
+    this.#enter('paused');
+  }
+
+  resume(): void {
+    if (this.stage !== 'paused') return;
+    this.#recorder.resume();
+    this.#enter('recording');
+  }
+
+  stop(): void {
+    if (this.isRunning) this.#halt('finishing');
+  }
+
+  discard(): void {
+    this.#halt('discarding');
+    this.upload.discard();
+  }
+
+  /** Forgets a refused recording. The server keeps the part that it has. */
+  close(): void {
+    this.#end(null);
+  }
+
+  saveFile(): void {
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(this.upload.content);
+    link.download = `${this.#title}.${this.#extension}`;
+    link.click();
+    // The browser may first ask for a folder.
+    setTimeout(() => URL.revokeObjectURL(link.href), 600_000);
+  }
+
+  get #title(): string {
+    return this.#setup.draft.details.title.trim() || this.#setup.title;
+  }
+
+  #record(): void {
+    this.#stopClock = startClock(TICK_MS, () => {
+      this.#count();
+      if (this.elapsed_ms >= DURATION_MAX_MS) this.stop();
+      this.upload.tick();
+    });
+    this.#recorder.ondataavailable = ({ data }) => this.upload.add(data);
+    // The recorder also stops by itself: after an error, or when all its tracks have ended.
+    this.#recorder.onstop = () => {
+      this.stop();
+      this.upload.finish();
+    };
+    this.#counted_ms = performance.now();
+    try {
+      this.#recorder.start(PIECE_MS);
+    } catch (error) {
+      this.upload.discard();
+      throw error;
+    }
+  }
+
+  #count(): void {
+    const now_ms = performance.now();
+    if (this.stage === 'recording') this.elapsed_ms += now_ms - this.#counted_ms;
+    this.#counted_ms = now_ms;
+  }
+
+  #enter(stage: Stage): void {
+    this.#count();
+    this.stage = stage;
+  }
+
+  #halt(stage: Stage): void {
+    const wasRunning = this.isRunning;
+    this.#enter(stage);
+    if (!wasRunning) return;
+    if (this.#recorder.state !== 'inactive') this.#recorder.stop();
+    this.#setup.onStopped();
+  }
+
+  #refuse(error: unknown, id: string | null): void {
+    this.#halt('refused');
+    this.refusal = explainRefusal(error);
+    this.partId = id;
+  }
+
+  #end(id: string | null): void {
+    this.#stopClock();
+    this.#setup.onEnded(id);
+  }
+}
+
+/** VP8 needs little processor time. Firefox records nothing if the type names audio that the stream lacks. Older Safari has only MP4. */
+function chooseType(stream: MediaStream): string | undefined {
+  const webm = stream.getAudioTracks().length > 0 ? 'video/webm;codecs=vp8,opus' : 'video/webm;codecs=vp8';
+  return [webm, 'video/mp4'].find((type) => MediaRecorder.isTypeSupported(type));
+}
+
+function explainRefusal(error: unknown): Explanation {
+  const todo = m.record_refused_hint();
+  if (hasStatus(error, [507])) return explanation(m.record_no_space(), todo);
+  if (hasStatus(error, [413])) return explanation(m.record_too_large(), todo);
+  if (hasStatus(error, [404, 410])) return explanation(m.record_deleted(), todo);
+  if (hasStatus(error, [422])) return { ...explain(error), what: m.record_unusable(), todo: m.record_unusable_hint() };
+  return { ...explain(error), todo };
+}

@@ -1,0 +1,50 @@
+<!-- Tells a person that the collection records what they watch. Only this note sends such reports, so none is sent without it. -->
+<script lang="ts">
+  import { UserCheck } from 'lucide';
+  import { untrack } from 'svelte';
+  import { videoUrl } from '../api/client';
+  import Icon from '../components/Icon.svelte';
+  import { m } from '../paraglide/messages';
+  import type { PlayerState } from '../player/player-state.svelte';
+  import { reportPlayed } from './played-reports';
+
+  const { id, player }: { id: string; player: PlayerState } = $props();
+  const address = $derived(`${videoUrl(id)}/attendance`);
+
+  $effect(() => {
+    const [{ media }, fixed] = [player, address];
+    return media ? untrack(() => reportPlayed(media, () => fixed)) : undefined;
+  });
+</script>
+
+{#key id}<p role="note"><Icon icon={UserCheck} /><span>{m.statistics_note()}</span></p>{/key}
+
+<style>
+  p {
+    display: flex;
+    gap: var(--space-2);
+    padding: var(--space-2) var(--space-3);
+    border-radius: var(--radius-m);
+    background: var(--fill);
+    color: var(--text);
+  }
+
+  /* Full screen covers the page, and continues with the next video. The note shows above it for ten seconds. */
+  :global(:root:fullscreen) p {
+    position: fixed;
+    z-index: var(--layer-toast);
+    inset: var(--space-4) var(--space-4) auto;
+    width: fit-content;
+    margin-inline: auto;
+    background: rgb(0 0 0 / 80%);
+    color: var(--media-text);
+    pointer-events: none;
+    animation: leave 300ms 10s forwards;
+  }
+
+  @keyframes leave {
+    to {
+      opacity: 0;
+    }
+  }
+</style>

@@ -1,0 +1,181 @@
+/** People watch a course on its page, with a guest link and on another website, and its owner reads the statistics. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import path from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Installation } from './installation.mjs';
+import { ADMIN, Session } from './session.mjs';
+
+const PUPIL = { name: 'ada', password: 'a long password of ada' };
+const DEADLINE_MS = 120_000;
+
+/** Repeats `read` until its result passes `check`, and returns it. */
+async function until(read, check) {
+  const end = Date.now() + DEADLINE_MS;
+  for (;;) {
+    const result = await read();
+    if (check(result)) return result;
+    assert.ok(Date.now() < end, JSON.stringify(result));
+    await sleep(100);
+  }
+}
+
+/** Plays from one time until another, and pauses. `frame` is the page or the frame with the player. */
+async function play(frame, from_s, to_s) {
+  const media = frame.locator('video');
+  await until(
+    () => media.evaluate((video) => video.readyState),
+    (state) => state > 0,
+  );
+  await media.evaluate(
+    async (video, [from, to]) => {
+      Object.assign(video, { muted: true, playbackRate: 2, currentTime: from });
+      await video.play();
+      while (video.currentTime < to && !video.ended) await new Promise((resolve) => setTimeout(resolve, 20));
+      video.pause();
+    },
+    [from_s, to_s],
+  );
+}
+
+describe('statistics', () => {
+  let installation, owner, visitor, video, course;
+
+  before(async () => {
+    installation = await Installation.create();
+    await installation.startWeb('--node-listen', '127.0.0.1:0');
+    [owner, visitor] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
+    await send('POST', '/setup', ADMIN);
+    await send('POST', '/users', { ...PUPIL, display_name: 'Ada Lovelace', role: 'viewer' });
+    course = await send('POST', '/collections', { title: 'Fire safety', visibility: 'internal' });
+    const clip = path.join(installation.dir, 'long.mp4');
+    execFileSync('ffmpeg', ['-v', 'error', '-f', 'lavfi', '-i', 'testsrc2=size=160x90:rate=5:duration=30', clip]);
+    const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(clip) };
+    const description = '0:00 Welcome\n0:10 <b>Exits</b>\n0:20 Questions';
+    const details = { title: 'Leaving the building', description, visibility: 'private', collection: course.id };
+    const { id } = await send('POST', '/videos', undefined, { ...details, file });
+    video = await until(
+      () => send('GET', `/videos/${id}`),
+      ({ state }) => state === 'ready',
+    );
+  });
+
+  after(async () => {
+    await Promise.all([owner?.close(), visitor?.close()]);
+    await installation.close();
+  });
+
+  async function send(method, address, data, multipart) {
+    const answer = await owner.context.request.fetch(`${owner.base}/api/v1${address}`, { method, data, multipart });
+    assert.ok(answer.ok(), `${method} ${address}: ${await answer.text()}`);
+    return answer.json();
+  }
+
+  const figures = (check) => until(() => send('GET', `/videos/${video.id}/statistics`), check);
+
+  async function openStatistics(address) {
+    await owner.visit(address);
+    await owner.page.getByRole('main').getByRole('button', { name: 'More', exact: true }).first().click();
+    await owner.page.getByRole('menuitem', { name: 'Statistics' }).click();
+    await owner.page.getByRole('heading', { name: 'Statistics', exact: true }).waitFor();
+  }
+
+  test('a guest link and a sandboxed player on another website count, without a cookie', async (t) => {
+    const link = new URL((await send('POST', `/videos/${video.id}/links`, {})).url).pathname;
+    await visitor.visit(link);
+    await play(visitor.page, 0, 4);
+    await play(visitor.page, 22, 24);
+
+    await send('PATCH', `/videos/${video.id}`, { visibility: 'unlisted' });
+    const frame = `<iframe sandbox="allow-scripts" src="${visitor.base}/embed/${video.id}" width="640" height="360"></iframe>`;
+    const site = createServer((_, response) => response.setHeader('content-type', 'text/html').end(frame));
+    await once(site.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => site.close().closeAllConnections());
+    await visitor.page.goto(`http://127.0.0.1:${site.address().port}/`);
+    await play(visitor.page.frameLocator('iframe'), 0, 4);
+
+    const { views, watched_ms } = await figures((found) => found.views >= 2 && found.watched_ms > 9_000);
+    assert.equal(views, 2);
+    assert.ok(watched_ms < 20_000, `${watched_ms} ms: the 18 skipped seconds must not count`);
+    assert.deepEqual(await visitor.context.cookies(), []);
+  });
+
+  test('the curve appears with the fifth viewer, with its chapters, and works by keyboard', async () => {
+    const { page } = owner;
+    await openStatistics(`/v/${video.id}`);
+    await page.getByText('The curve appears after five viewers').waitFor();
+    for (const end_ms of [14_000, 18_000, 30_000]) {
+      const played = [
+        { start_ms: 0, end_ms },
+        { start_ms: 11_000, end_ms: 13_000 },
+      ];
+      const data = { begins_view: true, played };
+      assert.ok((await visitor.context.request.post(visitor.base + video.playback.played, { data })).ok());
+    }
+    await figures(({ views }) => views === 5);
+    await page.reload();
+    const curve = page.getByRole('slider', { name: 'What people watch' });
+    await curve.focus();
+    for (let presses = 0; presses < 8; presses += 1) await page.keyboard.press('PageUp');
+    assert.equal(await curve.getAttribute('aria-valuetext'), '0:12 · 120% · <b>Exits</b>');
+    assert.equal(await page.getByRole('link', { name: 'Questions' }).getAttribute('href'), `/v/${video.id}?t=20`);
+
+    const download = page.waitForEvent('download');
+    await page.getByRole('link', { name: 'Download “What people watch” as CSV' }).click();
+    assert.equal((await download).suggestedFilename(), 'Leaving the building - retention.csv');
+    assert.match(await readFile(await (await download).path(), 'utf8'), /\r\n12075,<b>Exits<\/b>,6,120\r\n/);
+    await owner.picture('statistics');
+  });
+
+  test('a person is recorded only while a note beside the video says so', async () => {
+    const note = visitor.page.getByRole('note').filter({ hasText: 'see your name' });
+    const record = owner.page.getByRole('switch', { name: 'Record who has watched' });
+    const people = async () => (await send('GET', `/collections/${course.id}/attendance`)).items;
+    await visitor.context.request.post(`${visitor.base}/api/v1/session`, { data: PUPIL });
+    await visitor.visit(`/v/${video.id}`);
+    await visitor.page.getByRole('heading', { name: video.title }).waitFor();
+
+    await openStatistics(`/c/${course.id}`);
+    await record.click();
+    await owner.page.getByText('Nobody has watched since you turned it on.').waitFor();
+    await play(visitor.page, 20, 24);
+    await figures(({ views }) => views === 6);
+    assert.deepEqual([await note.count(), await people()], [0, []], 'this page is older than the switch');
+
+    for (const address of [`/embed/${video.id}`, `/v/${video.id}`]) {
+      await visitor.visit(address);
+      await note.waitFor();
+      await visitor.picture(`attendance-note${address.startsWith('/embed') ? '-embed' : ''}`);
+    }
+    await visitor.page.evaluate(() => document.documentElement.requestFullscreen());
+    const isOnTop = (element) => {
+      const { x, y } = element.getBoundingClientRect();
+      element.style.pointerEvents = 'auto';
+      return element.contains(document.elementFromPoint(x + 20, y + 10));
+    };
+    assert.ok(await note.evaluate(isOnTop), 'full screen does not cover the note');
+    await visitor.screenshot('attendance-note-full-screen');
+    await play(visitor.page, 0, 4);
+    const [{ videos }] = await until(people, (found) => found.length > 0);
+    assert.ok(videos[0].percent >= 8 && videos[0].percent < 50, `${videos[0].percent} %`);
+    await owner.page.reload();
+    await owner.page.getByText('Ada Lovelace').click();
+    await owner.page
+      .getByRole('row')
+      .filter({ hasText: /Ada Lovelace.*Leaving the building.*0 of 1/s })
+      .waitFor();
+    await owner.picture('attendance');
+    await owner.audit('the statistics of a collection');
+
+    await record.click();
+    await owner.page.getByRole('button', { name: 'Stop and delete' }).click();
+    await owner.page.getByText('Ada Lovelace').waitFor({ state: 'detached' });
+    assert.deepEqual([await record.isChecked(), await people()], [false, []]);
+    assert.deepEqual([owner.pageErrors, visitor.pageErrors, owner.foreignRequests], [[], [], []]);
+  });
+});
