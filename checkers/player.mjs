@@ -54,9 +54,10 @@ async function beginShaka(manifest) {
 
 /**
  * Plays from the beginning to the end, and fails where the player complains or has shown too little.
+ * Returns the number of buffered ranges, and the times to which the player has jumped.
  * @param {keyof typeof PLAYERS} name
  */
-export async function playToTheEnd(name) {
+export async function playToTheEnd(name, { media, frames, seconds } = { media: MEDIA, frames: FRAMES, seconds: SECONDS }) {
   const { script, manifest, begin } = PLAYERS[name];
   const profile = await mkdtemp(path.join(tmpdir(), 'triton-checkers-'));
   const context = await chromium.launchPersistentContext(profile, { executablePath: CHROMIUM, args: FLAGS });
@@ -68,20 +69,25 @@ export async function playToTheEnd(name) {
     );
     await page.goto(`${BASE}/checkers/`);
     await page.addScriptTag({ content: await readFile(require.resolve(script), 'utf8') });
-    await page.evaluate(() => Object.assign(window, { video: document.querySelector('video'), failed: [] }));
-    await page.evaluate(begin, `${MEDIA}/${manifest}`);
+    await page.evaluate(() => {
+      const [video, jumps_s] = [document.querySelector('video'), []];
+      video.addEventListener('seeking', () => jumps_s.push(video.currentTime));
+      Object.assign(window, { video, jumps_s, failed: [] });
+    });
+    await page.evaluate(begin, `${media}/${manifest}`);
     const over = () => /** @type {any} */ (window).video.ended || /** @type {any} */ (window).failed.length > 0;
     await page.waitForFunction(over, null, { timeout: READY_MS, polling: 100 });
     const played = await page.evaluate(() => {
-      const { video, failed } = /** @type {any} */ (window);
+      const { video, failed, jumps_s } = /** @type {any} */ (window);
       const frames = video.getVideoPlaybackQuality().totalVideoFrames;
-      return { failed, frames, time_s: video.currentTime, duration_s: video.duration };
+      return { failed, frames, jumps_s, buffered: video.buffered.length, time_s: video.currentTime, duration_s: video.duration };
     });
     assert.deepEqual(played.failed, []);
-    const isWhole = (/** @type {number} */ seconds) => Math.abs(seconds - SECONDS) < 0.1;
+    const isWhole = (/** @type {number} */ time_s) => Math.abs(time_s - seconds) < 0.1;
     assert.ok(isWhole(played.time_s) && isWhole(played.duration_s), JSON.stringify(played));
     // A busy machine may leave some out; a change of quality decodes some twice.
-    assert.ok(played.frames > FRAMES * 0.9, JSON.stringify(played));
+    assert.ok(played.frames > frames * 0.9, JSON.stringify(played));
+    return played;
   } finally {
     await context.close();
     await rm(profile, { recursive: true, force: true });

@@ -37,10 +37,10 @@ export async function bytes(url) {
 }
 
 /** The video as the API shows it, once it satisfies the condition. @param {(video: any) => boolean} condition */
-export async function once(condition) {
+export async function once(condition, id = ID) {
   const end = Date.now() + READY_MS;
   for (;;) {
-    const video = JSON.parse(await text(`${BASE}/api/v1/videos/${ID}`));
+    const video = JSON.parse(await text(`${BASE}/api/v1/videos/${id}`));
     assert.notEqual(video.state, 'failed', video.reason);
     if (condition(video)) return video;
     assert.ok(Date.now() < end, `not in time: ${JSON.stringify(video)}`);
