@@ -40,8 +40,21 @@ const fn ratio(id: &'static str, what: &'static str, bound: Bound) -> Goal {
 use Bound::{AtLeast, AtMost};
 
 /// All topics in the order of the report.
-pub(crate) const TOPICS: &[Topic] =
-    &[TRANSCODING, LECTURES, SPEECH, SEARCH, LIBRARY, UNIVERSITY, SERVING, READ_COST, WRITES, REBALANCING, BACKUP];
+pub(crate) const TOPICS: &[Topic] = &[
+    TRANSCODING,
+    LECTURES,
+    CUTS,
+    SPEECH,
+    SEARCH,
+    LIBRARY,
+    UNIVERSITY,
+    STATISTICS,
+    SERVING,
+    READ_COST,
+    WRITES,
+    REBALANCING,
+    BACKUP,
+];
 
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
@@ -79,6 +92,15 @@ const LECTURES: Topic = Topic {
         ratio("camera-cpu", "processor time of camera footage", AtMost(1.05)),
     ],
     remarks: &["The aim for the last four figures is 1.0 or less. Their bound allows for the noise between two runs."],
+};
+
+const CUTS: Topic = Topic {
+    title: "Cuts",
+    method: "The source is ten minutes of generated 480p30 with sound, which is not passed through. The cuts take 12.3 s \
+             from each end. Processor time is that of the all-in-one service and all its ffmpeg runs.",
+    bound_heading: "Goal",
+    goals: &[ratio("trim-cpu", "processor time of trimming both ends / the first transcode", AtMost(0.15))],
+    remarks: &[],
 };
 
 const SPEECH: Topic = Topic {
@@ -182,6 +204,21 @@ const LIBRARY: Topic = Topic {
         "An index has the order of titles for English, German and a few other languages. For the rest, each request \
                 sorts all titles that the person finds, which takes longer than the goal at this size.",
     ],
+};
+
+const STATISTICS: Topic = Topic {
+    title: "Statistics",
+    method: "2,000 simulated viewers, each with an address of its own, begin within 20 s and watch 80 s in real time. They \
+             report as often as the page's player. One web service with SQLite counts them. The rate includes all of its \
+             commits in these 100 s. It is then stopped and started, and the figures of every video are compared with \
+             the reports.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("statistics-one-video", "commits, if all watch the same video", AtMost(1.0), "per second"),
+        figure("statistics-own-videos", "commits, if each watches another video", AtMost(1.0), "per second"),
+        figure("statistics-wrong", "videos whose views, time watched or curve are not exact", AtMost(0.0), "videos"),
+    ],
+    remarks: &[],
 };
 
 const SERVING: Topic = Topic {

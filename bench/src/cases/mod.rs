@@ -15,7 +15,9 @@ mod scale;
 mod search_speed;
 mod speech;
 mod transcode;
+mod trimming;
 mod university;
+mod viewer_reports;
 mod web_serving;
 
 pub(crate) use self::speech::SpeechOptions;
@@ -76,6 +78,7 @@ pub(crate) const CASES: &[Case] = &[
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
     },
+    Case { name: "trim", what: "trimming ten minutes, beside their first transcode", run: trimming::both_ends },
     Case { name: "followed", what: "a video of ten hours with 30 event streams", run: followed_video::ten_hours },
     Case { name: "scale", what: "a video with one and two workers, and simulated with up to 64", run: scale::workers },
     Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
@@ -91,6 +94,7 @@ pub(crate) const CASES: &[Case] = &[
     },
     Case { name: "etcd-growth", what: "a hundredth and a tenth of a university in etcd", run: university::growth },
     Case { name: "etcd-university", what: "100,000 videos and 20,000 people in etcd", run: university::full_size },
+    Case { name: "statistics", what: "commits for the reports of 2,000 viewers", run: viewer_reports::two_thousand },
     Case { name: "zip", what: "memory of the download of a collection of 10 GB", run: large_library::zip },
     Case { name: "backup", what: "a backup of 2 GB, and a plain copy", run: backup_speed::two_gigabytes },
     Case { name: "put-memory", what: "memory of a node under 16 PUTs of 64 MiB", run: durable_put::memory },

@@ -103,7 +103,7 @@ impl Library {
 }
 
 /// The first line of an export, which contains the layout of the storage nodes.
-async fn header(client: &WebClient) -> anyhow::Result<MetadataHeader> {
+pub(crate) async fn header(client: &WebClient) -> anyhow::Result<MetadataHeader> {
     let mut export = client.export_metadata(false).await?;
     let mut line = BytesMut::new();
     while !line.contains(&b'\n') {
