@@ -63,8 +63,10 @@ export function pendingEdit({ cuts, files }: Video): 'cuts' | 'file' | null {
   return files?.replacement ? 'file' : cuts?.pending ? 'cuts' : null;
 }
 
+/** Includes videos that are still being processed, because the editor waits for them. */
 export function canBeCut(video: Video): boolean {
-  return Boolean(video.files) && (video.state === 'ready' || pendingEdit(video) === 'cuts');
+  if (!video.files || video.files.replacement) return false;
+  return !['uploading', 'failed'].includes(video.state) || pendingEdit(video) === 'cuts';
 }
 
 /** The tags of a video. During an upgrade, an older web service may answer, which sends none. */

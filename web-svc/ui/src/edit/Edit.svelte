@@ -59,7 +59,7 @@
       <h1>{m.edit_title()}</h1>
     </div>
     {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice) => watched.choosePoster(choice)} />{/if}
-    <EditForm {start} onDone={leave} />
+    <EditForm {start} latest={watched.video} onDone={leave} />
     {#if watched.video.files && watched.video.state !== 'uploading'}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
   </div>

@@ -2,7 +2,7 @@
   import { onMount, untrack } from 'svelte';
   import { audienceName } from '../api/audiences';
   import type { TaggedVideo } from '../api/client';
-  import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../api/video';
+  import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video } from '../api/video';
   import Notice from '../components/Notice.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { editPath } from '../lib/route';
@@ -15,13 +15,20 @@
 
   interface Props {
     start: TaggedVideo;
+    /** The video as it is now. */
+    latest: Video;
     onDone(): void;
   }
-  const { start, onDone }: Props = $props();
+  const { start, latest, onDone }: Props = $props();
 
   const form = untrack(() => DetailsForm.open(start));
   const { saving } = form;
   let first: HTMLInputElement | undefined = $state();
+
+  const lastFormerFile = $derived(latest.files?.former[0]?.id);
+  $effect(() => {
+    if (lastFormerFile) untrack(() => form.followDescription(latest.description));
+  });
 
   onMount(() => {
     const path = editPath(start.video.id);

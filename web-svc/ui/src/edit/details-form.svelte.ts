@@ -57,6 +57,13 @@ export class DetailsForm {
     return !isSame(this.#typed, this.#base.video);
   }
 
+  /** Takes the chapters of a file that was brought back. If somebody has typed a description, saving shows the conflict instead. */
+  followDescription(description: string): void {
+    if (this.description !== this.#base.video.description) return;
+    this.#base = { ...this.#base, video: { ...this.#base.video, description } };
+    this.description = description;
+  }
+
   /** Shows the last known version of the video again. */
   reset(): void {
     const { video } = this.#base;

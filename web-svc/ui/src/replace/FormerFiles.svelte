@@ -88,6 +88,7 @@
 <style>
   li {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
     gap: var(--space-1);
     padding-block: var(--space-2);
@@ -96,7 +97,7 @@
 
   li > span {
     display: grid;
-    flex: 1;
+    flex: 1 1 14rem;
     min-width: 0;
   }
 

@@ -116,6 +116,7 @@
     padding-left: var(--space-1);
     border-right: 2px solid var(--surface);
     background: var(--fill);
+    text-overflow: ellipsis;
     white-space: nowrap;
   }
 

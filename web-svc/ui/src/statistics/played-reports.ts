@@ -18,9 +18,9 @@ const STEP_SLACK_MS = 1_000;
 /** The server takes no further reports of this view. */
 const FINAL_STATUSES = [403, 422, 429];
 
+/** True after somebody has left the page. A hidden tab has not been left. */
 let hasLeft = false;
-addEventListener('pagehide', () => (hasLeft = true));
-addEventListener('pageshow', () => (hasLeft = false));
+const followLeaving = ({ type }: Event): void => void (hasLeft = type === 'pagehide');
 
 /** Reports to the address that `address` returns at that time. Call the answer when the player goes. */
 export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined): () => void {
@@ -53,6 +53,8 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
   media.addEventListener('pause', send, { signal });
   document.addEventListener('visibilitychange', () => document.hidden && send(), { signal });
   addEventListener('pagehide', send, { signal });
+  // This listener exists once, and outlives the player, like the last report.
+  for (const name of ['pagehide', 'pageshow']) addEventListener(name, followLeaving);
   return () => {
     stop.abort();
     send();

@@ -117,3 +117,12 @@ it('a cancelled form keeps nothing', () => {
   form.reset();
   expect(form.close()).toBe(false);
 });
+
+it('the chapters of another file replace only a description that nobody has typed in', () => {
+  const form = open();
+  form.followDescription('0:00 Waves');
+  expect([form.description, form.isUnsaved]).toEqual(['0:00 Waves', false]);
+  form.description = 'Mine';
+  form.followDescription('0:00 Tides');
+  expect(form.description).toBe('Mine');
+});
