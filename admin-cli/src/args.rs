@@ -54,10 +54,12 @@ pub(crate) enum Command {
     /// Move content between nodes: plan, apply, losses, status, pause, resume, abort
     #[command(subcommand)]
     Rebalance(RebalanceCommand),
-    /// Manage videos: list, show, upload, edit, download, share, retry, captions, poster, delete, restore
+    /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, retry, captions, poster,
+    /// statistics, delete, restore
     #[command(subcommand)]
     Video(VideoCommand),
-    /// Manage collections: list, show, create, edit, add, remove, order, share, hand-in, download, delete
+    /// Manage collections: list, show, create, edit, add, remove, order, share, hand-in, download, statistics,
+    /// attendance, delete
     #[command(subcommand)]
     Collection(CollectionCommand),
     /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams

@@ -350,7 +350,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
     fields(&[
         ("Id", video.id.to_string()),
         ("Title", video.title.clone()),
-        ("Description", video.description.clone()),
+        ("Description", video.description.lines().collect::<Vec<_>>().join(" / ")),
         ("State", state(video)),
         ("Reason", video.reason.clone().unwrap_or_default()),
         ("Length", video.duration_ms.map(clock).unwrap_or_default()),

@@ -75,7 +75,8 @@ async fn abandoned_recordings_become_videos_with_all_stored_bytes() {
     for (path, content) in &cut_off {
         assert_download(&web, id_of(path), content).await;
         let duration_ms = video(&web, path).await.duration_ms.unwrap();
-        assert!((5_000..7_000).contains(&duration_ms), "{duration_ms}");
+        // The last fragment of an MP4 file names all of its frames, also if some have not arrived.
+        assert!((5_000..7_500).contains(&duration_ms), "{duration_ms}");
         assert_eq!(tus.head(path).await.header("upload-length"), Some(&*content.len().to_string()));
     }
     eventually(SETTLE_DEADLINE, || async { tus.head(&empty).await.status == 410 }).await;

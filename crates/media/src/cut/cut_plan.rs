@@ -27,11 +27,11 @@ pub struct CutPlan {
 pub enum CutError {
     #[error("Name 1 to {KEEP_MAX} parts to keep, not {0}.")]
     Count(usize),
-    #[error("Part {0} is empty: it must end at least one frame after it starts.")]
+    #[error("Part {0} is empty or reversed: it must end at least one frame after it starts.")]
     Empty(usize),
     #[error("Part {0} starts before the previous one ends. The parts must be in ascending order and must not overlap.")]
     Overlap(usize),
-    #[error("Part {part} starts after the end of the original, which has {duration_ms} milliseconds.")]
+    #[error("Part {part} starts after the end of the original, which ends at {}:{:02}.", .duration_ms / 60_000, .duration_ms / 1000 % 60)]
     AfterEnd { part: usize, duration_ms: u64 },
 }
 

@@ -43,7 +43,7 @@ pub(super) struct FormerFile {
     responses(
         (status = 202, description = "The new file is queued.", body = Video),
         (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded, has ten former files, or a service is too old for this.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The video is still being uploaded or processed, has ten former files, or a service is too old for this.", body = Problem, content_type = "application/problem+json"),
         (status = 413, description = "The file is too large.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "The file cannot be used as a video.", body = Problem, content_type = "application/problem+json"),
         (status = 429, description = "Too many of the person's videos are waiting for processing.", body = Problem, content_type = "application/problem+json"),
