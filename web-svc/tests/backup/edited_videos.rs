@@ -87,3 +87,21 @@ async fn recovery_finds_edits_that_no_catalog_knows() {
         assert_edited(&web, &id).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_does_not_replace_deleted_cut_captions_with_the_complete_ones() {
+    let mut web = WebService::start(&[]).await;
+    let id = upload(&web).await;
+    let (caller, path) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{id}"));
+    caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
+    caller.ready(&id).await;
+    assert_eq!(caller.status(Method::DELETE, &format!("{path}/captions/en")).await, 204);
+    eventually(DEADLINE, async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
+    web.process.kill();
+    for file in files_named(&web, "/catalog") {
+        fs::remove_file(file).unwrap();
+    }
+    run(&web, &["recover"], 0);
+    web.restart().await;
+    assert_eq!(Caller::anonymous(&web.origin).ready(&id).await["captions"], json!([]));
+}

@@ -116,6 +116,19 @@ async fn former_file_returns_with_its_own_captions_and_chapters() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn replacement_does_not_hold_up_pending_cuts() {
+    let mut web = WebService::start(&[]).await;
+    let video = EditedVideo::of(&Caller::anonymous(&web.origin)).await;
+    web.process.restart_with("--transcode-slots=0");
+    web.process.wait_ready(&format!("{}/readyz", web.origin), READY_DEADLINE).await;
+    video.send(Method::PUT, "/cuts", json!({"keep": [{"start_ms": 0, "end_ms": 4000}]}), 202).await;
+    let file = numbered_clip(&video.dir, "25", 25, "320:180");
+    assert_eq!(replace_with_tus(&video.owner, &video.id, &file).await.status(), 409);
+    video.send(Method::DELETE, "/cuts", Value::Null, 200).await;
+    replace(&video, &file, 202).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cancelled_and_expired_files_are_deleted() {
     let mut web = WebService::start(&[]).await;
     let video = EditedVideo::of(&Caller::anonymous(&web.origin)).await;
