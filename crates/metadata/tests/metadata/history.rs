@@ -80,11 +80,14 @@ impl History {
     pub(crate) fn assert_linearizable(&self, key: usize) {
         let first_seen = self.first_observations();
         let calls = self.calls.iter().filter(|call| call.key == key);
-        let operations: Vec<_> = calls.map(|call| operation(call, &first_seen)).collect();
+        let operations: Vec<_> = calls.map(|call| operation(call, &first_seen)).chain([end()]).collect();
         let verdict = porcupine_rs::check_operations_timeout::<Register>(&operations, CHECK_TIMEOUT);
         if verdict != CheckResult::Ok {
             let path = draw_history(key, &operations).display().to_string();
-            panic!("{verdict:?}: no order of the {} calls on record {key} explains them; see {path}", operations.len());
+            panic!(
+                "{verdict:?}: no order of the {} calls on record {key} explains them; see {path}",
+                operations.len() - 1
+            );
         }
     }
 
@@ -122,8 +125,13 @@ fn operation(call: &Call, first_seen: &HashMap<u64, Observation>) -> Operation<R
         (Outcome::Unknown, None) => (Outcome::Unknown, i64::MAX),
         (outcome, _) => (outcome, call.returned_ns),
     };
-    let op = (call.condition, call.step, outcome);
+    let op = Some((call.condition, call.step, outcome));
     Operation { client_id: Some(call.client), call_time: call.called_ns, return_time, op, metadata: None }
+}
+
+/// Follows all answered calls.
+fn end() -> Operation<Register> {
+    Operation { client_id: None, call_time: i64::MAX - 1, return_time: i64::MAX, op: None, metadata: None }
 }
 
 fn draw_history(key: usize, operations: &[Operation<Register>]) -> PathBuf {
@@ -138,15 +146,18 @@ fn draw_history(key: usize, operations: &[Operation<Register>]) -> PathBuf {
 struct Register;
 
 impl Model for Register {
-    type State = (Content, u64);
-    type Op = (Condition, Step, Outcome);
+    /// `None` after the end.
+    type State = Option<(Content, u64)>;
+    /// `None` is the end.
+    type Op = Option<(Condition, Step, Outcome)>;
     type Metadata = ();
 
     fn init() -> Self::State {
-        (None, 0)
+        Some((None, 0))
     }
 
-    fn step(&(content, revision): &Self::State, &(condition, step, outcome): &Self::Op) -> (bool, Self::State) {
+    fn step(state: &Self::State, op: &Self::Op) -> (bool, Self::State) {
+        let (Some((content, revision)), Some((condition, step, outcome))) = (*state, *op) else { return (true, None) };
         let holds = condition == Condition::Anything || condition == Condition::Is(content);
         let next = match step {
             Step::Put(number) => Some(number),
@@ -154,11 +165,10 @@ impl Model for Register {
             Step::Check => content,
         };
         match outcome {
-            Outcome::Done(at) => (holds && at > revision, (next, at)),
-            Outcome::Refused => (!holds, (content, revision)),
-            // A change that never happens is placed after all others.
-            Outcome::Unknown if holds => (true, (next, revision)),
-            Outcome::Unknown => (true, (content, revision)),
+            Outcome::Done(at) => (holds && at > revision, Some((next, at))),
+            Outcome::Refused => (!holds, *state),
+            // A change without an effect waits for the end. If it could be anywhere, the search would try every subset of them.
+            Outcome::Unknown => (holds && next != content, Some((next, revision))),
         }
     }
 }
