@@ -151,7 +151,7 @@ async fn body_over_the_limit_gets_413() {
 }
 
 /// The peak memory of a process, in MiB.
-fn peak_mib(web: &WebService) -> u64 {
+pub(crate) fn peak_mib(web: &WebService) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{}/status", web.process.pid())).unwrap();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
     peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap() / 1024

@@ -43,7 +43,8 @@ async fn pages_of_other_sites_cannot_change_anything() {
         let path = path.replace("{id}", "AAAAAAAAAAAAAAAAAAAAAA").replace("{language}", "en");
         for method in operations.as_object().unwrap().keys().map(|name| name.to_uppercase()) {
             let method: Method = method.parse().unwrap();
-            if matches!(method, Method::GET | Method::HEAD | Method::OPTIONS) {
+            // Players on other sites report views. The tests of the statistics show that no cookie comes with them.
+            if matches!(method, Method::GET | Method::HEAD | Method::OPTIONS) || path.ends_with("/played") {
                 continue;
             }
             operation_count += 1;

@@ -8,7 +8,7 @@ use triton_api::rest::video::VideoState;
 use triton_metadata::store::{Durability, Store};
 use triton_testkit::{PausableFfprobe, Program, WebService, clips, eventually};
 
-use crate::{READY_DEADLINE, SETTLE_DEADLINE};
+use crate::{READY_DEADLINE, SETTLE_DEADLINE, bad_input::peak_mib};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn transcoding_continues_after_a_kill() {
@@ -197,14 +197,14 @@ async fn memory_does_not_grow_with_the_upload() {
     let dir = tempfile::tempdir().unwrap();
     let clip = std::fs::read(clips::clip(dir.path(), "clip.mp4", 2, "320x180")).unwrap();
     let web = WebService::start(&["--transcode-slots", "0"]).await;
+    // The pages of the program itself count as resident, and a debug build has many.
+    let before_mib = peak_mib(&web);
     let mut upload = SlowUpload::begin(&web, &padded(clip, 300 << 20)).await;
     upload.send_all_but(0).await;
     let answer = upload.finish().await;
     assert!(answer.starts_with("HTTP/1.1 202"), "{answer}");
-    let status = std::fs::read_to_string(format!("/proc/{}/status", web.process.pid())).unwrap();
-    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
-    let peak_kib: u64 = peak.trim().trim_end_matches(" kB").parse().unwrap();
-    assert!(peak_kib < 150 * 1024, "{peak_kib} KiB were resident");
+    let grown_mib = peak_mib(&web) - before_mib;
+    assert!(grown_mib < 120, "the resident memory grew by {grown_mib} MiB");
 }
 
 /// Pads a clip to this length with a `free` box, which players skip.
