@@ -12,10 +12,9 @@ use axum::{
     response::Response,
 };
 use http::{HeaderMap, Method, header::LOCATION, request::Parts};
-use jiff::Timestamp;
 use tokio::sync::OnceCell;
 use triton_api::{
-    ProblemType, UserId, VideoId,
+    ProblemType, UserId, VideoId, clock,
     rest::account::User,
     secret::{ClusterSecret, SignatureError},
 };
@@ -235,7 +234,7 @@ impl Accounts {
         if is_protected || !people.iter().any(UserRecord::is_active_admin) {
             return Ok(None);
         }
-        let record = ProtectedRecord { v: 1, since: Timestamp::now() };
+        let record = ProtectedRecord { v: 1, since: clock::now() };
         Change::new().put(RecordKey::protected(), Expect::Anything, &record).map(Some)
     }
 

@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tracing::field::display;
 use triton_api::{
-    CollectionId, UserId, VideoId,
+    CollectionId, UserId, VideoId, clock,
     rest::{
         activity::{Activity, ActivityKind},
         site,
@@ -71,7 +71,7 @@ impl NotedChange {
         Activity {
             // Later ids are smaller, so the newest change has the first key.
             id: format!("{:032x}", !Uuid::now_v7().as_u128()),
-            at: Timestamp::now(),
+            at: clock::now(),
             kind: self.kind,
             event: self.event.map(str::to_owned),
             who: who.log_name().to_owned(),

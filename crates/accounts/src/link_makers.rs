@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use jiff::Timestamp;
-use triton_api::{CollectionId, UserId, VideoId, rest::account::Scope};
+use triton_api::{CollectionId, UserId, VideoId, clock, rest::account::Scope};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -105,7 +104,7 @@ impl Accounts {
         leaving: Option<UserId>,
         has_right: impl Fn(&Identity) -> bool,
     ) -> Result<(), StoreError> {
-        let now = Timestamp::now();
+        let now = clock::now();
         for link in links {
             let is_leaving = leaving.is_some() && link.created_by == leaving;
             if link.is_live(now) && (is_leaving || self.is_unentitled(link, &has_right).await?) {

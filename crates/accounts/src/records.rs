@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    InvitationId, TokenId, UnknownFields, UserId,
+    InvitationId, TokenId, UnknownFields, UserId, clock,
     rest::account::{Role, Scope, Session, Token, User},
 };
 
@@ -67,7 +67,7 @@ impl UserRecord {
             needs_claim: false,
             provider_sign_in_at: None,
             password_link: None,
-            created_at: Timestamp::now(),
+            created_at: clock::now(),
             rest: UnknownFields::new(),
         }
     }
@@ -129,7 +129,7 @@ impl PasswordLinkRecord {
     const VALID_FOR: SignedDuration = SignedDuration::from_hours(14 * 24);
 
     pub(crate) fn new(created_by: Option<UserId>) -> Self {
-        let expires_at = Timestamp::now() + Self::VALID_FOR;
+        let expires_at = clock::now() + Self::VALID_FOR;
         Self { salt: crate::secrets::generate(), created_by, expires_at, rest: UnknownFields::new() }
     }
 }

@@ -9,6 +9,7 @@
 pub mod blob;
 pub mod checksum;
 pub mod client;
+pub mod clock;
 pub mod id;
 pub mod json_object;
 pub mod language;

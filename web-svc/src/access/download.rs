@@ -2,13 +2,12 @@
 
 use axum::extract::FromRequestParts;
 use http::request::Parts;
-use jiff::Timestamp;
 use triton_accounts::{
     Action, Identity,
     grant::{self, Reason},
     may,
 };
-use triton_api::{CollectionId, LinkId, UserId, VideoId, rest::collection};
+use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
 use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord, api_view};
 
@@ -27,7 +26,7 @@ pub(super) async fn is_permitted(
         return Ok(true);
     }
     let Some(GrantInPath(grant)) = grant else { return Ok(false) };
-    Ok(match app.accounts.grants().await?.verify(&grant, video.id, Timestamp::now()) {
+    Ok(match app.accounts.grants().await?.verify(&grant, video.id, clock::now()) {
         Some(Reason::Download { person: UserId::LOCAL, epoch }) => epoch == video.access.epoch,
         Some(Reason::Download { person, epoch }) if epoch == video.access.epoch => {
             app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, home))
@@ -44,7 +43,7 @@ pub(super) fn link_downloads(link: &LinkRecord, video: &VideoRecord) -> bool {
 
 fn has_download_link(id: LinkId, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
     let mut links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
-    links.any(|link| link.id == id && link.is_live(Timestamp::now()) && link_downloads(link, video))
+    links.any(|link| link.id == id && link.is_live(clock::now()) && link_downloads(link, video))
 }
 
 /// The address at which the caller can download the original without a cookie or a token; `None` if they may not.
@@ -62,7 +61,7 @@ pub(super) async fn address(
         return Ok(Some(path));
     }
     let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch: video.access.epoch };
-    let grant = app.accounts.grants().await?.issue(video.id, reason, Timestamp::now(), None);
+    let grant = app.accounts.grants().await?.issue(video.id, reason, clock::now(), None);
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
 }
 
@@ -78,8 +77,7 @@ pub(crate) async fn collection_address(
 ) -> Result<String, ApiError> {
     let path = collection::route::DOWNLOAD.replace("{id}", &id.to_string());
     let Some(link) = link else { return Ok(path) };
-    let grant =
-        app.accounts.grants().await?.issue(subject(id), Reason::Link(link.id), Timestamp::now(), link.expires_at);
+    let grant = app.accounts.grants().await?.issue(subject(id), Reason::Link(link.id), clock::now(), link.expires_at);
     Ok(format!("{}{grant}{path}", grant::PREFIX))
 }
 
@@ -125,7 +123,7 @@ impl FromRequestParts<App> for Downloader {
             return Ok(Self { caller: authorized.caller, collection: Some(authorized.collection), link: None });
         };
         let (caller, id) = (Identity::from_request_parts(parts, app).await?, path_id(parts).await?);
-        let now = Timestamp::now();
+        let now = clock::now();
         let Some(Reason::Link(link)) = app.accounts.grants().await?.verify(&grant, subject(id), now) else {
             return Err(no_collection(id));
         };

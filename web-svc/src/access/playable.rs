@@ -7,10 +7,9 @@ use axum::{
     extract::{FromRequestParts, Request},
 };
 use http::{Uri, request::Parts, uri::PathAndQuery};
-use jiff::Timestamp;
 use tower::{Layer as _, util::MapRequestLayer};
 use triton_accounts::grant::{self, Grants, Reason};
-use triton_api::{BlobKey, VideoId};
+use triton_api::{BlobKey, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::RecordKey,
@@ -111,7 +110,7 @@ impl FromRequestParts<Arc<App>> for Playable {
 }
 
 fn is_granted(id: VideoId, state: &MediaState, grant: &str, grants: &Grants) -> bool {
-    let Some(reason) = grants.verify(grant, id, Timestamp::now()) else { return false };
+    let Some(reason) = grants.verify(grant, id, clock::now()) else { return false };
     match (state.publication, reason) {
         (Publication::Deleted, _) => false,
         // Another web service has just issued the grant, and the video's record has not arrived here yet.

@@ -1,13 +1,12 @@
 //! Shows a video to a caller: with addresses that work for them, and only what they may know.
 
-use jiff::Timestamp;
 use triton_accounts::{
     Action, Identity, finds,
     grant::{self, Reason},
     may, may_collection,
 };
 use triton_api::{
-    CollectionId,
+    CollectionId, clock,
     rest::{collection::VideoHome, hand_in::HandedIn, video::Video},
 };
 use triton_http::ApiError;
@@ -58,7 +57,7 @@ pub(crate) async fn view_through(
             } else {
                 None
             };
-            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(Timestamp::now())));
+            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(clock::now())));
             let title = is_known.then(|| home.title.clone());
             video.home = Some(VideoHome { title, visibility: home.visibility, shared_with, has_links });
         }
@@ -68,7 +67,7 @@ pub(crate) async fn view_through(
 
 /// Converts a video to its API type for somebody who has opened a link of the video or its home.
 pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
-    let now = Timestamp::now();
+    let now = clock::now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let progress = app.jobs_of(record).await?.progress;
     let mut video = api_view::video(record, progress, &format!("{}{grant}", grant::PREFIX));
@@ -99,6 +98,6 @@ pub(crate) async fn media_prefix(
         }
         _ => return Ok(String::new()),
     };
-    let grant = app.accounts.grants().await?.issue(record.id, reason, Timestamp::now(), None);
+    let grant = app.accounts.grants().await?.issue(record.id, reason, clock::now(), None);
     Ok(format!("{}{grant}", grant::PREFIX))
 }

@@ -2,7 +2,7 @@
 
 use triton_accounts::{Action, Identity, may_collection};
 use triton_api::{
-    CollectionId, VideoId,
+    CollectionId, VideoId, clock,
     rest::{
         collection::{Collection, route},
         video::{Video, Visibility},
@@ -57,8 +57,7 @@ impl Visit<'_> {
             owner: people::owner_name(app, caller, &collection.access).await?,
             shared_with,
             editors,
-            has_links: may(Action::Manage)
-                .then(|| collection.links.iter().any(|link| link.is_live(jiff::Timestamp::now()))),
+            has_links: may(Action::Manage).then(|| collection.links.iter().any(|link| link.is_live(clock::now()))),
             can_manage: may(Action::Manage),
             can_own: may(Action::Own),
             pinned: pinned.contains(&collection.id),

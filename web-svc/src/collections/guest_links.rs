@@ -1,9 +1,8 @@
 //! The links of a collection. Guest links play its videos without an account; hand-in links share this code.
 
-use jiff::Timestamp;
 use triton_accounts::{Action, Identity, NotedChange, may_collection};
 use triton_api::{
-    CollectionId, LinkId,
+    CollectionId, LinkId, clock,
     rest::{activity::ActivityKind, hand_in::HAND_IN_LINKS_MAX, share::LINKS_MAX},
 };
 use triton_http::ApiError;
@@ -88,8 +87,7 @@ impl LinkKind {
     pub(crate) async fn open(self, app: &App, token: &str) -> Result<(CollectionRecord, LinkRecord), ApiError> {
         let target = app.store.get::<CollectionLinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
         let mut collection = app.store.collection(target.value.collection_id).await?.ok_or_else(no_link)?.value;
-        let link =
-            self.links(&mut collection).iter().find(|link| link.token == token && link.is_live(Timestamp::now()));
+        let link = self.links(&mut collection).iter().find(|link| link.token == token && link.is_live(clock::now()));
         let link = link.cloned().ok_or_else(no_link)?;
         // The links of a former editor end in a later commit than their right, and a crash can come in between.
         if app.accounts.is_unentitled(&link, |maker| may_collection(maker, Action::Manage, &collection)).await? {

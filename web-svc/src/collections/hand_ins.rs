@@ -1,9 +1,9 @@
 //! Hand-in links: people upload into a collection with them, and can do nothing else.
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, ProblemType,
+    CollectionId, ProblemType, clock,
     rest::{feature::Feature, hand_in::NewHandInLink, share::NewShareLink},
 };
 use triton_http::ApiError;
@@ -36,7 +36,7 @@ pub(crate) async fn create(
     if new.quota_bytes == Some(0) {
         return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
     }
-    let expires_at = Some(new.expires_at.unwrap_or_else(|| Timestamp::now() + OPEN_FOR_DEFAULT));
+    let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
     let link = LinkRecord { quota_bytes: Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT)), ..link };
     LinkKind::HandIn.add(app, caller, id, &link).await?;

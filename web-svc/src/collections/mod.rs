@@ -9,10 +9,9 @@ pub(crate) mod guest_links;
 pub(crate) mod hand_ins;
 pub(crate) mod people;
 
-use jiff::Timestamp;
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
 use triton_api::{
-    CollectionId,
+    CollectionId, clock,
     rest::{collection::CollectionPatch, feature::Feature},
 };
 use triton_http::ApiError;
@@ -113,7 +112,7 @@ async fn patched(
     match patch.takes_attendance {
         Some(true) if before.attendance_since.is_none() => {
             app.membership.require(Feature::Attendance)?;
-            after.attendance_since = Some(Timestamp::now());
+            after.attendance_since = Some(clock::now());
         }
         Some(false) => after.attendance_since = None,
         Some(true) | None => {}

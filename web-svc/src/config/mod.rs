@@ -51,6 +51,9 @@ pub struct Config {
     /// The commit from which the program was built.
     #[arg(skip)]
     pub commit: Option<&'static str>,
+    /// The program that confines ffmpeg. A test that runs the service in its own process names `web-svc` here.
+    #[arg(skip = triton_media::sandbox::Sandbox::own_launcher())]
+    pub launcher: PathBuf,
     /// Address of the REST API and the page [default: 127.0.0.1:8080; of a worker: any free port of 127.0.0.1]
     #[arg(long, global = true, env = "TRITON_LISTEN", value_name = "ADDR")]
     listen: Option<SocketAddr>,

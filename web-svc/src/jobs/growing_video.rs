@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use jiff::Timestamp;
 use moka::future::Cache;
-use triton_api::{Generation, VideoId};
+use triton_api::{Generation, VideoId, clock};
 use triton_media::Presentation;
 use triton_metadata::store::StoreError;
 
@@ -41,7 +41,7 @@ impl GrowingVideos {
     ) -> Result<Option<Arc<Presentation>>, Arc<StoreError>> {
         let build = async {
             let output = GenerationOutput::of(app, id, generation).await?;
-            Ok(output.map(|output| Arc::new(output.presentation(output.growth(since, Timestamp::now())))))
+            Ok(output.map(|output| Arc::new(output.presentation(output.growth(since, clock::now())))))
         };
         self.cache.try_get_with((id, generation), build).await
     }

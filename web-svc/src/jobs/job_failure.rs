@@ -2,10 +2,13 @@
 
 use std::time::Duration;
 
-use jiff::{SignedDuration, Timestamp};
-use triton_api::rest::{
-    job::JobState,
-    video::{FailureCause, VideoState},
+use jiff::SignedDuration;
+use triton_api::{
+    clock,
+    rest::{
+        job::JobState,
+        video::{FailureCause, VideoState},
+    },
 };
 use triton_http::{background::jittered, error_chain};
 use triton_media::PipelineError;
@@ -77,7 +80,7 @@ async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_
             job.lease = None;
             job.failures = failures;
             job.progress = 0.0;
-            job.not_before = Timestamp::now() + pause;
+            job.not_before = clock::now() + pause;
             job.last_error = Some(last_error.to_owned());
         })
         .await

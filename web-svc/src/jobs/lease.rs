@@ -9,7 +9,7 @@ use jiff::{SignedDuration, Timestamp};
 use tokio::sync::{Mutex, watch};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
-    UnknownFields,
+    UnknownFields, clock,
     rest::{job::JobState, video::VideoState},
 };
 use triton_metadata::{
@@ -46,7 +46,7 @@ pub(super) async fn lease_next(
     priority_end: i64,
     abilities: &[Ability],
 ) -> Result<Option<Arc<Leased>>, WorkError> {
-    let (now, worker) = (Timestamp::now(), &*app.process_id);
+    let (now, worker) = (clock::now(), &*app.process_id);
     for (key, stored) in app.store.runnable_jobs(now, priority_end, abilities, CANDIDATES).await? {
         let mut job = stored.value;
         job.leases += 1;
@@ -92,7 +92,7 @@ impl Leased {
                 .write(app, Change::new(), |job| {
                     job.progress = progress;
                     if let Some(lease) = &mut job.lease {
-                        lease.expires_at = expiry(Timestamp::now());
+                        lease.expires_at = expiry(clock::now());
                     }
                 })
                 .await;

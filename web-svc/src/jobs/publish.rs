@@ -1,8 +1,7 @@
 //! Publishes the output of the jobs in three steps: the beginning as soon as it can play, the complete ladder, and the
 //! extra renditions.
 
-use jiff::Timestamp;
-use triton_api::rest::video::VideoState;
+use triton_api::{clock, rest::video::VideoState};
 use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -34,7 +33,7 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
     decide(&*app.journal, || async {
         let Some(video) = app.store.video(id).await? else { return Ok(((), None)) };
         let since = match &video.value.published {
-            None => Timestamp::now(),
+            None => clock::now(),
             // The poster comes with all other files, so nothing more changes. A long video has a thousand jobs to read.
             Some(Published { poster: true, .. }) => return Ok(((), None)),
             Some(Published { generation: growing, growing_since: Some(since), .. }) if *growing == generation => *since,

@@ -1,10 +1,12 @@
 //! Collects the facts for the verdicts from the store and the storage nodes.
 
-use jiff::Timestamp;
 use serde::{Deserialize, de::DeserializeOwned};
-use triton_api::rest::{
-    health::{QueuedVideo, VideoQueue},
-    video::VideoState,
+use triton_api::{
+    clock,
+    rest::{
+        health::{QueuedVideo, VideoQueue},
+        video::VideoState,
+    },
 };
 use triton_cluster::Cluster;
 use triton_http::ApiError;
@@ -33,7 +35,7 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
     let history: Option<SpaceHistory> = read(app, RecordKey::space_history()).await?;
     let lost: Option<LostOriginals> = read(app, RecordKey::lost_originals()).await?;
     Ok(Facts {
-        now: Timestamp::now(),
+        now: clock::now(),
         hosts: hosts::of(&survey.nodes).await,
         survey,
         bucket: cluster.bucket_status().await?,

@@ -14,11 +14,11 @@ use std::{
     time::Duration,
 };
 
-use jiff::Timestamp;
 use tokio::net::TcpListener;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::{Accounts, AccountsConfig};
 use triton_api::{
+    clock,
     rest::{cluster, feature::Feature},
     secret::ClusterSecret,
 };
@@ -224,7 +224,7 @@ fn description(config: &Config, process: Uuid) -> cluster::Worker {
         id: process.to_string(),
         slots,
         running: 0,
-        started_at: Timestamp::now(),
+        started_at: clock::now(),
         knows_accounts: true,
         features: Feature::ALL.map(|feature| feature.name().to_owned()).into(),
         version: Some(env!("CARGO_PKG_VERSION").to_owned()),
@@ -239,7 +239,7 @@ async fn serve_until(listener: TcpListener, service: triton_http::Service, stop:
 
 async fn pipeline(config: &Config, threads: u32) -> Result<Pipeline, StartError> {
     // Test the sandbox in the data directory, because that is the directory it must protect.
-    let sandbox = Sandbox::detect(config.sandbox, Sandbox::own_launcher(), config.data_dir.clone()).await?;
+    let sandbox = Sandbox::detect(config.sandbox, config.launcher.clone(), config.data_dir.clone()).await?;
     let confined = sandbox.to_string();
     let (preset, av1, full_ladder) = (config.x264_preset.clone(), config.av1, config.ladder.is_full());
     // The rest is for the service itself and for smaller tasks of ffmpeg, such as audio.
@@ -288,6 +288,16 @@ impl Running {
     /// The address on which the service listens.
     pub fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// The records of the service.
+    pub fn store(&self) -> &Store {
+        &self.metadata.store
+    }
+
+    /// The journal that changes its records.
+    pub fn journal(&self) -> &dyn Journal {
+        &*self.metadata.journal
     }
 
     /// Stops the service: finishes requests, returns jobs to the queue, then stops the embedded storage node.

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{CollectionId, UserId, VideoId};
+use triton_api::{CollectionId, UserId, VideoId, clock};
 use triton_http::background::{self, BackgroundWork, jittered};
 use triton_metadata::{
     journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
@@ -108,7 +108,7 @@ impl Committer {
         }
         let (change, additions) = self.next_batch().await?;
         let done = self.done + additions;
-        let record = ProgressRecord { v: 1, done, expires_at: Timestamp::now() + PROGRESS_KEPT };
+        let record = ProgressRecord { v: 1, done, expires_at: clock::now() + PROGRESS_KEPT };
         self.commits += 1;
         metrics::counter!("triton_statistics_commits_total").increment(1);
         self.app.journal.commit(change.put(key, Expect::unchanged(progress.as_ref()), &record)?).await?;

@@ -15,9 +15,9 @@ mod sweeper;
 
 use std::ops::Range;
 
-use jiff::{Timestamp, civil::Date, tz::TimeZone};
+use jiff::{civil::Date, tz::TimeZone};
 use triton_api::{
-    ProblemType,
+    ProblemType, clock,
     rest::statistics::{PlayReport, REPORT_RANGES_MAX},
 };
 use triton_http::ApiError;
@@ -83,5 +83,5 @@ fn middle_ms(part: usize, parts: usize, duration_ms: u64) -> u64 {
 }
 
 fn today() -> Date {
-    TimeZone::UTC.to_datetime(Timestamp::now()).date()
+    TimeZone::UTC.to_datetime(clock::now()).date()
 }

@@ -4,12 +4,11 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::RecordKind;
+use triton_api::{RecordKind, clock};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -87,7 +86,7 @@ impl Sweeper {
     /// Imports and restores write these records before the videos and the people that own them.
     async fn is_receiving_records(&self) -> Result<bool, StoreError> {
         let restore = self.app.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
-        let is_restoring = restore.is_some_and(|restore| restore.value.is_running(Timestamp::now()));
+        let is_restoring = restore.is_some_and(|restore| restore.value.is_running(clock::now()));
         Ok(is_restoring || self.exists(&RecordKey::metadata_import()).await?)
     }
 

@@ -4,13 +4,12 @@ use std::{io, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, StreamExt, TryStreamExt};
-use jiff::Timestamp;
 use thiserror::Error;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::{
-    RecordKind,
+    RecordKind, clock,
     metadata::{BACKUP_FORMAT, ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
     record_kind::Exported,
     rest::backup::BackupQuery,
@@ -116,7 +115,7 @@ async fn header(snapshot: &mut Snapshot, content: Content) -> Result<MetadataHea
         _ => FORMAT,
     };
     let revision = snapshot.revision().get();
-    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: Timestamp::now(), layout })
+    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: clock::now(), layout })
 }
 
 struct Exporter {

@@ -1,9 +1,8 @@
 //! Finishes an upload: probes the file and queues its transcode. Also removes failed uploads.
 
-use jiff::Timestamp;
 use tokio::sync::SemaphorePermit;
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, VideoId, rest::video::VideoState};
+use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_media::recording_time_in_name;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
@@ -104,7 +103,7 @@ async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Result<(), Uploa
         }
     }
     if parts > 0 {
-        let trash = TrashRecord::of_original(id, parts, Timestamp::now());
+        let trash = TrashRecord::of_original(id, parts, clock::now());
         change = change.put(RecordKey::trash(id, trash.generation), expected_trash, &trash)?;
     }
     app.journal.commit(change).await?;

@@ -9,12 +9,11 @@ use std::{
     time::Duration,
 };
 
-use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
-    VideoId,
+    VideoId, clock,
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork};
@@ -90,7 +89,7 @@ impl Backlog {
 
     async fn begin_next(&mut self) -> Result<(), ApiError> {
         let store = &self.app.store;
-        if !store.runnable_jobs(Timestamp::now(), JobRecord::OPTIONAL_PRIORITY, &[], 1).await?.is_empty() {
+        if !store.runnable_jobs(clock::now(), JobRecord::OPTIONAL_PRIORITY, &[], 1).await?.is_empty() {
             return Ok(());
         }
         let limit = u32::try_from(self.postponed.len() + 1).unwrap_or(u32::MAX);

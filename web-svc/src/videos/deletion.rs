@@ -1,7 +1,7 @@
 //! Deletes videos. Their blobs follow later, through trash records that the janitor processes.
 
 use jiff::{SignedDuration, Timestamp};
-use triton_api::{Generation, VideoId};
+use triton_api::{Generation, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, Revision, decide},
@@ -27,7 +27,7 @@ const TRASH_GRACE: SignedDuration = SignedDuration::from_secs(if cfg!(debug_asse
 
 /// The time at which blobs that are deleted now can be removed.
 pub(crate) fn end_of_grace() -> Timestamp {
-    Timestamp::now() + TRASH_GRACE
+    clock::now() + TRASH_GRACE
 }
 
 /// Deletes a completely uploaded video, if `check` accepts its revision. It can be restored for 30 days.
@@ -39,7 +39,7 @@ pub(crate) async fn delete(
     edit(app, permit.id(), |video, revision| {
         check_received(video)?;
         check(revision)?;
-        video.deleted_at = Some(Timestamp::now());
+        video.deleted_at = Some(clock::now());
         Ok(())
     })
     .await
@@ -81,13 +81,13 @@ pub(crate) async fn delete_permanently(
 /// Gives a deleted video or a former file from a backup its whole time in the trash again. It may be the reason for the restore, and
 /// would otherwise be removed within seconds.
 pub(crate) fn restart_time_in_trash(video: &mut VideoRecord) {
-    video.deleted_at = video.deleted_at.map(|_| Timestamp::now());
-    video.former_files.iter_mut().for_each(|former| former.replaced_at = Timestamp::now());
+    video.deleted_at = video.deleted_at.map(|_| clock::now());
+    video.former_files.iter_mut().for_each(|former| former.replaced_at = clock::now());
 }
 
 /// Permanently deletes videos that can no longer be restored.
 pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
-    let before = Timestamp::now() - RESTORABLE_FOR;
+    let before = clock::now() - RESTORABLE_FOR;
     for id in app.store.videos_deleted_before(before, EXPIRED_ROUND_MAX).await? {
         // Somebody may restore the video at the last moment.
         let check = |video: &Stored<VideoRecord>| match video.value.deleted_at {

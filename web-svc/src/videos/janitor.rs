@@ -9,7 +9,7 @@ use tokio::{
     time::{Instant, sleep},
 };
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, RecordKind, VideoId};
+use triton_api::{Generation, RecordKind, VideoId, clock};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -91,7 +91,7 @@ async fn round(
     tus::sweep(app, last_changes).await?;
     abandoned.delete(app).await?;
     deletion::delete_expired(app).await?;
-    let now = Timestamp::now();
+    let now = clock::now();
     for (key, trash) in app.store.list::<TrashRecord>("trash/", ROUND_MAX).await? {
         if trash.value.not_before <= now && !app.shutdown.is_cancelled() {
             delete_trash(app, key, trash).await;

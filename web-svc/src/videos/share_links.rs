@@ -3,10 +3,9 @@
 //! The links are part of the video's record, so one change ends a link everywhere. A small record per link finds the
 //! video of a link's token.
 
-use jiff::Timestamp;
 use triton_accounts::{Action, Identity, may};
 use triton_api::{
-    LinkId, ProblemType,
+    LinkId, ProblemType, clock,
     rest::{
         account::NAME_CHARS_MAX,
         share::{LINKS_MAX, NewShareLink},
@@ -68,7 +67,7 @@ pub(crate) async fn new_link(app: &App, caller: &Identity, new: NewShareLink) ->
     if name.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
         return Err(unprocessable(format!("The name of a link has at most {NAME_CHARS_MAX} characters.")));
     }
-    let now = Timestamp::now();
+    let now = clock::now();
     if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
         return Err(unprocessable("`expires_at` is in the past.".to_owned()));
     }
@@ -96,7 +95,7 @@ pub(crate) fn make_room(links: &mut Vec<LinkRecord>, max: usize) -> Result<Optio
         return Ok(None);
     }
     // Ended links are only kept so that people can undo that.
-    let Some(ended) = links.iter().position(|link| !link.is_live(Timestamp::now())) else {
+    let Some(ended) = links.iter().position(|link| !link.is_live(clock::now())) else {
         let detail = format!("There are {max} links, which is the maximum. End one first.");
         return Err(ApiError::new(ProblemType::Conflict, detail));
     };
@@ -122,7 +121,7 @@ pub(crate) fn mark_ended(links: &mut [LinkRecord], caller: &Identity, id: LinkId
     if link.ended_at.is_some() && !ended {
         link.created_by = caller.user_id();
     }
-    link.ended_at = ended.then(Timestamp::now);
+    link.ended_at = ended.then(clock::now);
     Ok(())
 }
 
@@ -139,7 +138,7 @@ pub(crate) async fn open(
 ) -> Result<(VideoRecord, LinkRecord), ApiError> {
     let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
     let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
-    let link = video.links.iter().find(|link| link.token == token && link.is_live(Timestamp::now())).cloned();
+    let link = video.links.iter().find(|link| link.token == token && link.is_live(clock::now())).cloned();
     let link = link.filter(|_| video.deleted_at.is_none() && !video.is_withheld()).ok_or_else(no_link)?;
     // The links of a former editor end in a later commit than their right, and a crash can come in between.
     if video.collection.is_some() {

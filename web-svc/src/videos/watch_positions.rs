@@ -7,7 +7,7 @@ use std::{cmp::Reverse, time::Duration};
 
 use jiff::Timestamp;
 use triton_accounts::Identity;
-use triton_api::{ProblemType, UserId, VideoId};
+use triton_api::{ProblemType, UserId, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
@@ -62,7 +62,7 @@ pub(crate) async fn save(app: &App, person: UserId, video: &VideoRecord, positio
     })?;
     // Players can report a time shortly after the end.
     let position_ms = video.timeline().to_original(position_ms.min(published.duration_ms));
-    let position = PositionRecord { v: 1, position_ms, watched_at: Timestamp::now() };
+    let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
     let mut others = merged(HistoryRecord::default(), app.store.unpacked_positions(person, POSITIONS_READ_MAX).await?);
     if let Some(at) = others.iter().position(|(id, _)| *id == video.id) {
         let (_, former) = others.remove(at);

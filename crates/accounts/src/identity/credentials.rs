@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
-    ProblemType, UserId,
+    ProblemType, UserId, clock,
     rest::account::{Scope, TOKEN_PREFIX},
 };
 use triton_http::{ApiError, signature::checked_body, site::is_from_other_site};
@@ -75,7 +75,7 @@ impl Accounts {
             timeout(SESSION_WAIT_MAX, arrived).await.ok();
             session = self.store().get::<SessionRecord>(&key).await?;
         }
-        Ok(session.filter(|session| session.value.expires_at > Timestamp::now()).map(|session| (key, session)))
+        Ok(session.filter(|session| session.value.expires_at > clock::now()).map(|session| (key, session)))
     }
 
     /// The caller with the current role and groups, for responses that stay open. `None` if the session or the API
@@ -114,7 +114,7 @@ impl Accounts {
         let wrong = || refused("The API token is wrong, or it has expired or was revoked.");
         let (user_id, rest) = split_id::<UserId>(token).ok_or_else(wrong)?;
         let (id, secret) = split_id(rest).ok_or_else(wrong)?;
-        let (key, now) = (RecordKey::token(user_id, id), Timestamp::now());
+        let (key, now) = (RecordKey::token(user_id, id), clock::now());
         let token = self.store().get::<TokenRecord>(&key).await?.ok_or_else(wrong)?.value;
         let is_valid =
             secrets::matches(secret, &token.secret_hash) && token.expires_at.is_none_or(|expires_at| expires_at > now);
@@ -179,7 +179,7 @@ struct Expiry {
 
 impl Expiry {
     fn is_in_future(&self) -> bool {
-        self.expires_at.is_none_or(|expires_at| expires_at > Timestamp::now())
+        self.expires_at.is_none_or(|expires_at| expires_at > clock::now())
     }
 }
 

@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
-use jiff::Timestamp;
 use triton_api::{
-    Page, Problem, ProblemType,
+    Page, Problem, ProblemType, clock,
     rest::{
         account::{Group, route},
         people::{GroupQuery, NewGroup},
@@ -178,7 +177,7 @@ async fn groups_with(
 ) -> Result<BTreeMap<String, Group>, ApiError> {
     let empty = |name: &String| Group { name: name.clone(), members: 0, from_provider: false };
     let (invitations, now) =
-        (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, Timestamp::now());
+        (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, clock::now());
     let open = invitations.into_iter().map(|(_, stored)| stored.value).filter(|record| record.expires_at > now);
     let names = records(accounts).await?.into_iter().map(|record| record.name);
     let names = names.chain(open.filter(counts).flat_map(|invitation| invitation.groups));

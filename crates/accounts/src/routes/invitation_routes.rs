@@ -8,10 +8,10 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use http::{HeaderMap, StatusCode};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use serde::Deserialize;
 use triton_api::{
-    InvitationId, Page, Problem, ProblemType, UnknownFields, UserId,
+    InvitationId, Page, Problem, ProblemType, UnknownFields, UserId, clock,
     rest::{
         account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, SessionInfo, route},
         feature::Feature,
@@ -77,7 +77,7 @@ pub(super) async fn list_invitations(
     _: Admin,
     headers: HeaderMap,
 ) -> Result<Json<Page<Invitation>>, ApiError> {
-    let now = Timestamp::now();
+    let now = clock::now();
     let records = accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
     let users = all(&accounts).await?;
     let is_authorized = |id: UserId| users.iter().any(|user| user.id == id && user.is_active_admin());
@@ -105,7 +105,7 @@ pub(super) async fn create_invitation(
     headers: HeaderMap,
     Json(new): Json<NewInvitation>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let now = Timestamp::now();
+    let now = clock::now();
     let expires_at = new.expires_at.unwrap_or(now + VALID_FOR);
     if expires_at <= now || expires_at > now + VALID_FOR_MAX {
         let detail = "`expires_at` must be in the future, but not more than 90 days ahead.";
@@ -347,7 +347,7 @@ pub(super) async fn find(accounts: &Accounts, token: &str) -> Result<Stored<Invi
     let invitation = accounts.store().get::<InvitationRecord>(&key).await?.ok_or_else(absent)?;
     let is_right = secrets::matches(secret, &secrets::hash(&invitation.value.secret));
     let is_authorized = users::may_admit(accounts, invitation.value.created_by).await?;
-    let is_open = is_right && is_authorized && invitation.value.expires_at > Timestamp::now();
+    let is_open = is_right && is_authorized && invitation.value.expires_at > clock::now();
     if is_open { Ok(invitation) } else { Err(absent()) }
 }
 

@@ -7,9 +7,9 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use triton_api::{
-    Page, Problem, ProblemType, UnknownFields,
+    Page, Problem, ProblemType, UnknownFields, clock,
     rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, route},
 };
 use triton_http::{
@@ -183,7 +183,7 @@ pub(super) async fn list_sessions(
 ) -> Result<Json<Page<Session>>, ApiError> {
     identity.require_full_access()?;
     let current = &identity.require_person()?.credential;
-    let (prefix, now) = (RecordKey::sessions_prefix(id), Timestamp::now());
+    let (prefix, now) = (RecordKey::sessions_prefix(id), clock::now());
     let sessions = accounts.store().list::<SessionRecord>(&prefix, SESSIONS_READ_MAX).await?;
     let live = sessions.into_iter().filter(|(_, session)| session.value.expires_at > now);
     let view = |(key, session): (RecordKey, Stored<SessionRecord>)| {
@@ -284,7 +284,7 @@ pub(super) async fn begin_session(
     let prefix = RecordKey::sessions_prefix(id);
     let mut sessions = accounts.store().list::<SessionRecord>(&prefix, SESSIONS_READ_MAX).await?;
     sessions.sort_by_key(|(_, session)| Reverse(session.value.expires_at));
-    let now = Timestamp::now();
+    let now = clock::now();
     let secret = secrets::generate_with_time();
     let session = SessionRecord {
         v: 1,
@@ -324,7 +324,7 @@ async fn extend_session(accounts: &Accounts, request: &HeaderMap) -> Result<Opti
     let Some((key, session)) = accounts.session(cookie).await? else { return Ok(None) };
     let Stored { value: mut session, revision } = session;
     let valid_for = SessionKind::Password.valid_for();
-    let expires_at = Timestamp::now() + valid_for;
+    let expires_at = clock::now() + valid_for;
     if !session.is_extendable || expires_at.duration_since(session.expires_at) < EXTENSION_INTERVAL {
         return Ok(None);
     }

@@ -2,9 +2,8 @@
 
 use axum::{extract::State, response::IntoResponse};
 use http::{StatusCode, header::LOCATION};
-use jiff::Timestamp;
 use triton_api::{
-    Page, Problem, ProblemType, TokenId, UnknownFields,
+    Page, Problem, ProblemType, TokenId, UnknownFields, clock,
     rest::account::{CreatedToken, NewToken, Scope, TOKEN_PREFIX, Token, route},
 };
 use triton_http::{
@@ -60,7 +59,7 @@ pub(super) async fn create_token(
 ) -> Result<impl IntoResponse, ApiError> {
     identity.require_full_access()?;
     let unprocessable = |detail: &str| ApiError::new(ProblemType::Unprocessable, detail);
-    let now = Timestamp::now();
+    let now = clock::now();
     if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
         return Err(unprocessable("`expires_at` is in the past."));
     }

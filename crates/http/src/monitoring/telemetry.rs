@@ -16,7 +16,8 @@ use thiserror::Error;
 use tracing::Span;
 use tracing_opentelemetry::OpenTelemetrySpanExt as _;
 use tracing_subscriber::{
-    EnvFilter, Layer as _, filter::LevelFilter, layer::SubscriberExt as _, util::SubscriberInitExt as _,
+    EnvFilter, Layer as _, filter::LevelFilter, fmt::writer::BoxMakeWriter, layer::SubscriberExt as _,
+    util::SubscriberInitExt as _,
 };
 
 use crate::request::request_id::{REQUEST_ID_HEADER, RequestId, RequestIdLayer};
@@ -57,13 +58,22 @@ pub enum TelemetryError {
 
 /// Starts logging to standard error. Call it once per process.
 pub fn init(args: &LogArgs) -> Result<(), TelemetryError> {
+    init_with(args, BoxMakeWriter::new(io::stderr))
+}
+
+/// Like [`init`], for a test that reads the log of a service in its own process.
+pub fn init_to_file(args: &LogArgs, file: std::fs::File) -> Result<(), TelemetryError> {
+    init_with(args, BoxMakeWriter::new(file))
+}
+
+fn init_with(args: &LogArgs, writer: BoxMakeWriter) -> Result<(), TelemetryError> {
     let json = match args.log_format {
         LogFormat::Auto => !io::stderr().is_terminal(),
         LogFormat::Human => false,
         LogFormat::Json => true,
     };
     let filter = EnvFilter::builder().parse(&args.filter)?;
-    let lines = tracing_subscriber::fmt::layer().with_writer(io::stderr);
+    let lines = tracing_subscriber::fmt::layer().with_writer(writer);
     let lines = if json {
         lines.json().flatten_event(true).with_current_span(true).with_span_list(false).with_filter(filter).boxed()
     } else {

@@ -1,10 +1,13 @@
 //! Converts records to API types.
 
-use triton_api::rest::{
-    editing::{FormerFile, VideoFiles},
-    job::{Job, JobState},
-    statistics,
-    video::{Chapter, Playback, Video, VideoState, route},
+use triton_api::{
+    clock,
+    rest::{
+        editing::{FormerFile, VideoFiles},
+        job::{Job, JobState},
+        statistics,
+        video::{Chapter, Playback, Video, VideoState, route},
+    },
 };
 
 use super::{Ability, AvailableCaption, JobKind, JobRecord, Piece, VideoRecord, chapters::chapters};
@@ -172,7 +175,7 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
     if open > 0 {
         return Some(format!("{open} other jobs of this video"));
     }
-    if record.not_before > jiff::Timestamp::now() {
+    if record.not_before > clock::now() {
         return Some(format!("another attempt at {}", record.not_before.strftime("%H:%M:%S UTC")));
     }
     let slot = match rules.ability {

@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
+    CollectionId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
@@ -56,7 +56,7 @@ impl CollectionRecord {
             links: Vec::new(),
             hand_in_links: Vec::new(),
             attendance_since: None,
-            created_at: Timestamp::now(),
+            created_at: clock::now(),
             rest: UnknownFields::new(),
         }
     }

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{Generation, UnknownFields, VideoId, keeps_unknown_fields, rest::job::JobState};
+use triton_api::{Generation, UnknownFields, VideoId, clock, keeps_unknown_fields, rest::job::JobState};
 use triton_media::{Grid, Plan};
 
 use super::{Encoding, JobKind, JobResult, Stills};
@@ -134,14 +134,14 @@ impl JobRecord {
             progress: 0.0,
             last_error: None,
             result: None,
-            created_at: Timestamp::now(),
+            created_at: clock::now(),
             rest: UnknownFields::new(),
         }
     }
 
     /// The jobs of a plan in their initial state.
     pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan) -> Vec<Self> {
-        let created_at = Timestamp::now();
+        let created_at = clock::now();
         let job = |kind, priority, cost_frames| Self {
             cost_frames,
             created_at,

@@ -1,9 +1,8 @@
 //! The state of a video's transcription, which is a part of the video's record.
 
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    Language, UnknownFields,
+    Language, UnknownFields, clock,
     rest::{
         transcription::{Transcription, TranscriptionCause, TranscriptionState},
         video::VideoState,
@@ -52,7 +51,7 @@ impl TranscriptionRecord {
     /// A run that has not begun.
     pub fn queued(occasion: Occasion, language: Option<Language>) -> Self {
         Self {
-            run: Timestamp::now().as_microsecond().unsigned_abs(),
+            run: clock::now().as_microsecond().unsigned_abs(),
             occasion,
             state: TranscriptionState::Queued,
             language,

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobKey, CollectionId, Generation, LinkId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
+    BlobKey, CollectionId, Generation, LinkId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
     rest::{
         file_notice::FileNotice,
         library::HASHED_PART_BYTES,
@@ -260,7 +260,7 @@ impl VideoRecord {
             state: VideoState::Uploading,
             reason: None,
             cause: None,
-            created_at: Timestamp::now(),
+            created_at: clock::now(),
             original: Original { len_bytes: 0, file_name: file_name.chars().take(255).collect(), upload: None },
             replacement: None,
             former_files: Vec::new(),
@@ -293,7 +293,7 @@ impl VideoRecord {
 
     /// Returns true if only the people in charge of it may watch it now.
     pub fn is_withheld(&self) -> bool {
-        self.withheld_until().is_some_and(|until| until > Timestamp::now())
+        self.withheld_until().is_some_and(|until| until > clock::now())
     }
 
     /// Returns true if it was handed in, and waits for its release.

@@ -10,6 +10,7 @@ use std::{
 use jiff::{SignedDuration, Timestamp, civil::DateTime, tz::TimeZone};
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection, sqlite::SqliteConnectOptions};
 use tokio_util::sync::CancellationToken;
+use triton_api::clock;
 use triton_http::{background::BackgroundWork, error_chain};
 
 use super::{BUSY_TIMEOUT, During as _, StoreError, migrator};
@@ -77,7 +78,7 @@ impl CatalogCopies {
         {
             same = None;
         }
-        let copy = self.copy(UPGRADE, Timestamp::now(), same).await?;
+        let copy = self.copy(UPGRADE, clock::now(), same).await?;
         tracing::info!(schema, copy = %copy.display(), "kept a copy of the catalog from before the upgrade");
         Ok(())
     }
@@ -95,7 +96,7 @@ impl CatalogCopies {
 
     /// Makes a daily copy although none is due.
     pub async fn copy_now(&self) -> Result<(), StoreError> {
-        self.copy(DAILY, Timestamp::now(), None).await.map(drop)
+        self.copy(DAILY, clock::now(), None).await.map(drop)
     }
 
     async fn copy_if_due(&self, now: Timestamp) -> Result<(), StoreError> {
@@ -170,7 +171,7 @@ impl BackgroundWork for CatalogCopies {
 
     async fn work(&mut self, _: &CancellationToken) {
         self.pause = CHECK_INTERVAL;
-        if let Err(error) = self.copy_if_due(Timestamp::now()).await {
+        if let Err(error) = self.copy_if_due(clock::now()).await {
             tracing::warn!(cause = error_chain(&error), "cannot make the daily copy; the next attempt is in an hour");
         }
     }

@@ -7,7 +7,7 @@ use std::{
 
 use jiff::Timestamp;
 use sqlx::Row;
-use triton_api::{CollectionId, Generation, LinkId, VideoId, rest::video::Visibility};
+use triton_api::{CollectionId, Generation, LinkId, VideoId, clock, rest::video::Visibility};
 
 use super::{During, Store, StoreError};
 use crate::{
@@ -74,7 +74,7 @@ impl MediaState {
 
     /// Returns true if only the people in charge of the video may play it now.
     pub fn is_withheld(&self) -> bool {
-        self.withheld_until.is_some_and(|until| until > Timestamp::now())
+        self.withheld_until.is_some_and(|until| until > clock::now())
     }
 
     /// The state of a video without a record here.

@@ -6,8 +6,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-use jiff::Timestamp;
 use sqlx::{QueryBuilder, Row, Sqlite};
+use triton_api::clock;
 
 use super::{During, Store, StoreError, WriteTransaction, revision_from, write_transaction::revision_stored};
 use crate::journal::{RecordKey, Revision};
@@ -60,7 +60,7 @@ pub(crate) struct Reload<'a> {
 /// Renames a copy of etcd's metadata that a newer version has changed. It must be closed. The file is not deleted,
 /// because it is the last copy if etcd has lost its data.
 pub(super) fn set_aside(copy: &Path) -> Result<(), StoreError> {
-    let kept = copy.with_extension(format!("db.{}", Timestamp::now().as_second()));
+    let kept = copy.with_extension(format!("db.{}", clock::now().as_second()));
     std::fs::rename(copy, &kept).map_err(|source| StoreError::SetAside { path: copy.display().to_string(), source })?;
     tracing::warn!(
         kept = %kept.display(),

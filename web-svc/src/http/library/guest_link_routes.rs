@@ -2,10 +2,9 @@
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
-use jiff::Timestamp;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    CollectionId, LinkId, Page, Problem,
+    CollectionId, LinkId, Page, Problem, clock,
     rest::{
         collection::{GuestRequest, SharedCollection, route},
         share::{LINKS_MAX, NewShareLink, ShareLink},
@@ -47,7 +46,7 @@ pub(super) async fn list(
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
 ) -> Json<Page<ShareLink>> {
-    let live = collection.links.iter().filter(|link| link.is_live(Timestamp::now()));
+    let live = collection.links.iter().filter(|link| link.is_live(clock::now()));
     Json(Page { items: live.map(|link| view(&app, &headers, PAGE, link)).collect(), next_cursor: None })
 }
 

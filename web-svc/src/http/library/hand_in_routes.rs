@@ -4,7 +4,7 @@ use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
 use triton_api::{
-    CollectionId, LinkId, Page, Problem,
+    CollectionId, LinkId, Page, Problem, clock,
     rest::hand_in::{HandInLink, NewHandInLink, OpenHandInLink, route},
 };
 use triton_http::{
@@ -50,7 +50,7 @@ pub(super) async fn list(
 ) -> Result<Json<Page<HandInLink>>, ApiError> {
     let mut items = Vec::new();
     for link in &collection.hand_in_links {
-        if link.is_live(Timestamp::now()) {
+        if link.is_live(clock::now()) {
             items.push(view(&app, &headers, link).await?);
         }
     }

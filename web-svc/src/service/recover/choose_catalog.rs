@@ -6,8 +6,8 @@ use std::{
 };
 
 use futures_util::TryFutureExt as _;
-use jiff::Timestamp;
 use serde::de::IgnoredAny;
+use triton_api::clock;
 use triton_http::error_chain;
 use triton_metadata::{
     journal::RecordKey,
@@ -65,7 +65,7 @@ async fn open_if_good(path: &Path, checked: Result<(), StoreError>) -> Result<Op
 
 /// Makes the closed draft the catalog. Returns the folder to which the former one was moved, if there was one.
 pub(super) fn replace(catalog: &Path) -> Result<Option<PathBuf>, RecoverError> {
-    let kept = catalog.with_file_name(format!("catalog-replaced-{}", Timestamp::now().strftime("%Y-%m-%dT%H-%M-%SZ")));
+    let kept = catalog.with_file_name(format!("catalog-replaced-{}", clock::now().strftime("%Y-%m-%dT%H-%M-%SZ")));
     for file in SUFFIXES.map(|suffix| with_suffix(catalog, suffix)).iter().filter(|file| file.exists()) {
         fs::create_dir_all(&kept).map_err(file_error(&kept))?;
         fs::rename(file, kept.join(file.file_name().unwrap_or_default())).map_err(file_error(file))?;

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_api::{
-    Generation, Language, UnknownFields, VideoId,
+    Generation, Language, UnknownFields, VideoId, clock,
     rest::{
         caption::CaptionKind,
         layout::LayoutRecord,
@@ -45,7 +45,7 @@ impl Records<'_> {
     pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
         let is_outdated = report.origin != Origin::Current;
         let restore = self.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
-        if !is_outdated && restore.is_some_and(|restore| restore.value.is_running(Timestamp::now())) {
+        if !is_outdated && restore.is_some_and(|restore| restore.value.is_running(clock::now())) {
             return Err(RecoverError::Restoring);
         }
         self.mend_storage(inventory.place, &mut report).await?;
@@ -222,7 +222,7 @@ impl Records<'_> {
 /// The record of a video of which only the id is known. The id contains the time of the upload.
 fn unknown_video(id: VideoId) -> VideoRecord {
     let seconds = Uuid::from_bytes(*id.as_bytes()).get_timestamp().map(|time| time.to_unix().0.cast_signed());
-    let created_at = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).unwrap_or_else(Timestamp::now);
+    let created_at = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).unwrap_or_else(clock::now);
     let title = format!("Recovered video of {} UTC", created_at.strftime("%Y-%m-%d %H:%M"));
     VideoRecord { title, created_at, ..VideoRecord::uploading(id, None, &format!("recovered-{id}")) }
 }

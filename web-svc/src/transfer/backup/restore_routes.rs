@@ -7,11 +7,10 @@ use axum::{
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::StatusCode;
-use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    BlobHash, BlobKey, Problem, ProblemType,
+    BlobHash, BlobKey, Problem, ProblemType, clock,
     metadata::BACKUP_FORMAT,
     rest::{
         backup::{BATCH_BLOBS_MAX, BlobSum, Restore, RestoreQuery, Restored, route},
@@ -64,7 +63,7 @@ pub(super) async fn begin(
         Some(_) => {}
         None => check_empty(&app).await?,
     }
-    let restore = RestoreRecord { v: 1, backup, began_at: Timestamp::now(), finished: false };
+    let restore = RestoreRecord { v: 1, backup, began_at: clock::now(), finished: false };
     app.journal.commit(Change::new().put(RecordKey::restore(), Expect::Anything, &restore)?).await?;
     Ok(Json(Restore { finished: false }))
 }

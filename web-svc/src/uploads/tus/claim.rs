@@ -3,9 +3,8 @@
 use std::{future::Future, pin::pin, time::Duration};
 
 use futures_util::{StreamExt, stream};
-use jiff::Timestamp;
 use tokio::time::{Instant, timeout_at};
-use triton_api::{ProblemType, VideoId};
+use triton_api::{ProblemType, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
     records::{PART_BYTES, UploadKind, UploadRecord, UploadState, VideoRecord},
@@ -70,7 +69,7 @@ fn check_state(stored: Stored<UploadRecord>) -> Result<Stored<UploadRecord>, Tus
             Err(TusError::Refused(Refusal { kind, reason: reason.clone() }))
         }
         (UploadState::Ended, None) => Err(TusError::Gone),
-        (UploadState::Open, _) if record.has_expired(Timestamp::now()) => Err(TusError::Gone),
+        (UploadState::Open, _) if record.has_expired(clock::now()) => Err(TusError::Gone),
         (UploadState::Open | UploadState::Finished, _) => Ok(stored),
     }
 }
@@ -253,7 +252,7 @@ impl Claim {
 
     fn touch(&mut self) {
         self.committed_at = Instant::now();
-        self.record.touched_at = Timestamp::now();
+        self.record.touched_at = clock::now();
         self.record.expires_at = self.record.touched_at + self.app.uploads.expiry;
     }
 }

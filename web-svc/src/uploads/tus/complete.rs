@@ -1,8 +1,8 @@
 //! Turns an upload that has all its bytes into a queued video. Any process may try this, any number of times.
 
 use futures_util::stream;
-use jiff::{SignedDuration, Timestamp};
-use triton_api::{Generation, VideoId, rest::video::VideoState};
+use jiff::SignedDuration;
+use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_http::ClientAddress;
 use triton_media::SourceFault;
 use triton_metadata::{
@@ -101,7 +101,7 @@ async fn mark_finished(app: &App, id: VideoId, video: &VideoRecord) -> Result<()
         let deleted = delete_tails(app, id, &record.tails).await;
         record.tails.retain(|token| !deleted.contains(token));
         record.state = UploadState::Finished;
-        record.expires_at = Timestamp::now() + FINISHED_RECORD_TTL;
+        record.expires_at = clock::now() + FINISHED_RECORD_TTL;
         Ok(((), Some(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?)))
     })
     .await

@@ -2,10 +2,9 @@
 
 use std::collections::HashSet;
 
-use jiff::Timestamp;
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, UnknownFields, UserId, VideoId,
+    ProblemType, UnknownFields, UserId, VideoId, clock,
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
 use triton_http::ClientAddress;
@@ -80,7 +79,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     // Hand-ins count for the owner, who must still be able to upload.
     let own_max = if new.hand_in.is_some() { UNFINISHED_OWN_MAX / 2 } else { UNFINISHED_OWN_MAX };
     check_unfinished_limits(app, &client, owner, own_max).await?;
-    let (id, now) = (VideoId::generate(), Timestamp::now());
+    let (id, now) = (VideoId::generate(), clock::now());
     let record = UploadRecord {
         v: 1,
         id,

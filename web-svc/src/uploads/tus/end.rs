@@ -1,7 +1,7 @@
 //! Ends an upload that has not become a video: it was cancelled, refused or has expired.
 
-use jiff::{SignedDuration, Timestamp};
-use triton_api::{Generation, VideoId, rest::video::VideoState};
+use jiff::SignedDuration;
+use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
     records::{PART_BYTES, TrashRecord, UploadKind, UploadRecord, UploadState},
@@ -44,7 +44,7 @@ async fn build_change(
     refusal: Option<Refusal>,
 ) -> Result<(Change, Generation), TusError> {
     let Stored { value: mut record, revision } = upload;
-    let (id, now) = (record.id, Timestamp::now());
+    let (id, now) = (record.id, clock::now());
     let mut change = Change::new();
     let mut generation = Generation::new(0);
     if record.kind != UploadKind::Partial

@@ -2,9 +2,8 @@
 
 use std::{future::Future, time::Duration};
 
-use jiff::Timestamp;
 use tokio::time::sleep;
-use triton_api::VideoId;
+use triton_api::{VideoId, clock};
 use triton_http::LongTimer;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
@@ -54,7 +53,7 @@ async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
     if record.state != UploadState::Open {
         return Ok(());
     }
-    let record = UploadRecord { touched_at: Timestamp::now(), ..record };
+    let record = UploadRecord { touched_at: clock::now(), ..record };
     match app.journal.commit(Change::new().put(key, Expect::At(revision), &record)?).await {
         Ok(_) => Ok(()),
         // Another change has updated the record, which serves the same purpose.

@@ -2,10 +2,9 @@
 //!
 //! The new file arrives like any upload, with an id and a private record of its own. Its parts keep this id in their keys.
 
-use jiff::Timestamp;
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, VideoId,
+    ProblemType, VideoId, clock,
     rest::{editing::FORMER_FILES_MAX, feature::Feature, video::VideoState},
 };
 use triton_http::ApiError;
@@ -63,7 +62,7 @@ pub(crate) async fn take_upload(
         continue_work(&mut after);
         let mut change = change_of(app, &before, &mut after).await?.delete(key, Expect::At(placeholder.revision));
         if let Some(Stored { value, revision }) = app.store.get::<UploadRecord>(&RecordKey::upload(upload.id)).await? {
-            let expires_at = Timestamp::now() + FINISHED_RECORD_TTL;
+            let expires_at = clock::now() + FINISHED_RECORD_TTL;
             let finished = UploadRecord { state: UploadState::Finished, expires_at, ..value };
             change = change.put(RecordKey::upload(upload.id), Expect::At(revision), &finished)?;
         }
@@ -116,7 +115,7 @@ pub(crate) async fn delete_former(
 
 /// Deletes the former files that can no longer be brought back. This is slow in a large library.
 pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
-    let before = Timestamp::now() - RESTORABLE_FOR;
+    let before = clock::now() - RESTORABLE_FOR;
     for id in app.store.replaced_videos().await? {
         let without_expired = async |mut video: VideoRecord| {
             video.former_files.retain(|former| former.replaced_at >= before);

@@ -9,9 +9,8 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use http::{HeaderMap, StatusCode};
-use jiff::Timestamp;
 use triton_api::{
-    Problem, ProblemType, UserId,
+    Problem, ProblemType, UserId, clock,
     rest::{
         account::SessionInfo,
         people::{ChosenPassword, OpenPasswordLink, PasswordLink, route},
@@ -152,7 +151,7 @@ pub(super) async fn view(
 /// Returns true if a person has a link that has not ended.
 pub(super) async fn works(accounts: &Accounts, user: &UserRecord) -> Result<bool, ApiError> {
     let Some(link) = &user.password_link else { return Ok(false) };
-    Ok(!user.disabled && link.expires_at > Timestamp::now() && users::may_admit(accounts, link.created_by).await?)
+    Ok(!user.disabled && link.expires_at > clock::now() && users::may_admit(accounts, link.created_by).await?)
 }
 
 async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecord) -> Result<String, ApiError> {

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{UnknownFields, VideoId};
+use triton_api::{UnknownFields, VideoId, clock};
 
 use super::cut_chapters::{chapter_lines, with_chapter_lines};
 use crate::records::{CaptionRecord, CutsRecord, Original, Published, VideoRecord, poster::frame_ms};
@@ -49,7 +49,7 @@ impl VideoRecord {
         let is_poster_hidden = self.shown_poster().is_none();
         self.former_files.push(FormerFileRecord {
             original: std::mem::replace(&mut self.original, original),
-            replaced_at: Timestamp::now(),
+            replaced_at: clock::now(),
             published: self.published.take().filter(|published| published.growing_since.is_none()),
             cuts: self.cuts.take(),
             captions: self.captions.clone(),

@@ -2,9 +2,8 @@
 
 use std::collections::HashMap;
 
-use jiff::Timestamp;
 use sqlx::{QueryBuilder, Row as _};
-use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, rest::collection::CollectionOrder};
+use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::collection::CollectionOrder};
 
 use super::{
     ids, json_list,
@@ -110,7 +109,7 @@ impl Store {
             ") shortcut CROSS JOIN videos ON videos.id = shortcut.value) entry CROSS JOIN videos v USING (row_id)",
         );
         query.push(" WHERE v.state <> ").push_bind(DELETED).push(" AND ((+v.collection = ").push_bind(id);
-        query.push(" AND v.listed_from_ms <= ").push_bind(Timestamp::now().as_millisecond()).push(") OR (TRUE");
+        query.push(" AND v.listed_from_ms <= ").push_bind(clock::now().as_millisecond()).push(") OR (TRUE");
         listing.viewer.restrict(&mut query, Candidates::Few);
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {

@@ -1,8 +1,7 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
-use jiff::Timestamp;
 use sqlx::{QueryBuilder, Sqlite};
-use triton_api::{UserId, VideoId};
+use triton_api::{UserId, VideoId, clock};
 
 use super::{
     audience_rows::{EVERYBODY, PEOPLE, principals},
@@ -52,7 +51,7 @@ impl ListViewer {
     /// what `may` in `crates/accounts/src/permission.rs` permits, and less: unlisted videos, and those that are reached
     /// only through an unlisted home, appear only for the people in charge of them.
     pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {
-        let now_ms = Timestamp::now().as_millisecond();
+        let now_ms = clock::now().as_millisecond();
         let mut condition = Condition { query, candidates, principals: self.principals() };
         // The plus signs keep SQLite from collecting and sorting the videos of each visibility. It is faster to read
         // them in the order of the list.
