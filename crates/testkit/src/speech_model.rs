@@ -14,6 +14,6 @@ pub fn speech_model_dir() -> PathBuf {
     // A service would only wait for a missing program.
     Program::ours("triton-speech", "/dev/null");
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap().join(".run/whisper-tiny");
-    assert!(dir.join("model.safetensors").is_file(), "{} is missing: run `scripts/install.sh test`", dir.display());
+    assert!(dir.join("model.safetensors").is_file(), "{} is missing: run `scripts/install.sh system`", dir.display());
     dir
 }

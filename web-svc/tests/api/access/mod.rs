@@ -1,0 +1,11 @@
+//! The rights to see, play and change a video.
+
+mod downloads;
+mod event_streams;
+mod expiry;
+mod fair_shares;
+mod limited_callers;
+mod permissions;
+mod restricted_videos;
+pub(crate) mod sharing;
+mod viewing;

@@ -1,0 +1,10 @@
+//! People, groups, sessions and the settings of the site.
+
+mod activity_list;
+mod first_administrator;
+mod groups;
+pub(crate) mod many_people;
+mod moved_people;
+mod sessions;
+mod site_settings;
+mod typed_text;

@@ -1,0 +1,89 @@
+//! Hand-in links.
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use futures_util::future::join_all;
+use reqwest::{Method, RequestBuilder};
+use serde_json::{Value, json};
+
+use super::{School, VIDEOS, collection, id, titles, token};
+use crate::{NO_ENCODING, support::callers::Caller};
+
+fn tus(sender: &Caller, method: Method, path: &str, token: &str) -> RequestBuilder {
+    sender.request(method, path).header("tus-resumable", "1.0.0").header("hand-in-token", token)
+}
+
+/// Begins an upload that asks for more than a sender may choose. Returns its address, or the status.
+async fn begin(sender: &Caller, token: &str, len_bytes: usize) -> Result<String, u16> {
+    let pairs = [("title", "Homework"), ("from", "Mia"), ("visibility", "public")];
+    let metadata = pairs.map(|(name, text)| format!("{name} {}", STANDARD.encode(text))).join(",");
+    let request = tus(sender, Method::POST, "/api/v1/uploads", token).header("upload-length", len_bytes);
+    let answer = request.header("upload-metadata", metadata).send().await.unwrap();
+    answer.headers().get("location").map(|path| path.to_str().unwrap().to_owned()).ok_or(answer.status().as_u16())
+}
+
+async fn append(sender: &Caller, upload: &str, token: &str, file: &[u8]) -> u16 {
+    let request = tus(sender, Method::PATCH, upload, token).header("upload-offset", 0).body(file.to_vec());
+    request.header("content-type", "application/offset+octet-stream").send().await.unwrap().status().as_u16()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn handed_in_video_waits_for_its_release() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let (guest, file) = (&people.anonymous, std::fs::read(&school.clip).unwrap());
+    let links = collection(course, "/hand-in-links");
+    pupil.send(Method::POST, &links, json!({}), 403).await;
+    let link = token(&editor.send(Method::POST, &links, json!({}), 201).await);
+    let other = token(&editor.send(Method::POST, &links, json!({}), 201).await);
+    guest.send(Method::POST, &format!("/api/v1/collection-links/{link}"), json!({}), 404).await;
+    school.edit_course(json!({"visibility": "public"})).await;
+
+    let mut videos = Vec::new();
+    for sender in [guest, pupil] {
+        let upload = begin(sender, &link, file.len()).await.unwrap();
+        assert_eq!(
+            [append(sender, &upload, &other, &file).await, append(sender, &upload, &link, &file).await],
+            [404, 204]
+        );
+        assert!(tus(sender, Method::DELETE, &upload, &link).send().await.unwrap().status().is_client_error());
+        let video = upload.replace("/api/v1/uploads", VIDEOS);
+        assert_eq!(sender.status(Method::GET, &video).await, 404);
+        videos.push(editor.json(&video).await);
+    }
+    let facts = |video: &Value| ["owner", "visibility", "hand_in"].map(|field| video[field].clone());
+    let from = |name, was_signed_in| json!({"from": name, "was_signed_in": was_signed_in, "released": false});
+    assert_eq!(facts(&videos[0]), [json!("owner"), json!("private"), from("Mia", false)]);
+    assert_eq!(videos[1]["hand_in"], from("pupil", true));
+    assert_eq!(editor.json(&collection(course, "")).await["unreleased_count"], 2);
+    assert_eq!(pupil.json(&collection(course, "")).await["video_count"], 0);
+
+    editor.send(Method::PATCH, VIDEOS, json!({"ids": [id(&videos[0])], "set": {"released": true}}), 200).await;
+    let listed = guest.json(&collection(course, "/videos")).await;
+    assert_eq!((titles(&listed), &listed["items"][0]["hand_in"]), (vec!["Homework"], &Value::Null));
+    school.edit(&id(&videos[1]), json!({"visibility": "public"})).await;
+    assert_eq!(people.owner.status(Method::DELETE, &collection(course, "")).await, 204);
+    assert!(titles(&pupil.json(VIDEOS).await).is_empty());
+    assert_eq!(pupil.status(Method::GET, &format!("{VIDEOS}/{}", id(&videos[1]))).await, 404);
+    assert_eq!(begin(guest, &link, 1).await, Err(404));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_class_at_once_stays_within_both_quotas() {
+    let school = School::start(NO_ENCODING).await;
+    let (owner, guest) = (&school.people.owner, &school.people.anonymous);
+    let links = collection(&school.course, "/hand-in-links");
+    let created = owner.send(Method::POST, &links, json!({"quota_bytes": 20_500}), 201).await;
+    let link = token(&created);
+    let (begun, refused): (Vec<_>, Vec<_>) =
+        join_all((0..30).map(|_| begin(guest, &link, 1000))).await.into_iter().partition(Result::is_ok);
+    assert_eq!((begun.len(), refused), (20, vec![Err(507); 10]));
+    let left = async || guest.json(&format!("/api/v1/hand-in-links/{link}")).await["bytes_left"].clone();
+    assert_eq!(left().await, 500);
+    assert_eq!(append(guest, begun[0].as_ref().unwrap(), &link, &[b'x'; 1000]).await, 422);
+    assert_eq!(left().await, 1500, "a refused file frees its room");
+    school.edit_person(owner, json!({"quota_bytes": 19_100})).await;
+    assert_eq!((left().await, begin(guest, &link, 101).await), (json!(100), Err(507)));
+
+    assert_eq!(owner.status(Method::DELETE, &format!("{links}/{}", id(&created))).await, 204);
+    assert_eq!(append(guest, begun[1].as_ref().unwrap(), &link, b"x").await, 404);
+}

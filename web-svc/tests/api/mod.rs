@@ -1,0 +1,9 @@
+//! The API, with the service in the process of the test. `make test` runs these.
+
+pub(crate) mod access;
+pub(crate) mod accounts;
+pub(crate) mod collections;
+mod newer_records;
+pub(crate) mod statistics;
+pub(crate) mod tus;
+pub(crate) mod videos;

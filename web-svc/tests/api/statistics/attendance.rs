@@ -1,0 +1,76 @@
+//! A collection records who has watched only while it is told to, and forgets it completely.
+
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::course::{Course, text, text_at, view};
+use crate::support::{callers::Caller, test_app::TestApp};
+
+impl Course {
+    pub(crate) async fn take_attendance(&self, is_on: bool) {
+        self.people.owner.send(Method::PATCH, &self.collection, json!({"takes_attendance": is_on}), 200).await;
+    }
+
+    pub(crate) async fn attend(&self, caller: &Caller, ranges_ms: &[[u64; 2]], status: u16) {
+        caller.send(Method::POST, &format!("{}/attendance", self.video), view(ranges_ms), status).await;
+    }
+
+    async fn attendance(&self, query: &str) -> Value {
+        self.people.owner.json(&format!("{}/attendance?{query}", self.collection)).await
+    }
+
+    async fn attendance_records(&self) -> usize {
+        self.export().await.matches("\"attendance/").count()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn attendance_begins_with_its_switch_and_ends_with_the_switch_the_person_or_the_collection() {
+    let mut course = Course::on(TestApp::start(&[]).await, "public").await;
+    let (admin, owner) = (course.people.admin.clone(), course.people.owner.clone());
+    let (viewer, creator) = (course.people.viewer.clone(), course.people.creator.clone());
+    assert_eq!(viewer.json(&course.video).await["takes_attendance"], false);
+    course.attend(&viewer, &[[0, 10_000]], 409).await;
+    assert!(course.tritonctl("collection edit COLLECTION --attendance on").await.contains("Attendance"));
+    assert_eq!(viewer.json(&course.video).await["takes_attendance"], true);
+    assert_eq!(course.people.anonymous.json(&course.video).await["takes_attendance"], false);
+
+    course.attend(&course.people.anonymous, &[[0, 10_000]], 401).await;
+    course.watch(&admin, &[[0, 10_000]]).await;
+    course.attend(&viewer, &[[0, 3000], [0, 3000]], 204).await;
+    course.attend(&creator, &[[0, 5000]], 204).await;
+    course.restart().await;
+    course.attend(&creator, &[[5000, 9000]], 204).await;
+    course.take_attendance(true).await;
+    course.restart().await;
+    let first = course.attendance("limit=1").await;
+    let second = course.attendance(&format!("limit=1&cursor={}", text(&first["next_cursor"]))).await;
+    let row = |page: &Value| {
+        let person = &page["items"][0];
+        json!([person["name"], person["videos"][0]["percent"], person["finished"]])
+    };
+    assert_eq!([row(&first), row(&second)], [json!(["creator", 90, 1]), json!(["viewer", 30, 0])]);
+    assert!(second["next_cursor"].is_null(), "a report for the statistics names nobody");
+    let file = text_at(&owner, &format!("{}/attendance.csv", course.collection)).await;
+    assert!(file.contains("Videos finished,clip\r\ncreator,") && file.ends_with(",0,30\r\n"), "{file}");
+    assert!(course.tritonctl("collection attendance COLLECTION").await.contains("viewer"));
+    for list in ["attendance", "attendance.csv"] {
+        assert_eq!(viewer.status(Method::GET, &format!("{}/{list}", course.collection)).await, 403);
+    }
+    assert!(!text_at(&admin, "/api/v1/admin/metadata?people=true").await.contains("\"attendance/"));
+
+    // Each end comes while a report still waits in memory.
+    let person = text(&viewer.json("/api/v1/session").await["user"]["id"]);
+    course.attend(&viewer, &[[3000, 4000]], 204).await;
+    assert_eq!(admin.status(Method::DELETE, &format!("/api/v1/users/{person}")).await, 204);
+    assert_eq!(course.attendance_records().await, 1);
+    course.attend(&creator, &[[9000, 10_000]], 204).await;
+    course.take_attendance(false).await;
+    assert_eq!(course.attendance_records().await, 0);
+    course.take_attendance(true).await;
+    course.attend(&admin, &[[0, 1000]], 204).await;
+    course.restart().await;
+    assert_eq!((course.attendance_records().await, row(&course.attendance("").await)), (1, json!(["admin", 10, 0])));
+    assert_eq!(owner.status(Method::DELETE, &course.collection).await, 204);
+    assert_eq!(course.attendance_records().await, 0);
+}

@@ -1,0 +1,10 @@
+//! Uploads by form, and the details, captions and posters of a video.
+
+mod bad_input;
+pub(crate) mod caption_files;
+mod chosen_posters;
+pub(crate) mod cross_site_requests;
+mod etag_edits;
+mod other_sites;
+mod titles;
+mod typed_requests;

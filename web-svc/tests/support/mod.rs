@@ -1,0 +1,16 @@
+//! The test application, builders and clients that several tests use.
+
+pub(crate) mod backups;
+pub(crate) mod callers;
+#[expect(dead_code, reason = "the tests of the media crate use more of it")]
+#[path = "../../../crates/media/tests/media/fixture.rs"]
+pub(crate) mod fixture;
+pub(crate) mod hls_viewer;
+#[allow(dead_code, unreachable_pub, reason = "the tests of the ring use more of it")]
+#[path = "../../../crates/ring/tests/ring/ring_fixture.rs"]
+pub(crate) mod ring_fixture;
+pub(crate) mod sized_clip;
+pub(crate) mod slow_upload;
+pub(crate) mod test_app;
+pub(crate) mod tus_client;
+pub(crate) mod video_builder;

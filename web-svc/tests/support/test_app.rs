@@ -1,0 +1,132 @@
+//! The real web service, with its router, SQLite and storage node, in the process of the test.
+//!
+//! The clock, the log and the metrics belong to the whole process, so these tests need nextest, which starts one
+//! process for each test.
+
+use std::{fs::File, ops::Deref, os::unix::fs::FileExt as _, sync::OnceLock, time::Duration};
+
+use clap::{CommandFactory as _, FromArgMatches as _};
+use jiff::SignedDuration;
+use serde_json::Value;
+use tokio::runtime::{Builder, Runtime};
+use triton_api::{NodeUrl, clock};
+use triton_http::monitoring::{metrics, telemetry};
+use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_testkit::Site;
+use web_svc::{
+    config::Config,
+    service::{self, Running},
+};
+
+const DEFAULTS: [&str; 4] = ["web-svc", "--speech-model=off", "--x264-preset=ultrafast", "--log-format=json"];
+
+static LOG: OnceLock<File> = OnceLock::new();
+
+pub(crate) struct TestApp {
+    /// The service has threads of its own, so that a test may block its thread.
+    service: Option<(Runtime, Running)>,
+    arguments: Vec<String>,
+    site: Site,
+}
+
+impl TestApp {
+    /// Starts an all-in-one service with these arguments of `web-svc`.
+    pub(crate) async fn start(arguments: &[&str]) -> Self {
+        assert!(std::env::var_os("NEXTEST").is_some(), "this test needs its own process: use scripts/rust-tests.sh");
+        let site = Site::reserve();
+        let given = DEFAULTS.iter().chain(arguments).map(ToString::to_string);
+        let arguments = given.chain(site.arguments()).chain([site.node_argument()]).collect();
+        let mut app = Self { service: None, arguments, site };
+        app.restart().await;
+        app
+    }
+
+    /// Starts one of the web services of a cluster.
+    pub(crate) async fn start_on(node: &NodeUrl, etcd: &str) -> Self {
+        let mut app = Self::start(&["--storage", node.as_str(), "--metadata", etcd]).await;
+        app.site.node_url = node.clone();
+        app
+    }
+
+    /// Stops the service cleanly, and starts it again. A test of a crash needs a `WebService`.
+    pub(crate) async fn restart(&mut self) {
+        if let Some((runtime, running)) = self.service.take() {
+            runtime.spawn(running.stop()).await.unwrap();
+            end(runtime);
+        }
+        let (config, runtime) = (self.config(), Builder::new_multi_thread().worker_threads(2).enable_all().build());
+        LOG.get_or_init(|| {
+            let file = tempfile::tempfile().unwrap();
+            telemetry::init_to_file(&config.log, file.try_clone().unwrap()).unwrap();
+            metrics::init();
+            file
+        });
+        let runtime = runtime.unwrap();
+        let start = move || {
+            let running = runtime.block_on(Box::pin(service::start(&config))).unwrap();
+            (runtime, running)
+        };
+        self.service = Some(tokio::task::spawn_blocking(start).await.unwrap());
+    }
+
+    pub(crate) async fn restart_with(&mut self, argument: &str) {
+        self.arguments.push(argument.to_owned());
+        self.restart().await;
+    }
+
+    pub(crate) fn running(&self) -> &Running {
+        &self.service.as_ref().unwrap().1
+    }
+
+    /// Commits a record that no request can create, such as one of another version.
+    pub(crate) async fn put_record(&self, key: RecordKey, value: Value) {
+        self.running().journal().commit(Change::new().put(key, Expect::Anything, &value).unwrap()).await.unwrap();
+    }
+
+    /// Ignores the variables of the developer's shell.
+    fn config(&self) -> Config {
+        let command = Config::command().args_override_self(true).mut_args(|argument| argument.env(None));
+        let mut config = Config::from_arg_matches(&command.try_get_matches_from(&self.arguments).unwrap()).unwrap();
+        config.launcher = env!("CARGO_BIN_EXE_web-svc").into();
+        config
+    }
+}
+
+impl Deref for TestApp {
+    type Target = Site;
+
+    fn deref(&self) -> &Site {
+        &self.site
+    }
+}
+
+impl Drop for TestApp {
+    #[expect(clippy::print_stderr, reason = "shown by the test harness")]
+    fn drop(&mut self) {
+        if let Some((runtime, _)) = self.service.take() {
+            end(runtime);
+        }
+        if std::thread::panicking() {
+            let log = service_log();
+            log.lines().skip(log.lines().count().saturating_sub(40)).for_each(|line| eprintln!("{line}"));
+        }
+    }
+}
+
+/// Moves the clock of every test application in this process.
+pub(crate) fn pass_hours(hours: i64) {
+    clock::advance(SignedDuration::from_hours(hours));
+}
+
+/// The log of every test application in this process.
+pub(crate) fn service_log() -> String {
+    let Some(file) = LOG.get() else { return String::new() };
+    let mut content = vec![0; file.metadata().unwrap().len().try_into().unwrap()];
+    file.read_exact_at(&mut content, 0).unwrap();
+    String::from_utf8_lossy(&content).into_owned()
+}
+
+/// Drops all tasks, which ends their ffmpeg processes. A thread of another runtime may not wait for this itself.
+fn end(runtime: Runtime) {
+    std::thread::spawn(move || runtime.shutdown_timeout(Duration::from_secs(10))).join().unwrap();
+}

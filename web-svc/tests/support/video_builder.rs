@@ -1,0 +1,130 @@
+//! Ready videos without a run of ffmpeg: copies of the records and blobs that the real pipeline has made once.
+
+use std::{
+    fs::{self, File},
+    path::Path,
+};
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use futures_util::TryStreamExt as _;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use triton_api::{BlobHash, Epoch, VideoId, clock};
+use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_testkit::clips;
+
+use super::{callers::Caller, test_app::TestApp};
+use crate::READY_DEADLINE;
+
+/// Stands for the id of the video in a template.
+const ID: &str = "<video id>";
+
+#[must_use]
+pub(crate) struct VideoBuilder<'a> {
+    app: &'a TestApp,
+    owner: Option<&'a Caller>,
+    seconds: u32,
+    fields: Vec<(&'static str, Value)>,
+}
+
+impl TestApp {
+    /// A public video of one second without an owner. Its original is the `clips::clip` of 160x90, as `clip.mp4`.
+    pub(crate) fn video(&self) -> VideoBuilder<'_> {
+        VideoBuilder { app: self, owner: None, seconds: 1, fields: vec![("created_at", json!(clock::now()))] }
+    }
+}
+
+impl<'a> VideoBuilder<'a> {
+    pub(crate) fn of(self, owner: &'a Caller) -> Self {
+        Self { owner: Some(owner), ..self }
+    }
+
+    pub(crate) fn seconds(self, seconds: u32) -> Self {
+        Self { seconds, ..self }
+    }
+
+    pub(crate) fn title(self, title: &str) -> Self {
+        self.with("title", title)
+    }
+
+    pub(crate) fn visibility(self, visibility: &str) -> Self {
+        self.with("visibility", visibility)
+    }
+
+    /// Makes it a private video whose home is this collection.
+    pub(crate) fn within(self, collection: &str) -> Self {
+        self.visibility("private").with("collection", collection)
+    }
+
+    /// Stores the video, and returns its id.
+    pub(crate) async fn create(mut self) -> String {
+        if let Some(owner) = self.owner {
+            self.fields.push(("access", json!({"owner": owner.json("/api/v1/session").await["user"]["id"]})));
+        }
+        let (id, node) = (VideoId::generate(), self.app.node());
+        let text = Box::pin(cached_template(self.seconds)).await.replace(ID, &id.to_string());
+        let template: Template = serde_json::from_str(&text).unwrap();
+        // The node refuses the first request of a client to name its secret. It would close the connection of one with a body.
+        node.info().await.unwrap();
+        for (key, content) in template.blobs {
+            let content = STANDARD.decode(content).unwrap();
+            node.put(&key.parse().unwrap(), BlobHash::of(&content), content.into(), Epoch::new(1)).await.unwrap();
+        }
+        let mut change = Change::new();
+        for (key, mut record) in template.records {
+            let key = RecordKey::from_stored(key);
+            if key == RecordKey::video(id) {
+                self.fields.drain(..).for_each(|(name, value)| record[name] = value);
+            }
+            change = change.put(key, Expect::Absent, &record).unwrap();
+        }
+        self.app.running().journal().commit(change).await.unwrap();
+        id.to_string()
+    }
+
+    fn with(mut self, field: &'static str, value: &str) -> Self {
+        self.fields.push((field, value.into()));
+        self
+    }
+}
+
+#[derive(Default, Serialize, Deserialize)]
+struct Template {
+    records: Vec<(String, Value)>,
+    /// The contents are in Base64.
+    blobs: Vec<(String, String)>,
+}
+
+/// The first test after each build encodes the video, while others wait for it.
+async fn cached_template(seconds: u32) -> String {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("ready-video-{seconds}.json"));
+    let lock = File::create(path.with_extension("lock")).unwrap();
+    let _lock = tokio::task::spawn_blocking(move || lock.lock().map(|()| lock)).await.unwrap().unwrap();
+    let changed_at = |file: &Path| file.metadata().and_then(|file| file.modified()).ok();
+    if changed_at(&path) < changed_at(&std::env::current_exe().unwrap()).max(changed_at(&clips::installed("ffmpeg"))) {
+        let draft = path.with_extension("draft");
+        fs::write(&draft, encode_template(seconds).await).unwrap();
+        fs::rename(draft, &path).unwrap();
+    }
+    fs::read_to_string(path).unwrap()
+}
+
+async fn encode_template(seconds: u32) -> String {
+    let (app, dir) = (TestApp::start(&[]).await, tempfile::tempdir().unwrap());
+    let id = app.upload(&clips::clip(dir.path(), "clip.mp4", seconds, "160x90")).await.id;
+    app.ready(id, READY_DEADLINE).await;
+    let (mut template, node) = (Template::default(), app.node());
+    for prefix in ["plan/", "track/", "video/"] {
+        let records = app.running().store().list::<Value>(prefix, 100).await.unwrap();
+        assert!(!records.is_empty(), "a ready video has no record {prefix}");
+        template.records.extend(records.into_iter().map(|(key, stored)| (key.to_string(), stored.value)));
+    }
+    for digest in node.partitions().await.unwrap().into_iter().filter(|digest| digest.blobs > 0) {
+        let entries = node.inventory(digest.partition, None).await.unwrap().items;
+        for entry in entries.into_iter().filter(|entry| !entry.deleted) {
+            let pieces: Vec<_> = node.get(&entry.key, None).await.unwrap().into_stream().try_collect().await.unwrap();
+            template.blobs.push((entry.key.to_string(), STANDARD.encode(pieces.concat())));
+        }
+    }
+    serde_json::to_string(&template).unwrap().replace(&id.to_string(), ID)
+}

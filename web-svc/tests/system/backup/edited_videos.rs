@@ -1,0 +1,106 @@
+//! Cuts and replaced files survive a restore and the loss of the catalog.
+
+use std::fs;
+
+use reqwest::{Method, multipart::Form};
+use serde_json::{Value, json};
+use triton_testkit::{WebService, clips, eventually};
+
+use super::lost_catalog::{files_named, make_a_copy, run};
+use crate::{
+    READY_DEADLINE,
+    support::{backups::Backups, callers::Caller},
+};
+
+const CAPTIONS: &str = "WEBVTT\n\n00:00.000 --> 00:00.900\nsecret\n\n00:01.500 --> 00:02.000\nHello\n";
+
+/// A video of six seconds with captions.
+async fn upload(web: &WebService) -> String {
+    let (dir, caller) = (tempfile::tempdir().unwrap(), Caller::anonymous(&web.origin));
+    let id = caller.upload(&clips::clip(dir.path(), "first.mp4", 6, "160x90"), "public").await;
+    caller.ready(&id).await;
+    let captions = caller.request(Method::PUT, &format!("/api/v1/videos/{id}/captions/en"));
+    captions.body(CAPTIONS).send().await.unwrap().error_for_status().unwrap();
+    id
+}
+
+/// Replaces the file with a wider one of four seconds, and cuts off its first second.
+async fn edit(web: &WebService, id: &str) {
+    let (dir, caller) = (tempfile::tempdir().unwrap(), Caller::anonymous(&web.origin));
+    let form = Form::new().file("file", clips::clip(dir.path(), "second.mp4", 4, "240x90")).await.unwrap();
+    caller.request(Method::PUT, &format!("/api/v1/videos/{id}/file")).multipart(form).send().await.unwrap();
+    caller.ready(id).await;
+    let cuts = json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]});
+    caller.send(Method::PUT, &format!("/api/v1/videos/{id}/cuts"), cuts, 202).await;
+    caller.ready(id).await;
+}
+
+/// Checks that nothing but the cut second file ever plays, and that both edits can be taken back.
+async fn assert_edited(web: &WebService, id: &str) {
+    let (caller, path) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{id}"));
+    let seconds = |video: &Value| video["duration_ms"].as_u64().map(|ms| ms / 1000);
+    eventually(READY_DEADLINE, async || {
+        let video = caller.json(&path).await;
+        assert!(video["playable"] == false || (seconds(&video), &video["width"]) == (Some(3), &json!(240)), "{video}");
+        video["state"] == "ready"
+    })
+    .await;
+    assert_eq!(web.videos().await.len(), 1);
+    let captions = web.text(caller.json(&path).await["captions"][0]["url"].as_str().unwrap()).await;
+    assert_eq!(captions, "WEBVTT\n\n00:00:00.500 --> 00:00:01.000\nHello\n");
+    assert_eq!(clips::complaints(&format!("{}{path}/download?cut=true", web.origin)), "");
+    assert_eq!(seconds(&caller.send(Method::DELETE, &format!("{path}/cuts"), Value::Null, 200).await), Some(4));
+    caller.send(Method::POST, &format!("{path}/former-files/{id}/restore"), Value::Null, 200).await;
+    assert_eq!(seconds(&caller.ready(id).await), Some(6));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restore_applies_the_cuts_before_anything_plays() {
+    let old = WebService::start(&[]).await;
+    let id = upload(&old).await;
+    edit(&old, &id).await;
+    for command in ["create", "create --renditions"] {
+        let (backups, new) = (Backups::in_directory(), WebService::start(&[]).await);
+        backups.run(&old, command, 0);
+        assert_eq!(backups.run(&new, "restore", 0).contains("encodes 1 video again"), command == "create");
+        assert_edited(&new, &id).await;
+        assert!(new.text(&format!("/media/{id}/captions/en.vtt")).await.contains("secret"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_finds_edits_that_no_catalog_knows() {
+    for has_copy in [true, false] {
+        let mut web = WebService::start(&[]).await;
+        let id = upload(&web).await;
+        if has_copy {
+            make_a_copy(&mut web).await;
+        }
+        edit(&web, &id).await;
+        web.process.kill();
+        for file in files_named(&web, if has_copy { "/catalog.db" } else { "/catalog" }) {
+            fs::remove_file(file).unwrap();
+        }
+        run(&web, &["recover"], 0);
+        web.restart().await;
+        assert_edited(&web, &id).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_does_not_replace_deleted_cut_captions_with_the_complete_ones() {
+    let mut web = WebService::start(&[]).await;
+    let id = upload(&web).await;
+    let (caller, path) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{id}"));
+    caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
+    caller.ready(&id).await;
+    assert_eq!(caller.status(Method::DELETE, &format!("{path}/captions/en")).await, 204);
+    eventually(READY_DEADLINE, async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
+    web.process.kill();
+    for file in files_named(&web, "/catalog") {
+        fs::remove_file(file).unwrap();
+    }
+    run(&web, &["recover"], 0);
+    web.restart().await;
+    assert_eq!(Caller::anonymous(&web.origin).ready(&id).await["captions"], json!([]));
+}

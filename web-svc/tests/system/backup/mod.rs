@@ -1,0 +1,10 @@
+//! Backups, restores and recoveries with real processes, a real etcd and a real S3 server.
+
+mod damage;
+mod edited_videos;
+mod interruptions;
+mod lost_catalog;
+mod packed_backups;
+mod retention;
+mod round_trip;
+mod s3_credentials;

@@ -1,0 +1,9 @@
+//! `tritonctl import`, `collection` and `video` against a real web service.
+
+mod archives;
+mod editing_commands;
+mod library_commands;
+mod other_formats;
+mod repetition;
+mod shell;
+mod takeout;

@@ -1,0 +1,80 @@
+//! Imports that are interrupted, repeated, or have to wait.
+
+use reqwest::Method;
+use serde_json::json;
+use triton_testkit::{clips, eventually};
+
+use super::shell::{SRT, Shell, assert_remark, id, languages, new_videos, texts};
+use crate::READY_DEADLINE;
+
+#[tokio::test]
+async fn second_run_completes_captions_and_playlists_and_keeps_later_edits() {
+    let mut shell = Shell::start().await;
+    let people = shell.sign_in().await;
+    let files = ["1", "2", "4", "5", "6"].map(|name| shell.write(&format!("Course/{name}.mp4"), shell.clip(1)));
+    shell.write("Course/2.en.srt", SRT);
+    // An interrupted run has left a video without its captions and its place. Somebody else's copy does not count.
+    shell.me.upload(files[1].as_ref(), "private").await;
+    people.creator.upload(files[0].as_ref(), "unlisted").await;
+    let import = ["import", &shell.path("Course")];
+    assert_eq!(new_videos(&shell.json(&import, 0)), 4);
+    let (course, titles) = shell.collection("Course").await;
+    assert_eq!(titles, ["1", "2", "4", "5", "6"]);
+    assert_eq!(languages(&shell.video("2").await), ["en"]);
+
+    let videos = texts(&shell.videos().await, "id");
+    shell.run(&["video", "captions", "delete", &videos[1], "en"], 0);
+    shell.run(&["video", "edit", &videos[1], "--title", "Two", "--visibility", "internal"], 0);
+    shell.run(&["video", "edit", &videos[0], "--no-collection"], 0);
+    shell.run(&["video", "delete", &videos[3]], 0);
+    shell.run(&["collection", "order", id(&course), &videos[4]], 0);
+    shell.run(&["collection", "edit", id(&course), "--title", "Biology", "--share-with", "viewer"], 0);
+    shell.write("Course/3.mp4", shell.clip(1));
+    let report = shell.json(&import, 0);
+    assert_eq!(new_videos(&report), 1);
+    assert_remark(&report, "5.mp4", "was deleted");
+    assert_remark(&report, "Course", "shortcuts");
+    assert_eq!(shell.collection("Biology").await.1, ["6", "Two", "3", "4"]);
+    let edited = shell.video("Two").await;
+    assert_eq!((languages(&edited).len(), &edited["visibility"]), (0, &json!("internal")));
+    let new = shell.video("3").await;
+    assert_eq!(people.viewer.status(Method::GET, &format!("/api/v1/videos/{}", id(&new))).await, 404);
+
+    shell.run(&["collection", "delete", id(&course)], 0);
+    shell.run(&import, 0);
+    assert!(shell.collections().await.is_empty());
+}
+
+#[tokio::test]
+async fn large_files_with_the_same_size_and_beginning_are_different_videos() {
+    let shell = Shell::start().await;
+    let mut content = std::fs::read(clips::padded_clip(shell.path("").as_ref(), "large.mp4", 9 << 20)).unwrap();
+    shell.write("in/a.mp4", &content);
+    *content.last_mut().unwrap() ^= 1;
+    shell.write("in/b.mp4", &content);
+    let uploaded = [(); 2].map(|()| new_videos(&shell.json(&["import", &shell.path("in")], 0)));
+    assert_eq!(uploaded, [2, 0]);
+}
+
+#[tokio::test]
+async fn import_waits_while_the_queue_is_full_and_continues_after_it_was_killed() {
+    let mut shell = Shell::start_with(&["--queued-minutes-max", "1"]).await;
+    shell.sign_in().await;
+    let long = shell.path("long.mp4");
+    clips::generate(long.as_ref(), &["-f", "lavfi", "-i", "testsrc2=size=64x64:rate=1:duration=61"]);
+    shell.write("in/1.mp4", std::fs::read(long).unwrap());
+    shell.write("in/2.mp4", shell.clip(1));
+    let waiting = async || {
+        let process = shell.spawn(&["import", &shell.path("in")]);
+        eventually(READY_DEADLINE, || async { process.log().contains("The import waits") }).await;
+        process
+    };
+    waiting().await.kill();
+    let mut import = waiting().await;
+    assert!(import.log().contains("1 of 2 already there"), "{}", import.log());
+    let first = shell.video("1").await;
+    // Nothing is encoded here, so only this empties the queue.
+    shell.run(&["video", "delete", id(&first), "--now"], 0);
+    import.wait(READY_DEADLINE);
+    assert_eq!(texts(&shell.videos().await, "title"), ["2"], "{}", import.log());
+}

@@ -1,0 +1,16 @@
+//! Real processes, etcd, S3 and the speech engine. `make test-system` runs these.
+
+mod attacks;
+mod backup;
+mod edits;
+mod export_import;
+mod import;
+mod migration_steps;
+mod operation;
+mod pipeline;
+mod s3_storage;
+mod several_services;
+mod shared_accounts;
+mod speech_models;
+mod transcription;
+mod uploads;

@@ -1,0 +1,11 @@
+//! Nodes, disks, catalogs and proxies that change or fail.
+
+mod cached_segments;
+mod changing_cluster;
+mod documented_proxies;
+mod host_names;
+mod node_replacement;
+mod restored_catalog;
+mod two_nodes;
+mod unwritable_catalog;
+mod versions;

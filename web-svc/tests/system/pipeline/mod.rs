@@ -1,0 +1,10 @@
+//! From an upload to a video that plays, with real ffmpeg.
+
+mod audio_files;
+mod av1_renditions;
+mod file_details;
+mod lifecycle;
+mod originals;
+mod playing_while_encoding;
+mod quiet_videos;
+mod retried_captions;

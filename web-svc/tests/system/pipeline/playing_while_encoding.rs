@@ -1,0 +1,124 @@
+//! Playback while a video is still being transcoded.
+
+use triton_api::rest::video::{FailureCause, Video, VideoState};
+use triton_metadata::records::VideoRecord;
+use triton_testkit::{WebService, clips, eventually};
+
+use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::hls_viewer::Viewer};
+
+/// Long enough for several chunks.
+const SECONDS: u32 = 50;
+const SEGMENT_SECONDS: u32 = 4;
+
+/// Uploads a video, and returns it as soon as it is playable. Most of it is not encoded yet.
+async fn upload_until_playable() -> (WebService, Video) {
+    let dir = tempfile::tempdir().unwrap();
+    let clip = clips::clip(dir.path(), "long.mp4", SECONDS, "640x360");
+    let web = WebService::start(&["--transcode-slots", "1"]).await;
+    let id = web.upload(&clip).await.id;
+    let now = async || web.client().video(id).await.unwrap();
+    eventually(READY_DEADLINE, || async { now().await.playable }).await;
+    let started = now().await;
+    assert_eq!(started.state, VideoState::Processing, "{started:?}");
+    (web, started)
+}
+
+/// The address of the first rendition's media playlist in the master playlist.
+async fn playlist_path(web: &WebService, video: &Video) -> String {
+    let base = format!("/media/{}", video.id);
+    let master = web.text(&format!("{base}/master.m3u8")).await;
+    let path = master.lines().find(|line| !line.starts_with('#') && line.contains("/index.")).unwrap();
+    format!("{base}/{path}")
+}
+
+fn segments(playlist: &str) -> usize {
+    playlist.lines().filter(|line| line.starts_with("seg-")).count()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn video_plays_after_its_first_chunk_and_listed_segments_never_change() {
+    let (web, started) = upload_until_playable().await;
+    assert!(started.progress < 0.9, "{started:?}");
+    // The final duration, all renditions and the audio are already listed.
+    assert!((49_900..50_200).contains(&started.duration_ms.unwrap()), "{started:?}");
+    assert!(started.renditions.len() >= 3 && started.renditions.last().unwrap().name == "audio-0", "{started:?}");
+
+    let dash = format!("/media/{}/manifest.mpd", started.id);
+    let manifest = web.text(&dash).await;
+    assert!(manifest.contains(r#"type="dynamic""#) && manifest.contains("<UTCTiming "), "{manifest}");
+    let event = playlist_path(&web, &started).await;
+    let first = web.text(&event).await;
+    assert!(first.contains("#EXT-X-PLAYLIST-TYPE:EVENT") && !first.contains("#EXT-X-ENDLIST"), "{first}");
+    let viewer = Viewer::new(&web.origin);
+    let seen = viewer.watch(&viewer.paths(started.id).await).await.unwrap();
+    let listed = segments(&first);
+    assert!((1..SECONDS.div_ceil(SEGMENT_SECONDS) as usize).contains(&listed), "{first}");
+
+    eventually(READY_DEADLINE, || async { segments(&web.text(&event).await) > listed }).await;
+    let ready = web.ready(started.id, READY_DEADLINE).await;
+    assert_eq!(ready.playback.as_ref().unwrap().dash, dash, "the address of the manifest changed");
+    let manifest = web.text(&dash).await;
+    assert!(manifest.contains(r#"type="static""#), "{manifest}");
+    // A player that began early sees only further lines.
+    let ended = web.text(&event).await;
+    assert!(ended.starts_with(&first) && ended.contains("#EXT-X-ENDLIST"), "{first}\n{ended}");
+    let last = web.text(&playlist_path(&web, &ready).await).await;
+    assert!(last.contains("#EXT-X-PLAYLIST-TYPE:VOD") && last.contains("#EXT-X-ENDLIST"), "{last}");
+    assert_eq!(segments(&last), SECONDS.div_ceil(SEGMENT_SECONDS) as usize);
+    let complete = viewer.watch(&viewer.paths(started.id).await).await.unwrap();
+    for (path, hash) in seen {
+        assert_eq!(complete.get(&path), Some(&hash), "{path}");
+    }
+    assert_eq!(clips::complaints(&format!("{}{dash}", web.origin)), "");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn long_video_plays_before_all_of_its_audio_is_encoded() {
+    const LONG_SECONDS: u32 = 400;
+    let dir = tempfile::tempdir().unwrap();
+    let clip = clips::clip(dir.path(), "long.mp4", LONG_SECONDS, "64x36");
+    let web = WebService::start(&["--transcode-slots", "1"]).await;
+    let id = web.upload(&clip).await.id;
+    eventually(READY_DEADLINE, || async { web.client().video(id).await.unwrap().playable }).await;
+    // Some audio segments are already listed.
+    let audio = format!("/media/{id}/1/audio-0/index.m3u8");
+    let started = web.text(&audio).await;
+    let listed = segments(&started);
+    assert!((1..80).contains(&listed) && started.contains("EVENT"), "{listed} segments: {started}");
+    eventually(READY_DEADLINE, || async { segments(&web.text(&audio).await) > listed }).await;
+    let ready = web.ready(id, READY_DEADLINE).await;
+    assert_eq!(ready.state, VideoState::Ready, "{ready:?}");
+    let complete = web.text(&audio).await;
+    // The first and the last segment are shorter.
+    assert_eq!(segments(&complete), (LONG_SECONDS / SEGMENT_SECONDS) as usize + 1);
+    assert!(started.lines().filter(|line| line.starts_with("seg-")).all(|line| complete.contains(line)));
+    assert_eq!(clips::complaints(&format!("{}/media/{id}/master.m3u8", web.origin)), "");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn video_deleted_during_transcoding_leaves_nothing() {
+    let (web, started) = upload_until_playable().await;
+    web.client().delete_permanently(started.id).await.unwrap();
+    let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
+    assert_eq!(manifest.status(), 404);
+    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn failed_transcoding_removes_published_segments() {
+    let (web, started) = upload_until_playable().await;
+    // Deletes the original, so that later chunks fail.
+    let epoch = web.node().layout().await.unwrap().unwrap().current.epoch;
+    for part in 0..2 {
+        web.node().delete(&VideoRecord::original_part(started.id, part), epoch).await.unwrap();
+    }
+    let now = async || web.client().video(started.id).await.unwrap();
+    eventually(READY_DEADLINE, || async { now().await.state == VideoState::Failed }).await;
+    let failed = now().await;
+    assert!(!failed.playable, "{failed:?}");
+    assert_eq!(failed.cause, Some(FailureCause::Server));
+    assert!(failed.reason.is_some_and(|reason| reason.contains("could not be processed")));
+    let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
+    assert_eq!(manifest.status(), 404);
+    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+}

@@ -1,0 +1,9 @@
+//! Uploads that meet crashes, time limits and memory limits.
+
+mod continued_uploads;
+mod crashed_uploads;
+mod deferred_length;
+mod recordings;
+mod slow_checks;
+mod upload_memory;
+mod web_crash;
