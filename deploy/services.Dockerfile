@@ -26,7 +26,7 @@ WORKDIR /var/lib/tritontube
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["tini", "--"]
 
-# The images without programs. `make test` adds the ones that it has built.
+# The images without programs. `make test-release` adds the ones that it has built.
 FROM runtime AS storage-runtime
 LABEL org.opencontainers.image.title="TritonTube storage-svc" \
       org.opencontainers.image.description="A storage node of TritonTube" \

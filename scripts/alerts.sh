@@ -2,6 +2,6 @@
 # Checks the alert rules for Prometheus, and runs their unit tests.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
-command -v promtool >/dev/null || fail "promtool is missing. \`make test\` installs it."
+command -v promtool >/dev/null || fail "promtool is missing. \`make test-system\` installs it."
 promtool check rules --lint-fatal deploy/alerts.yml
 promtool test rules deploy/alerts.test.yml

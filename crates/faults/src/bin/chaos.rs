@@ -49,7 +49,7 @@ struct Options {
     /// Determines everything random (default: a new one each time)
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
-    /// Run the version of `make test`, which takes about a minute and ignores --minutes
+    /// Run the version of `make test-system`, which takes about a minute and ignores --minutes
     #[arg(long)]
     short: bool,
     /// Also write the report to this file

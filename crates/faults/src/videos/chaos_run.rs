@@ -59,7 +59,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// A run of about a minute for `make test`.
+    /// A run of about a minute for `make test-system`.
     pub fn short(seed: u64) -> Self {
         Self {
             seed,

@@ -11,10 +11,7 @@ use crate::plan::rendition_name::RenditionName;
 pub const INIT_FILE: &str = "init.mp4";
 
 /// The file name of media segment `number`. Numbers start at 1 and continue over the whole rendition.
-///
-/// ```
-/// assert_eq!(triton_media::segment_file(7), "seg-00007.m4s");
-/// ```
+/// Segment 7 is `seg-00007.m4s`.
 pub fn segment_file(number: u32) -> String {
     format!("seg-{number:05}.m4s")
 }

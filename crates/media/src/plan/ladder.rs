@@ -53,12 +53,6 @@ const LONG_SIDE_MAX: u32 = 8192;
 /// others have the sizes of the smaller classes. No rung is larger than the source, except below 16 pixels. All sizes
 /// are even, and there is always at least one rung. A class whose size is within a fifth of the top rung is left out,
 /// because the difference is not worth the work.
-///
-/// ```
-/// use triton_media::{FrameRate, ladder};
-/// let names: Vec<String> = ladder(1920, 1080, FrameRate::ALL[4]).iter().map(|rung| rung.name.to_string()).collect();
-/// assert_eq!(names, ["1080p", "720p", "480p", "360p", "240p"]);
-/// ```
 pub fn ladder(width: u32, height: u32, rate: FrameRate) -> Vec<Rung> {
     let (width, height) = (width.max(1), height.max(1));
     // Keyframes have the same size at any frame rate, and a still image consists of little else.
@@ -116,6 +110,12 @@ mod tests {
     fn sizes(width: u32, height: u32) -> Vec<(String, u32, u32)> {
         let rungs = ladder(width, height, FrameRate::ALL[2]);
         rungs.into_iter().map(|rung| (rung.name.to_string(), rung.width, rung.height)).collect()
+    }
+
+    #[test]
+    fn full_hd_has_five_rungs() {
+        let names: Vec<_> = ladder(1920, 1080, FrameRate::ALL[4]).iter().map(|rung| rung.name.to_string()).collect();
+        assert_eq!(names, ["1080p", "720p", "480p", "360p", "240p"]);
     }
 
     #[test]

@@ -4,7 +4,6 @@
 //! exactly if its residual network has no cycle of negative cost (Ahuja, Magnanti and Orlin, "Network Flows", 1993,
 //! theorem 9.1). So a table moves as little as possible if the network of quotas and zones, which this file builds
 //! itself, has no such cycle.
-#![allow(clippy::unwrap_used, reason = "a test stops at the first surprise")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
