@@ -19,8 +19,6 @@ use crate::{
 
 /// Leads whenever this process is elected, until `app.shutdown`.
 pub(crate) async fn run(app: App, cluster: Cluster) {
-    metrics::describe_gauge!("triton_leads", "1 while this process is the leader");
-    metrics::describe_counter!("triton_leader_duties_lost_total", "Panics of the leader's tasks that clean up.");
     metrics::gauge!("triton_leads").set(0);
     let mut term = app.membership.term();
     loop {

@@ -19,7 +19,6 @@
 
 mod admin_routes;
 pub mod changes;
-mod cluster_metrics;
 mod cluster_records;
 pub mod error;
 mod followers;
@@ -99,7 +98,6 @@ impl Cluster {
         membership: Membership,
         nodes: &[NodeUrl],
     ) -> Result<Self, StartError> {
-        cluster_metrics::describe();
         let records = Records::new(journal, store);
         let record =
             nodes::first_layout::load_or_create(&records, &caller, &settings, membership.is_alone(), nodes).await?;

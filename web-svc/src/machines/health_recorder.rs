@@ -1,6 +1,6 @@
 //! The leader's task that publishes the verdicts as metrics, and keeps the history of the used space.
 
-use metrics::{describe_gauge, gauge};
+use metrics::gauge;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -37,10 +37,6 @@ pub(crate) struct HealthRecorder {
 
 impl HealthRecorder {
     pub(crate) fn new(app: App, cluster: Cluster) -> Self {
-        describe_gauge!("triton_findings", "Findings of `tritonctl doctor`, by severity.");
-        describe_gauge!("triton_space_free_bytes", "Content that fits until the first disk refuses uploads.");
-        describe_gauge!("triton_space_days_left", "Days until the space ends; -1 without a forecast.");
-        describe_gauge!("triton_last_backup_timestamp_seconds", "The time of the last complete backup; 0 for none.");
         Self { app, cluster }
     }
 

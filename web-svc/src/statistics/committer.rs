@@ -36,7 +36,6 @@ const PROGRESS_KEPT: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// Commits the reports of this process until `stop`, and then the rest.
 pub(crate) async fn commit_until(app: App, stop: CancellationToken) {
-    metrics::describe_counter!("triton_statistics_commits_total", "Attempts to commit a batch of statistics.");
     metrics::counter!("triton_statistics_commits_total").increment(0);
     let mut committer = Committer { app, queue: VecDeque::new(), done: 0, commits: 0 };
     background::run(&mut committer, stop).await;

@@ -66,7 +66,6 @@ impl Unreadable {
 
 impl CaptionIndexer {
     pub(crate) fn new(app: App) -> Self {
-        metrics::describe_gauge!(UNINDEXED, "Captions that the search of this web service does not find yet");
         let changes = app.store.subscribe();
         Self { app, changes, position: i64::MAX, is_behind: true, unreadable: Unreadable::default() }
     }

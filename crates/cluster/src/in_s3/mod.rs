@@ -62,7 +62,6 @@ impl Cluster {
         membership: Membership,
         bucket: Bucket,
     ) -> Result<Self, OwnershipError> {
-        crate::cluster_metrics::describe();
         ownership::claim(&*journal, &store, &bucket, membership.is_alone()).await?;
         let bucket = WatchedBucket { bucket, trouble: watch::Sender::new(None) };
         let (records, layout) = (Records::new(journal, store).without_nodes(), storage_record::no_nodes());

@@ -15,9 +15,7 @@ use axum::{
 };
 use http::{HeaderValue, Method, StatusCode, header::CONTENT_TYPE};
 use http_body::{Frame, SizeHint};
-use metrics::{
-    Counter, Gauge, Histogram, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram,
-};
+use metrics::{Counter, Gauge, Histogram, counter, gauge, histogram};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 
 /// The upper bounds of latency histograms, in seconds. They apply to all metrics whose names end in `_seconds`.
@@ -42,7 +40,7 @@ pub fn init() -> PrometheusHandle {
                 .expect("there are buckets")
                 .install_recorder()
                 .expect("the first recorder of this process");
-            describe();
+            super::metric_list::describe();
             handle
         })
         .clone()
@@ -53,14 +51,6 @@ pub(crate) fn upkeep() {
     if let Some(handle) = RECORDER.get() {
         handle.run_upkeep();
     }
-}
-
-fn describe() {
-    describe_counter!("http_requests_total", "Requests answered, by service, route, method and status.");
-    describe_histogram!("http_request_duration_seconds", "Time until the head of the answer.");
-    describe_counter!("http_response_bytes_total", "Payload bytes sent.");
-    describe_counter!("http_connections_refused_total", "Connections of clients that had too many already.");
-    describe_gauge!("http_requests_in_flight", "Requests being answered, until the head of the answer.");
 }
 
 /// Get the metrics of this process in the text format of Prometheus.

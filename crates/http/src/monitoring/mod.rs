@@ -1,5 +1,6 @@
 //! Logs, traces and metrics.
 
 pub mod loggable_path;
+pub mod metric_list;
 pub mod metrics;
 pub mod telemetry;

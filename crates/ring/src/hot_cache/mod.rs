@@ -80,7 +80,6 @@ impl HotCache {
     /// Total memory is limited to `bytes_max` and a quarter more. This includes blobs that are being loaded, and
     /// evicted blobs that are still being sent.
     pub fn new(ring: Ring, bytes_max: u64, tasks: TaskTracker) -> Self {
-        describe();
         let cache = (bytes_max > 0).then(|| BlobCache::new(bytes_max));
         Self { ring, cache, tasks }
     }
@@ -199,22 +198,4 @@ fn weight(key: &BlobKey, blob: &HotBlob) -> usize {
 fn set_bytes_gauge(bytes: u64) {
     #[expect(clippy::cast_precision_loss, reason = "gauges are floating point numbers")]
     metrics::gauge!("triton_hot_bytes").set(bytes as f64);
-}
-
-fn describe() {
-    metrics::describe_counter!("triton_hot_hits_total", "Blobs answered from the hot cache.");
-    metrics::describe_counter!("triton_hot_misses_total", "Requests for blobs that were not in the hot cache.");
-    metrics::describe_counter!(
-        "triton_hot_evictions_total",
-        "Blobs that the hot cache evicted or refused because it was full."
-    );
-    metrics::describe_counter!(
-        "triton_hot_crowded_total",
-        "Blobs that bypassed the hot cache because no memory was free."
-    );
-    metrics::describe_counter!(
-        "triton_hot_slow_total",
-        "Loads of the hot cache that were stopped because they were too slow."
-    );
-    metrics::describe_gauge!("triton_hot_bytes", "Bytes in the hot cache.");
 }

@@ -107,7 +107,6 @@ impl Etcd {
         own: Worker,
         is_candidate: bool,
     ) -> Result<Self, EtcdError> {
-        SyncStatus::describe_metrics();
         let members = Members::new(address, &settings).await?;
         let sync_status = SyncStatus::new(store.revision().await?);
         let (receipts, known_processes) = (Receipts::new(process), KnownProcesses::new());

@@ -204,23 +204,6 @@ impl SyncStatus {
         let lag = self.lag();
         (lag > LAG_MAX).then(|| format!("this process is {} s behind the metadata journal", lag.as_secs()))
     }
-
-    pub(super) fn describe_metrics() {
-        metrics::describe_gauge!("triton_journal_lag_revisions", "Revisions of etcd that have not arrived here");
-        metrics::describe_gauge!(
-            "triton_journal_lag_seconds",
-            "Seconds for which a revision of etcd has been missing here"
-        );
-        metrics::describe_gauge!("triton_etcd_full", "1 while etcd refuses changes because it is full (alarm NOSPACE)");
-        metrics::describe_histogram!(
-            "triton_journal_commit_seconds",
-            "Seconds from the start of a commit to its arrival here"
-        );
-        metrics::describe_counter!(
-            "triton_journal_reloads_total",
-            "Times that all records were loaded again from etcd"
-        );
-    }
 }
 
 fn lag(state: &State) -> Duration {

@@ -62,10 +62,6 @@ impl Upkeep {
         term: watch::Receiver<Option<Term>>,
         condition: watch::Sender<EtcdCondition>,
     ) -> Self {
-        metrics::describe_gauge!("triton_etcd_database_bytes", "Size of the database of etcd's fullest member");
-        metrics::describe_gauge!("triton_etcd_used_bytes", "Part of that database that a defragmentation would keep");
-        metrics::describe_gauge!("triton_etcd_quota_bytes", "Size at which that member refuses changes");
-        metrics::describe_counter!("triton_etcd_compactions_total", "Times that this process compacted etcd's history");
         let (history, now) = (History::default(), Instant::now());
         Self { journal, settings, term, condition, history, started_at: now, next_check_at: now, has_failed: false }
     }
