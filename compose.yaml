@@ -1,5 +1,5 @@
 # A cluster of TritonTube on one machine. The machine is its only single point of failure. Start it with
-# `make compose-up`, or with the commands in docs/cluster.md. They build each image only once, because some versions of
+# `make compose-up`, or with the commands in docs/run/cluster.md. They build each image only once, because some versions of
 # Docker fail if several services build the same image at the same time. Only the proxy is published, by default on
 # 127.0.0.1:8080 (TRITON_PUBLISH). The Dockerfiles in deploy/ build all images from one Debian image, BASE_IMAGE.
 
@@ -188,7 +188,7 @@ services:
   storage-4:
     <<: *storage
     volumes: ["storage-4:/var/lib/tritontube", "secret:/run/tritontube:ro"]
-  # The storage of an installation that moves into this cluster (docs/moving.md). It starts only if you name it.
+  # The storage of an installation that moves into this cluster (docs/run/moving.md). It starts only if you name it.
   storage-old:
     <<: *storage
     profiles: [move]

@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Add this file to `rule_files`, and scrape every TritonTube process in a job whose name
-# begins with "triton". docs/metrics.md explains the metrics, and `tritonctl doctor` names the next step.
+# begins with "triton". docs/reference/metrics.md explains the metrics, and `tritonctl doctor` names the next step.
 #
 # The rules assume one installation per Prometheus. A former leader keeps the last values of its gauges, so the rules
 # read such gauges only where `triton_leads` is 1.

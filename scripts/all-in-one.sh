@@ -19,4 +19,4 @@ else
     --build-arg "BASE_IMAGE=${BASE_IMAGE:-debian:trixie-slim}" --build-arg "PACKAGES_OF=${PACKAGES_OF:-$(date +%G-%V)}" \
     --build-arg "TRITON_BUILD_COMMIT=${TRITON_BUILD_COMMIT:-$(git --git-dir .git rev-parse --verify HEAD 2>/dev/null || true)}" .
 fi
-echo "The image is tritontube/all-in-one:$TRITON_TAG. docs/install.md explains how to run it."
+echo "The image is tritontube/all-in-one:$TRITON_TAG. docs/run/install.md explains how to run it."

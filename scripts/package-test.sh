@@ -45,7 +45,7 @@ check_image() {
   local video
   say "The all-in-one image"
   scripts/all-in-one.sh
-  awk '/^```/ { inside = /yaml/; next } inside' docs/install.md |
+  awk '/^```/ { inside = /yaml/; next } inside' docs/run/install.md |
     sed "s/all-in-one:local/all-in-one:$TRITON_TAG/; s/8080:8080/127.0.0.1:0:8080/" |
     sed '/^ *image:/a\    environment: {TRITON_SPEECH_MODEL: "off"}' >"$SCRATCH/compose.yaml"
   one_machine up --detach

@@ -29,8 +29,9 @@ common_files() {
   done
   "$PROGRAMS/xtask" manuals "$1/share"
   install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1"
-  install -m 0644 README.md CHANGELOG.md "$documents"
-  install -m 0644 -D -t "$documents/docs" docs/*.md
+  # The manual links to the last three files.
+  cp --recursive --parents --no-preserve=mode -t "$documents" README.md CHANGELOG.md docs \
+    bench/RESULTS.md deploy/alerts.yml storage-svc/README.md
 }
 
 make_tarball() {

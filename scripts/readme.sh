@@ -4,7 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 # The order matters, because later blocks use variables and videos of earlier ones.
-readonly DOCUMENTS=(README.md docs/using.md docs/collections.md docs/cluster.md docs/moving.md docs/backup.md docs/api.md)
+readonly DOCUMENTS=(README.md docs/use/{videos,collections}.md docs/run/{cluster,moving,backup}.md docs/reference/api.md)
 
 blocks() {
   awk 'function fail_at_mark() {

@@ -1,4 +1,4 @@
-//! `tritonctl backup`. `docs/backup.md` describes the files in a destination.
+//! `tritonctl backup`. `docs/reference/files.md` describes the files in a destination.
 
 mod create;
 mod destination;

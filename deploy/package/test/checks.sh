@@ -87,7 +87,7 @@ nightly_backup() {
   tritonctl backup verify "$BACKUPS"
 }
 
-# Uses the commands of docs/install.md.
+# Uses the commands of docs/run/install.md.
 recovery() {
   step "The service starts after the recovery of a lost catalog"
   systemctl stop tritontube-web

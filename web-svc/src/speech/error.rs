@@ -12,8 +12,8 @@ use triton_api::rest::transcription::SpeechState;
 #[derive(Debug, Error)]
 pub(super) enum SpeechError {
     #[error(
-        "The program {} is missing. Install triton-speech there, as docs/install.md explains. `make run` builds it by \
-         itself, which takes a few minutes. No restart is needed.",
+        "The program {} is missing. Install triton-speech there, as docs/run/install.md explains. `make run` builds \
+         it by itself, which takes a few minutes. No restart is needed.",
         .0.display()
     )]
     ProgramMissing(PathBuf),

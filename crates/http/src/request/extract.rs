@@ -111,7 +111,7 @@ fn rejected(rejection: &JsonRejection) -> ApiError {
     };
     if kind == ProblemType::TooLarge {
         let detail =
-            "The JSON of this request is too large. Send less at once. docs/configuration.md lists the limits.";
+            "The JSON of this request is too large. Send less at once. docs/reference/limits.md lists the limits.";
         return ApiError::new(kind, detail);
     }
     ApiError::new(kind, rejection.body_text())

@@ -3,7 +3,7 @@
 //! A writer needs a sync that *began* after it added its name. While one sync runs, all new callers wait for the next
 //! one together. So each directory has at most one sync in progress, regardless of the number of writers. Syncs of
 //! different directories run in parallel on purpose, because a journaling file system commits them together. Running
-//! them one after another was several times slower (see docs/disk-faults.md).
+//! them one after another was several times slower.
 //!
 //! Syncs of one directory must not overlap for another reason, too. The kernel reports a failed write-back only once,
 //! to one caller. A second sync at the same time could report success. Therefore a failure is returned to all current

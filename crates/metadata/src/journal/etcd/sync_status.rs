@@ -19,8 +19,8 @@ const LAG_MAX: Duration = Duration::from_secs(10);
 
 /// The reason why changes are refused when etcd has reached its quota.
 const FULL: &str = "etcd has no space left (alarm NOSPACE): videos still play, but nothing can be changed or \
-    deleted. Compact and defragment it, or raise --quota-backend-bytes, then run `etcdctl alarm disarm`. docs/etcd.md \
-    has the steps";
+    deleted. Compact and defragment it, or raise --quota-backend-bytes, then run `etcdctl alarm disarm`. \
+    docs/run/etcd.md has the steps";
 
 /// The reason why changes are refused when etcd has lost all records.
 const LOST: &str = "etcd has lost all records, but this process still has them: videos still play, but nothing can be \

@@ -46,8 +46,8 @@ impl EtcdCondition {
         let (quota, free) = (space.quota_bytes >> 20, space.file_bytes.saturating_sub(space.used_bytes) >> 20);
         Some(format!(
             "etcd uses {} % of its quota of {quota} MiB. When it is full, nothing can be changed or deleted. \
-             `etcdctl defrag` frees {free} MiB now. If that is too little, raise --quota-backend-bytes. docs/etcd.md \
-             has the steps.",
+             `etcdctl defrag` frees {free} MiB now. If that is too little, raise --quota-backend-bytes. \
+             docs/run/etcd.md has the steps.",
             space.percent()
         ))
     }
