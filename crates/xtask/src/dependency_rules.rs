@@ -23,7 +23,7 @@ const ALLOWED: [(&str, &[&str]); 18] = [
     ("testkit", &["api", "placement"]),
     ("faults", &["api", "http", "placement", "ring", "testkit"]),
     ("bench", &["api", "placement", "media", "ring", "s3", "storage-svc", "metadata", "testkit"]),
-    ("xtask", &["admin-cli", "storage-svc", "web-svc"]),
+    ("xtask", &["admin-cli", "http", "storage-svc", "web-svc"]),
 ];
 
 #[test]

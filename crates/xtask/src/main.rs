@@ -1,11 +1,12 @@
-//! Development tasks: `cargo xtask openapi [--check]` and `cargo xtask manuals DIR`.
+//! Development tasks: `cargo xtask openapi [--check]`, `cargo xtask reference` and `cargo xtask manuals DIR`.
 
 #[cfg(test)]
 mod dependency_rules;
-mod manuals;
 #[cfg(test)]
-mod metrics_reference;
+mod document_links;
+mod manuals;
 mod openapi;
+mod reference;
 
 use std::{path::PathBuf, process::ExitCode};
 
@@ -27,6 +28,8 @@ enum Task {
         #[arg(long)]
         check: bool,
     },
+    /// Write the reference of flags and metrics to `docs/reference/`
+    Reference,
     /// Write the manual pages and shell completions of the programs
     Manuals {
         /// The directory, which gets the layout of `/usr/local/share`
@@ -39,7 +42,13 @@ fn main() -> anyhow::Result<ExitCode> {
     match Arguments::parse().task {
         Task::Openapi { check: false } => openapi::write()?,
         Task::Openapi { check: true } => openapi::check()?,
+        Task::Reference => reference::write()?,
         Task::Manuals { share } => manuals::write(&share)?,
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// The root of the repository.
+fn root() -> PathBuf {
+    PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }

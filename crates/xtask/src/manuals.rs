@@ -5,6 +5,7 @@ use std::{fs, path::Path};
 use anyhow::Context as _;
 use clap::{Args as _, Command, CommandFactory as _};
 use clap_complete::Shell;
+use triton_http::monitoring::telemetry::LogArgs;
 
 /// The directories below `share` in which the shells look for completions.
 const COMPLETIONS: [(Shell, &str); 3] = [
@@ -15,7 +16,7 @@ const COMPLETIONS: [(Shell, &str); 3] = [
 
 /// Writes all files into a directory with the layout of `/usr/local/share`.
 pub(crate) fn write(share: &Path) -> anyhow::Result<()> {
-    for program in [web_svc::config::Config::command(), storage_command()?, admin_cli::command()] {
+    for program in programs() {
         let name = program.get_name().to_owned();
         write_program(program.version(env!("CARGO_PKG_VERSION")), share)
             .with_context(|| format!("cannot write the files of {name} into {}", share.display()))?;
@@ -41,11 +42,10 @@ fn write_program(mut program: Command, share: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The binary of storage-svc adds the flags for logs to those of the node. web-svc has the same ones.
-fn storage_command() -> anyhow::Result<Command> {
-    let web = web_svc::config::Config::command();
-    let log = web.get_groups().find(|group| group.get_id() == "LogArgs").context("web-svc has no flags for logs")?;
-    let log_flags = web.get_arguments().filter(|flag| log.get_args().any(|id| id == flag.get_id()));
-    let node = storage_svc::Args::augment_args(Command::new("storage-svc"));
-    Ok(node.args(log_flags).about("A storage node of TritonTube: immutable blobs over HTTP"))
+/// The command lines of the programs.
+pub(crate) fn programs() -> [Command; 3] {
+    // The binary of storage-svc adds the flags for logs to those of the node.
+    let node = LogArgs::augment_args(storage_svc::Args::augment_args(Command::new("storage-svc")));
+    let node = node.about("A storage node of TritonTube: immutable blobs over HTTP");
+    [web_svc::config::Config::command(), node, admin_cli::command()]
 }

@@ -35,7 +35,7 @@ pub(crate) fn check() -> anyhow::Result<()> {
 }
 
 fn path(name: &str) -> PathBuf {
-    PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../openapi")).join(format!("{name}.json"))
+    crate::root().join(format!("openapi/{name}.json"))
 }
 
 fn text(document: &OpenApi) -> anyhow::Result<String> {

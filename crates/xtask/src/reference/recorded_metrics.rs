@@ -1,4 +1,4 @@
-//! Tests that `docs/metrics.md` lists exactly the metrics of the services, and that the alert rules use no others.
+//! Tests that `metric_list.rs` has exactly the metrics that the services record, and alerts use no others.
 //!
 //! The test reads the source, because a running service shows most metrics only after their event has happened.
 
@@ -7,6 +7,11 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
+
+use triton_http::monitoring::metric_list::GROUPS;
+
+use super::metrics_page::type_name;
+use crate::root;
 
 const PREFIXES: [&str; 2] = ["triton_", "http_"];
 const TYPES: [&str; 3] = ["counter", "gauge", "histogram"];
@@ -20,7 +25,7 @@ type Metrics = BTreeMap<String, BTreeSet<&'static str>>;
 fn every_metric_of_the_code_is_documented_with_its_type() {
     let documented = documented();
     for (name, types) in in_code() {
-        let documented_type = documented.get(&name).unwrap_or_else(|| panic!("add {name} to docs/metrics.md"));
+        let documented_type = documented.get(&name).unwrap_or_else(|| panic!("add {name} to metric_list.rs"));
         assert!(types.iter().all(|kind| kind == documented_type), "{name} is a {types:?}, not a {documented_type}");
     }
 }
@@ -29,7 +34,7 @@ fn every_metric_of_the_code_is_documented_with_its_type() {
 fn every_documented_metric_is_in_the_code() {
     let in_code = in_code();
     let unknown: Vec<_> = documented().into_keys().filter(|name| !in_code.contains_key(name)).collect();
-    assert!(unknown.is_empty(), "docs/metrics.md lists metrics that no service records: {unknown:?}");
+    assert!(unknown.is_empty(), "metric_list.rs lists metrics that no service records: {unknown:?}");
 }
 
 #[test]
@@ -59,20 +64,12 @@ fn descriptions_comments_and_tests_do_not_count_as_metrics() {
     assert_eq!(found, [("other_total", Some("counter")), ("triton_blobs", Some("gauge")), ("triton_lag", None)]);
 }
 
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
-
-/// The type of each metric in the tables of the page.
-fn documented() -> BTreeMap<String, String> {
-    let page = fs::read_to_string(root().join("docs/metrics.md")).unwrap();
+/// The type of each metric in the list.
+fn documented() -> BTreeMap<String, &'static str> {
     let mut metrics = BTreeMap::new();
-    for row in page.lines().filter(|line| line.starts_with("| `")) {
-        let cells: Vec<_> = row.trim_matches('|').split('|').map(str::trim).collect();
-        let [name, kind, _labels, meaning] = cells[..] else { panic!("this row needs four cells: {row}") };
-        assert!(TYPES.contains(&kind) && !meaning.is_empty(), "this row needs a type and a meaning: {row}");
-        let earlier = metrics.insert(name.trim_matches('`').to_owned(), kind.to_owned());
-        assert!(earlier.is_none(), "{name} is listed twice");
+    for metric in GROUPS.iter().flat_map(|group| group.metrics) {
+        let earlier = metrics.insert(metric.name.to_owned(), type_name(metric.kind));
+        assert!(earlier.is_none(), "{} is listed twice", metric.name);
     }
     metrics
 }
@@ -83,7 +80,7 @@ fn in_code() -> Metrics {
     pending.extend(["web-svc/src", "storage-svc/src"].map(|folder| root().join(folder)));
     let mut metrics = Metrics::new();
     while let Some(path) = pending.pop() {
-        if path.file_stem().is_some_and(|stem| stem == "tests") {
+        if path.file_stem().is_some_and(|stem| stem == "tests" || stem == "metric_list") {
             continue;
         }
         if path.is_dir() {
