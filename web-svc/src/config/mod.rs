@@ -62,7 +62,7 @@ pub struct Config {
     #[arg(long, env = "TRITON_PUBLIC_URL", value_name = "URL", default_value = "", hide_default_value = true,
           value_parser = public_url)]
     pub public_url: IfSet<PublicUrl>,
-    /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site
+    /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site [default: all sites]
     #[arg(long, env = "TRITON_EMBED_ORIGINS", value_name = "URL,...", default_value = "", hide_default_value = true,
           value_parser = EmbedOrigins::from_str)]
     embed_origins: EmbedOrigins,
@@ -85,7 +85,7 @@ pub struct Config {
     pub storage: Storage,
     #[command(flatten)]
     pub s3: s3_flags::S3Args,
-    /// Replicas of every blob, on distinct nodes; as many as there are nodes while there are fewer
+    /// Replicas of every blob, 1 to 7, on distinct nodes; as many as there are nodes while there are fewer
     #[arg(long, global = true, env = "TRITON_REPLICAS", default_value_t = 3, value_name = "N",
           value_parser = clap::value_parser!(u8).range(1..=7))]
     pub replicas: u8,
@@ -106,7 +106,8 @@ pub struct Config {
     /// [default: a pass in 25 days]
     #[arg(long, env = "TRITON_SCRUB_BYTES_PER_SECOND", value_name = "BYTES")]
     pub scrub_bytes_per_second: Option<u64>,
-    /// Transcode jobs at once, 0 for none [default: one for every four cores and one more; 2 for two cores]
+    /// Transcode jobs at once, 0 for none. Two more may run for the beginning of new videos, and audio tracks need no
+    /// slot [default: one for every four cores and one more; 2 for two or three cores]
     #[arg(long, global = true, env = "TRITON_TRANSCODE_SLOTS", value_name = "N")]
     pub transcode_slots: Option<usize>,
     /// x264's preset: slower ones make smaller files
@@ -148,7 +149,8 @@ pub struct Config {
           value_parser = clap::value_parser!(u32).range(1..))]
     pub queued_minutes_max: u32,
     /// Time after which the finished jobs of a video are deleted and its records are packed, in minutes. After an
-    /// upgrade of a cluster, packing also waits this long for older processes to return
+    /// upgrade of a cluster, packing also waits this long for older processes to return. Watch positions are packed
+    /// after 24 times as long
     #[arg(long, env = "TRITON_PACK_AFTER_MINUTES", default_value_t = 60, value_name = "MINUTES",
           value_parser = clap::value_parser!(u32).range(..=525_600))]
     pub pack_after_minutes: u32,

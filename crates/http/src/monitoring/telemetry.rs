@@ -40,7 +40,7 @@ pub struct LogArgs {
     /// The log filter: a level, or `target=level` pairs joined by commas (tracing's filter syntax)
     #[arg(long = "log", global = true, env = "RUST_LOG", value_name = "FILTER", default_value = "info")]
     pub filter: String,
-    /// The format of log lines
+    /// The format of log lines; `auto` is `human` on a terminal, and otherwise `json`
     #[arg(long, global = true, env = "TRITON_LOG_FORMAT", value_enum, default_value_t)]
     pub log_format: LogFormat,
 }
