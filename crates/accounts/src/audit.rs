@@ -1,4 +1,6 @@
 //! Writes changes to the audit log, and saves those that administrators look up.
+//!
+//! The record is committed before the answer is sent. It has ids, and the list of changes adds the current titles.
 
 use std::str::FromStr;
 

@@ -2,6 +2,10 @@
 //!
 //! Players send no cookies, and they derive the addresses of segments from that of the manifest. So the address of a
 //! restricted video begins with a grant: `/g/{grant}/media/{id}/master.m3u8`. Checking a grant needs no query.
+//!
+//! A grant is a MAC over the video, an end time and a reason, such as the video's access epoch or a share link.
+//! Narrowing the audience raises the epoch, and so does leaving the home. Earlier grants end as soon as this change
+//! reaches a web service. A grant for a download names a person, whose rights are checked again.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use jiff::Timestamp;

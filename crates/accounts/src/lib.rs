@@ -3,6 +3,10 @@
 //! A layer determines the [`Identity`] behind each request to the API: from a session's cookie, an API token, or a
 //! signature with the cluster secret. [`may`] is the only function that decides who may watch or manage a video.
 //! Players send no cookies, so the addresses of restricted videos contain a [`Grant`](grant::Grants).
+//!
+//! Sessions, tokens and people are records. So every web service reads them from its own store, also while etcd has no
+//! quorum. Open event streams and requests with a slow body check their caller again when these records change.
+//! Anonymous requests may have only a small body.
 
 mod accounts;
 mod audit;

@@ -10,6 +10,10 @@
 //!
 //! This crate does not use the database or the ring. Decisions (sniffing, frame rate, ladder, grid, filters, manifests)
 //! are pure functions in their own modules, separate from the code that runs programs or reads files.
+//!
+//! Only ffmpeg and ffprobe decode uploaded media. This crate parses the beginning of a file, the index of an MP4, the
+//! chunks and the orientation of a picture, and captions. All of these are bounded. It reads whole files only for the
+//! timestamps in MPEG streams and Ogg files, and for the lengths of the units that passthrough copies.
 
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,4 +1,6 @@
 //! Decodes pieces of a stored audio rendition, and runs the speech engine on them in the sandbox.
+//!
+//! The engine is a program of its own, so a crash costs one attempt, and `web-svc` builds without a C++ compiler.
 
 use std::{
     fs::File,

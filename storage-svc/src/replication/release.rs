@@ -1,4 +1,6 @@
 //! Deletes this node's copies of a partition that it no longer stores.
+//!
+//! A copy goes only after all replicas have confirmed the same content, or one of them has reported its deletion.
 
 use std::time::{Duration, Instant};
 

@@ -3,6 +3,8 @@
 //! A bad sector fails every read, while the file's name and usually its footer stay intact. Without this check, such a
 //! copy would count as a valid one forever. Once it is in `quarantine/`, it counts as missing, and the repair pulls
 //! another copy into a new file. Nothing is written to the bad sector, and nothing is deleted.
+//!
+//! At most 1% of the blobs are moved per day, but at least 16. More failures mean that the disk itself is broken.
 
 use std::{
     collections::HashMap,

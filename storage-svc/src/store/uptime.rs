@@ -1,4 +1,7 @@
 //! The total time that this node has been running, over all its starts. Changing the wall clock does not affect it.
+//!
+//! Tombstones and orphans are kept for a week, and for at least half a week of uptime. So a wrong clock cannot remove
+//! them at once. A deleted blob can reappear on a node that was off for more than a week, but no record refers to it.
 
 use std::{
     path::Path,

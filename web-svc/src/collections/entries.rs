@@ -1,4 +1,7 @@
 //! The videos in a collection: their order and the shortcuts. Also a person's saved videos and pins.
+//!
+//! The entries have a record of their own, because every decision about a video reads that of the collection. Uploads
+//! do not write it: videos that it lacks come last.
 
 use std::collections::HashSet;
 

@@ -2,6 +2,8 @@
 //!
 //! The videos name their home, and the collection's record has its audience and its links. So one commit changes who may
 //! watch all of them.
+//!
+//! A deleted collection leaves its id in the videos, where it grants nothing.
 
 pub(crate) mod collection_view;
 pub(crate) mod entries;

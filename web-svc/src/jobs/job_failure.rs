@@ -1,4 +1,7 @@
 //! Handles a failed attempt: schedules a retry, or fails the video with a reason that its uploader understands.
+//!
+//! A failure does not count if its cause is the worker's machine, full storage, or an outage of the storage or the
+//! metadata. Such a job is retried without a limit. A damaged passthrough starts a new generation without passthrough.
 
 use std::time::Duration;
 

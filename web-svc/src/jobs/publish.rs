@@ -1,5 +1,9 @@
 //! Publishes the output of the jobs in three steps: the beginning as soon as it can play, the complete ladder, and the
 //! extra renditions.
+//!
+//! Until the ladder is complete, manifests are built from the results of the jobs. The last job publishes the whole
+//! generation in one commit, and copies the chapters and notices of the plan into the video's record. A trash record
+//! lists the blobs of the replaced generation for the janitor.
 
 use triton_api::{clock, rest::video::VideoState};
 use triton_media::{Growth, Plan, Presentation, VideoRendition};

@@ -2,6 +2,10 @@
 //!
 //! A job first finds the end of its piece and creates the job for the next one, so other workers join in at once, however
 //! long the video is. The commit that adds the words also deletes the job. So no crash can lose or double a word.
+//!
+//! The commit that publishes a new video creates the first job. Until the language is known, each job also looks for
+//! speech, and skips a piece that has none. Automatic captions are stored like uploaded ones, so the search, backups
+//! and older releases need nothing new. Only their name marks them.
 
 use std::{ops::Range, time::Duration};
 

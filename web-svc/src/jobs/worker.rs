@@ -1,4 +1,10 @@
 //! The worker: fills its slots with jobs until the service stops.
+//!
+//! A video plays when its first chunk, a single short segment, exists and all audio tracks have begun. These jobs are
+//! urgent and have extra slots. While a worker encodes a first chunk, it starts only other urgent jobs.
+//!
+//! A worker cancels its speech jobs when it leases a job that a video needs, and begins none while such a job runs. The
+//! extra set comes after the ladders of all videos. A video is ready without it, and stays ready if it fails.
 
 use std::{collections::HashMap, time::Duration};
 

@@ -1,4 +1,6 @@
 //! Tells administrators if the installation is safe. `facts` collects, and `verdicts` decides.
+//!
+//! The page, its banner, `tritonctl doctor` and the gauges all show this one result.
 
 mod facts;
 mod failed_videos;

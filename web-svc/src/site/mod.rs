@@ -1,4 +1,6 @@
 //! The settings of the site. They and the logo are records, so backups and exports need no blob for them.
+//!
+//! They can come from an import, so they are checked again when they are read.
 
 pub(crate) mod logo;
 mod settings_record;

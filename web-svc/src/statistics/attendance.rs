@@ -1,4 +1,7 @@
 //! Records who has watched the videos of a collection, if the collection has turned this on.
+//!
+//! Attendance has its own route, which the page calls only from the note that tells the viewer. A new record requires
+//! that the collection and the person are unchanged, so a late batch cannot outlive their deletion.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 

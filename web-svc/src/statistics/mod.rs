@@ -2,6 +2,9 @@
 //!
 //! Players report what they have played. Each web service adds the reports up in memory (`pending`), and commits the sums in
 //! batches (`committer`). The records contain only counters, except those of `attendance`.
+//!
+//! A report requires only `Playable`, so guest links and embeds count, too. Older processes ignore the records, so they
+//! need no `Feature`.
 
 mod allowance;
 pub(crate) mod attendance;

@@ -1,4 +1,7 @@
 //! Sends a snapshot of all records, line by line.
+//!
+//! An export omits sessions, API tokens, and the records about nodes and processes. It contains people and their watch
+//! positions only on request.
 
 use std::{io, time::Duration};
 

@@ -1,4 +1,7 @@
 //! Checks every record before it writes the first one, lets the storage nodes join, then writes the records.
+//!
+//! Each batch includes the progress of the import. Jobs come after their videos, because jobs without a video are
+//! deleted.
 
 use serde_json::{Value, value::RawValue};
 use triton_api::{

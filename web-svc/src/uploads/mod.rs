@@ -1,5 +1,8 @@
 //! Uploads: stores the bytes from a client as parts of an original, probes whether they are a video, and creates the
 //! jobs of its first generation.
+//!
+//! The beginning of a file shows if it can be a video at all, and a probe at the end decides. The plan and the jobs are
+//! written before the video becomes `queued`. Refused and interrupted uploads are deleted.
 
 mod begin;
 mod details;

@@ -1,4 +1,7 @@
 //! Uploaded captions of a video: their text is on the ring, their record belongs to the video.
+//!
+//! Their blobs are in generation 0, next to the original, and their names are never reused. They hide embedded captions
+//! in the same language, which belong to a generation.
 
 use bytes::Bytes;
 use tokio::sync::OnceCell;

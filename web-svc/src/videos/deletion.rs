@@ -1,4 +1,6 @@
 //! Deletes videos. Their blobs follow later, through trash records that the janitor processes.
+//!
+//! A deleted video keeps its record, with `deleted_at`, while it can be restored. No worker leases its jobs.
 
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{Generation, VideoId, clock};

@@ -1,4 +1,7 @@
 //! Posters that somebody chose: the picture is on the ring, its name is in the record of the video.
+//!
+//! ffmpeg makes the poster from an uploaded picture or a stored segment, so viewers never receive the uploaded bytes.
+//! Its address contains its name, because browsers and chats keep pictures by their address.
 
 use std::time::Duration;
 

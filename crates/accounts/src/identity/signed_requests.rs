@@ -1,4 +1,7 @@
 //! Requests that operators sign with the cluster secret.
+//!
+//! A signature for a web service names no receiver, because a proxy may choose any of them. So the signatures of
+//! changes are stored in records. A storage node only has to remember those since its start.
 
 use axum::extract::OriginalUri;
 use http::request::Parts;

@@ -1,4 +1,6 @@
 //! The API for groups, and the check of new ones.
+//!
+//! People and shares refer to a group by its name. A group without members has a record of its own.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 

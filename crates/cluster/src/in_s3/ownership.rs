@@ -2,6 +2,9 @@
 //!
 //! Two installations in one prefix would take each other's blobs for orphans. Every change is first made in the record
 //! and then in the marker, and every check reads the marker first. So the owner never sees a newer marker.
+//!
+//! The record `cluster/layout` and the marker share an owner id and a serial number, which the leader raises. A newer
+//! marker therefore exposes metadata that was restored from a backup.
 
 use std::time::Duration;
 

@@ -1,4 +1,10 @@
 //! Migrations from one layout to the next: their records, the copying of partitions, and the commit.
+//!
+//! During a migration, writes go to the new replicas, and reads try those of both epochs. The record has the progress
+//! of each pull, so a new leader continues in the middle of a partition.
+//!
+//! If a lost node is left out of the target layout, moving partitions keep their other new replicas. These may have the
+//! only copies of recent writes.
 
 pub(crate) mod backoff;
 pub mod control;

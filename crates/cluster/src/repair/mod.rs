@@ -1,4 +1,7 @@
 //! The leader's repair: all replicas of a partition get the same content, and other nodes lose their copies.
+//!
+//! The leader compares the digests of each partition, and lets nodes pull what they lack. A node moves a damaged copy
+//! to quarantine, which changes its digest, so the same comparison replaces that copy.
 
 pub(crate) mod digest_comparison;
 pub(crate) mod partition_tasks;

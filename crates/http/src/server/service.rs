@@ -1,4 +1,7 @@
 //! A service as it is served: its router, and a fast path for content in memory.
+//!
+//! There is no `sendfile`, because it may send bytes from the disk that nobody has verified. From a memfd it is slower
+//! than copying. Pipes for `splice` may hold only 64 MiB per user, including those of ffmpeg.
 
 use std::{
     fmt,

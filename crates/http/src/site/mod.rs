@@ -4,6 +4,9 @@
 //! responses from the page, but it still sends the requests. So [`SiteGuard`] refuses those that would change
 //! something. A page can also point its own domain name to 127.0.0.1 (DNS rebinding). The browser then treats the
 //! service as the page's own server. So the guard also refuses requests for names that do not belong to the service.
+//!
+//! `Sec-Fetch-Site` proves that the browser uses TLS or a loopback address: pages cannot set it, and browsers omit it
+//! otherwise. `X-Forwarded-*` proves nothing, because a page can set it for its own name.
 
 mod cross_site;
 mod host;

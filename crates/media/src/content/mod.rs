@@ -9,6 +9,8 @@
 //!    and the middle shows a slide, two more places are decoded.
 //!
 //! A source counts as not quiet if any of this fails or takes too long.
+//!
+//! A quiet source gets a shorter ladder, and one keyframe per segment.
 
 pub(crate) mod frame_sizes;
 mod slide;

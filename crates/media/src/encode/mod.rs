@@ -1,4 +1,10 @@
 //! Encodes video and audio, and divides the result into segments.
+//!
+//! Runs that do not fit into the memory together wait for each other. If one run alone needs too much, the largest
+//! rendition gets a separate run. A part of the memory is reserved for the first chunks of a video.
+//!
+//! Audio-only files show their cover art or a generated waveform. While only audio plays, the nearest frame stays
+//! visible.
 
 pub(crate) mod audio_track;
 pub(crate) mod bitstream_copy;

@@ -5,6 +5,8 @@
 //! six seconds. Its bit rate must fit the rung. All other sources are encoded.
 //!
 //! An index can be wrong, so callers also check the bytes of frames, with `begins_with_idr` and `has_only_whole_units`.
+//!
+//! With passthrough, the keyframes of the source define the grid.
 
 use std::ops::Range;
 

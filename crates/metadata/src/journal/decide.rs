@@ -1,4 +1,11 @@
 //! Commits a change that depends on the current records, and repeats this after a conflict.
+//!
+//! Edits of videos and people, and most steps of a migration, use this. Other code commits directly:
+//!
+//! - Job leases and upload claims name the revision that they hold, and handle a conflict themselves.
+//! - Background work, such as the reaper and the janitor, leaves a conflict to its next round.
+//! - New records only have to be absent.
+//! - Watch positions and the deletes of sessions and tokens need no condition, because the last one wins.
 
 use super::{Change, Journal, JournalError};
 

@@ -1,4 +1,8 @@
 //! The kinds of jobs, and the rules by which each one runs.
+//!
+//! The query for runnable jobs, the progress of a video and the handling of failures follow from these rules. Older
+//! processes never lease an unknown kind, but they let publishing wait for it. So create jobs that a video does not
+//! need only when it is ready.
 
 use std::fmt;
 

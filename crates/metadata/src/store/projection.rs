@@ -1,4 +1,6 @@
 //! Derives the tables for listing and searching from the records.
+//!
+//! A change of the schema empties these tables, and the next start fills them again.
 
 use sqlx::{Row, Sqlite, Transaction};
 use triton_api::{

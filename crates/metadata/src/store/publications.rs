@@ -1,4 +1,6 @@
 //! Caches what plays of each video and who may play it, because every request for a segment needs both.
+//!
+//! An entry also has the access epoch and the links of the video's home, so a change of the collection evicts it.
 
 use std::{
     collections::{HashMap, HashSet},

@@ -1,4 +1,18 @@
 //! The data directory: its folders, lock and identity.
+//!
+//! | Path | Content |
+//! |---|---|
+//! | `node.json` | The node's id and the format version; written once |
+//! | `lock` | Locked while a node runs, so that only one process uses the directory |
+//! | `layout.json` | The newest layout that the node knows |
+//! | `blobs/PARTITION/NAME` | The blobs, in partitions from `0000` to `1023` |
+//! | `tombstones/PARTITION/NAME` | The deleted keys of the last seven days, as JSON |
+//! | `quarantine/` | Damaged copies |
+//! | `orphans/` | Blobs that no metadata refers to; deleted after a week |
+//! | `ledger.json` | Counts and digests of the partitions, so that a start does not have to count |
+//! | `scrub.json` | The progress of the scrub |
+//! | `uptime.json` | The total time that the node has been running |
+//! | `tmp/` | Blobs that are being written; emptied at startup |
 
 use std::{
     fs::{self, File},

@@ -1,4 +1,6 @@
 //! File names of blobs: unique per key, readable for people, and without subdirectories inside a partition's directory.
+//!
+//! A name is the key with `,` instead of `/`. For a key of more than 200 bytes, it is `~` and the key's BLAKE3 hash.
 
 use triton_api::{BlobKey, PartitionId};
 

@@ -5,6 +5,10 @@
 //! After a clean stop, this holds for every partition; after a crash, for all that were not written since the file was
 //! saved. The others are counted in the background. A start therefore costs about two thousand `stat` calls instead of
 //! a million.
+//!
+//! Meanwhile `/v1/node` reports `counting`, and its sums are too low. After a crash, the node also reads the ends of
+//! all files in the changed partitions, which can take hours. Until then, `/v1/partitions` marks them as `unreadable`,
+//! and the leader repairs the others.
 
 use std::{
     collections::HashMap,

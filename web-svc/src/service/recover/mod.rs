@@ -1,5 +1,7 @@
 //! `web-svc recover`: continues with the newest good copy of a lost or damaged catalog, and brings back the videos that
 //! only the storage knows.
+//!
+//! Tombstones tell what was deleted on purpose. The recovery works on a draft, which replaces the catalog last.
 #![expect(clippy::result_large_err, reason = "the command fails at most once")]
 
 mod choose_catalog;

@@ -1,4 +1,8 @@
 //! Claims on uploads: only the request that claimed an upload last may append to it.
+//!
+//! Each claim has a greater token, and each commit requires the revision of the previous one. If two requests send
+//! bytes, the last claim wins, and the other request stops at its next commit. The record lists every tail until it is
+//! deleted.
 
 use std::{future::Future, pin::pin, time::Duration};
 

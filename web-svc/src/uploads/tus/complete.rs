@@ -1,4 +1,6 @@
 //! Turns an upload that has all its bytes into a queued video. Any process may try this, any number of times.
+//!
+//! A conditional commit prevents a second generation if several web services do this at once.
 
 use futures_util::stream;
 use jiff::SignedDuration;

@@ -1,4 +1,6 @@
 //! Recordings: uploads of unknown length whose bytes are worth a video even if their sender never returns.
+//!
+//! The page appends a piece every few seconds. The janitor finishes an abandoned recording instead of deleting it.
 
 use triton_api::BlobKey;
 use triton_http::LongTimer;

@@ -1,4 +1,8 @@
 //! Cuts and replaced files. Both switch a video between generations in one commit, so a crash leaves the old or the new video.
+//!
+//! A request only notes the cuts and puts the video into the backlog. The uncut generation stays for the editor and for
+//! an undo, and only the routes for managers serve it. If it is missing, as after a restore, it is encoded first and
+//! not published. Once a video was edited, `/media` serves only the generation that plays.
 
 pub(crate) mod complete_captions;
 pub(crate) mod cuts;

@@ -1,6 +1,9 @@
 //! Replaces the file of a video, and keeps the former one for a while.
 //!
 //! The new file arrives like any upload, with an id and a private record of its own. Its parts keep this id in their keys.
+//!
+//! One commit ends the upload and names the file in the record of the replaced video. Publishing its generation moves
+//! the present file to the former files, with its generations, cuts, captions and chapters.
 
 use triton_accounts::Identity;
 use triton_api::{

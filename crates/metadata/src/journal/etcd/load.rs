@@ -3,6 +3,8 @@
 //! A load may take longer than etcd keeps its history, so it cannot read all pages at one revision. Instead, a watch
 //! keeps the loaded records up to date, and each page is read at the revision that this watch has reached. At any time,
 //! the loaded records are therefore a part of one consistent state.
+//!
+//! The records are loaded next to the old ones, and one transaction switches to them.
 
 use std::time::{Duration, Instant};
 

@@ -8,6 +8,10 @@
 //!
 //! Presence and leadership are keys with a lease ([`session`], [`known_processes`]). The leader compacts the history
 //! ([`upkeep`]).
+//!
+//! A commit returns after its change has arrived in the local database, so writers read their own changes. After a
+//! conflict, the database already has the winner's record. Changes get a 503 while etcd has no quorum, is full or has
+//! lost all records.
 
 mod address;
 mod commit;

@@ -3,6 +3,9 @@
 //! The election follows the recipe of etcd's own `concurrency` package. Every candidate has a key with its lease, and
 //! the one with the oldest key is the leader, by the revision at which etcd created it. The watch delivers keys in this
 //! order, so a process that sees its own key has seen all older ones, too.
+//!
+//! Every change of the leader requires that its key still exists. So a leader that hangs and wakes up later can change
+//! nothing.
 
 use std::time::Duration;
 

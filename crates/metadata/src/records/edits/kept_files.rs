@@ -1,4 +1,7 @@
-//! Lists everything that a video keeps in the storage, including its uncut versions and its former files.
+//! Lists the originals, generations, captions and posters that a video keeps, including its uncut versions and its
+//! former files. The trash of a change is the difference between two such lists.
+//!
+//! The lists omit the `source.json` of a generation. The trash record and the recovery name it themselves.
 
 use std::collections::BTreeSet;
 

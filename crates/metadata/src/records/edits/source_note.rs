@@ -1,4 +1,6 @@
 //! The blob that tells from which file and with which cuts a generation was made.
+//!
+//! `web-svc recover` learns from it the edits that no catalog knows.
 
 use serde::{Deserialize, Serialize};
 use triton_api::rest::editing::TimeRange;
