@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the benchmarks. `bench.sh` runs all of them and writes bench/RESULTS.md and its charts. `bench.sh --only NAME` prints
-# the results of one, `--list` prints the names, and `--help` all options. WHAT="storage-svc" builds only this program.
+# Runs the benchmarks. `bench.sh` runs the reported cases and writes bench/RESULTS.md. `bench.sh --only NAME` prints
+# the results of one, `--list --only=` all names, and `--help` all options. WHAT="storage-svc" builds only this program.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh bench

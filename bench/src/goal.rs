@@ -42,14 +42,18 @@ use Bound::{AtLeast, AtMost};
 /// All topics in the order of the report.
 pub(crate) const TOPICS: &[Topic] = &[
     TRANSCODING,
+    WORKERS,
     LECTURES,
     CUTS,
     SPEECH,
     SEARCH,
     LIBRARY,
+    ZIP,
     UNIVERSITY,
+    GROWTH,
     STATISTICS,
     SERVING,
+    RELAY,
     READ_COST,
     WRITES,
     REBALANCING,
@@ -59,15 +63,23 @@ pub(crate) const TOPICS: &[Topic] = &[
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
     method: "The source is a generated minute of 1080p at 30 frames per second. A *plain run* is one ffmpeg process \
-             that encodes the same renditions with the same preset, the default one. Times begin with the upload. \
-             For the two workers, the source is ten minutes of 240p, the time begins after the upload, and each \
-             worker is pinned to its own core. For the event streams, it is ten hours of 180p.",
+             that encodes the same renditions with the same preset, the default one. Times begin with the upload.",
     bound_heading: "Goal",
     goals: &[
         ratio("first-play", "time until a player has the first segment / a plain run", AtMost(0.08)),
         ratio("ready", "time until the video is ready / a plain run", AtMost(1.1)),
         ratio("ready-copied", "the same with passthrough as the top rendition", AtMost(0.65)),
         ratio("ladder-cpu", "processor time of all ffmpeg runs / one decode + each encode alone", AtMost(1.1)),
+    ],
+    remarks: &[],
+};
+
+const WORKERS: Topic = Topic {
+    title: "Workers and event streams",
+    method: "For the two workers, the source is ten minutes of 240p, the time begins after the upload, and each \
+             worker is pinned to its own core. For the event streams, it is ten hours of 180p.",
+    bound_heading: "Goal",
+    goals: &[
         ratio("followed", "speed of the transcode with 30 event streams / without any", AtLeast(0.9)),
         ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
     ],
@@ -91,7 +103,7 @@ const LECTURES: Topic = Topic {
         ratio("camera-first", "the same for camera footage", AtMost(1.05)),
         ratio("camera-cpu", "processor time of camera footage", AtMost(1.05)),
     ],
-    remarks: &["The aim for the last four figures is 1.0 or less. Their bound allows for the noise between two runs."],
+    remarks: &["A goal of 1.05 means no slower, and allows for noise."],
 };
 
 const CUTS: Topic = Topic {
@@ -158,16 +170,25 @@ const SEARCH: Topic = Topic {
 
 const UNIVERSITY: Topic = Topic {
     title: "A university in etcd",
-    method: "The university has 50,000 hours of 1080p in 100,000 videos, with the full ladder, descriptions and captions. \
-             A quarter has irregular segments. 20,000 people have a session and 500 watch positions each. The invented \
-             records are committed through the journal in their packed form, to one etcd member with \
+    method: "The university has 50,000 hours of 1080p in 100,000 videos, with the full ladder, descriptions and \
+             captions. A quarter has irregular segments. 20,000 people have a session and 500 watch positions each. \
+             The invented records are committed through the journal in their packed form, to one etcd member with \
              `--snapshot-count 10000`. Then a web service starts with an empty data directory. The memory is the peak \
-             of the whole run, and includes the mapped file. Linear growth gives a ratio of at most 10.",
+             of the whole run, and includes the mapped file.",
     bound_heading: "Goal",
     goals: &[
         figure("etcd-file", "etcd's file", AtMost(2048.0), "MiB"),
         figure("etcd-memory", "etcd's resident memory", AtMost(2048.0), "MiB"),
         figure("etcd-load", "time until a new web service is ready", AtMost(300.0), "s"),
+    ],
+    remarks: &[],
+};
+
+const GROWTH: Topic = Topic {
+    title: "The growth of etcd",
+    method: "The method is that of the whole university. Linear growth gives a ratio of at most 10.",
+    bound_heading: "Goal",
+    goals: &[
         ratio("etcd-file-growth", "etcd's file: a tenth of the university / a hundredth", AtMost(11.0)),
         ratio("etcd-memory-growth", "the same for its memory", AtMost(11.0)),
         ratio("etcd-load-growth", "the same for the time until the web service is ready", AtMost(12.0)),
@@ -177,11 +198,10 @@ const UNIVERSITY: Topic = Topic {
 
 const LIBRARY: Topic = Topic {
     title: "A large library",
-    method: "The installation has 100,000 videos without captions. 80,000 are private and at home in 2,000 collections, \
-             15,000 are shared with a group, and 5,000 are public. Each collection and each share names one of 1,000 \
-             groups. A creator in 200 of them finds a quarter of the videos, and sends 300 requests of each kind, one \
-             after the other. The ZIP file has two originals of 5 GB, and Python's `zipfile` verifies it. \
-             The cache of the embedded storage node is off for it; by default, any reads fill that with 64 MiB.",
+    method: "The installation has 100,000 videos without captions. 80,000 are private and at home in 2,000 \
+             collections, 15,000 are shared with a group, and 5,000 are public. Each collection and each share names \
+             one of 1,000 groups. A creator in 200 of them finds a quarter of the videos, and sends 300 requests of \
+             each kind, one after the other.",
     bound_heading: "Goal",
     goals: &[
         figure("library-list", "p99 of the slowest list: newest, by recording, by tag, own videos", AtMost(50.0), "ms"),
@@ -193,17 +213,25 @@ const LIBRARY: Topic = Topic {
             "ms",
         ),
         figure("library-search", "p99 of searches for two words of a title", AtMost(50.0), "ms"),
-        figure(
-            "zip-memory",
-            "growth of the resident memory of web-svc during a ZIP file of 10 GB",
-            AtMost(50.0),
-            "MiB",
-        ),
     ],
     remarks: &[
         "An index has the order of titles for English, German and a few other languages. For the rest, each request \
                 sorts all titles that the person finds, which takes longer than the goal at this size.",
     ],
+};
+
+const ZIP: Topic = Topic {
+    title: "Downloading a collection",
+    method: "The ZIP file has two originals of 5 GB, and Python's `zipfile` verifies it. The cache of the embedded \
+             storage node is off for it; by default, any reads fill that with 64 MiB.",
+    bound_heading: "Goal",
+    goals: &[figure(
+        "zip-memory",
+        "growth of the resident memory of web-svc during a ZIP file of 10 GB",
+        AtMost(50.0),
+        "MiB",
+    )],
+    remarks: &[],
 };
 
 const STATISTICS: Topic = Topic {
@@ -224,30 +252,35 @@ const STATISTICS: Topic = Topic {
 const SERVING: Topic = Topic {
     title: "Serving, compared with nginx",
     method: "wrk requests the same content from both sides over the loopback interface, and shares the processors \
-             with them. It uses 16 connections for 1 MiB, and 64 for 200 KiB. The ratios compare requests per second. \
-             A *relay* fetches every segment from a storage node, or from a second nginx, and caches nothing.",
+             with them. It uses 16 connections for 1 MiB, and 64 for 200 KiB. The ratios compare requests per second.",
     bound_heading: "Limit against regression",
     goals: &[
         ratio("web-hot-sendfile-1m", "web-svc from its hot cache, 1 MiB / nginx sendfile", AtLeast(0.6)),
         ratio("web-hot-proxy-cache-1m", "web-svc from its hot cache, 1 MiB / nginx proxy_cache", AtLeast(0.9)),
         ratio("web-hot-sendfile-200k", "web-svc from its hot cache, 200 KiB / nginx sendfile", AtLeast(0.45)),
         ratio("web-hot-proxy-cache-200k", "web-svc from its hot cache, 200 KiB / nginx proxy_cache", AtLeast(0.7)),
-        ratio("relay-1m", "web-svc as a relay, 1 MiB / nginx proxy_pass", AtLeast(0.85)),
-        ratio("relay-200k", "web-svc as a relay, 200 KiB / nginx proxy_pass", AtLeast(0.45)),
         ratio("get-1m-hot", "node, 1 MiB, one hot blob / nginx sendfile", AtLeast(0.7)),
         ratio("get-1m-set", "node, 1 MiB, 1,000 blobs / nginx sendfile", AtLeast(0.45)),
         ratio("get-200k-hot", "node, 200 KiB, one hot blob / nginx sendfile", AtLeast(0.4)),
         ratio("get-200k-set", "node, 200 KiB, 1,000 blobs / nginx sendfile", AtLeast(0.5)),
     ],
     remarks: &[
-        "These limits are not goals to tune for. They lie about a quarter below the lowest medians seen, because \
-         single rounds differ by 30 % and more. If a figure falls below its limit, look for the change that caused it.",
-        "nginx is faster wherever `sendfile` spares it a copy. The services send only bytes that they have verified, \
-         so the kernel has to copy each response from their memory into socket buffers. A relay also verifies a \
-         checksum, and pays for the request handling of two services, which weighs most with small segments.",
-        "The gap matters only if the network is faster than the service. A gigabit link carries about 120 segments \
-         of 1 MiB or 600 of 200 KiB per second. Compare this with the [requests per second](#rates-and-costs).",
+        "The limits lie a quarter below the lowest medians seen, because single rounds differ by 30 %. `sendfile` \
+         spares nginx a copy, while the services send only bytes that they have verified. A gigabit link carries \
+         about 600 segments of 200 KiB per second; compare the [rates](#rates-and-costs).",
     ],
+};
+
+const RELAY: Topic = Topic {
+    title: "Relaying, compared with nginx",
+    method: "A *relay* fetches every segment from a storage node, or from a second nginx, and caches nothing. Ours \
+             also verifies a checksum. The method and the limits are like those for serving.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("relay-1m", "web-svc as a relay, 1 MiB / nginx proxy_pass", AtLeast(0.85)),
+        ratio("relay-200k", "web-svc as a relay, 200 KiB / nginx proxy_pass", AtLeast(0.45)),
+    ],
+    remarks: &[],
 };
 
 const READ_COST: Topic = Topic {

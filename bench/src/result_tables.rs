@@ -7,7 +7,6 @@ use anyhow::Context as _;
 use crate::{
     goal::{TOPICS, Topic},
     harness::{Bench, Comparison},
-    plot::{self, Curve},
     spread::Spread,
 };
 
@@ -24,21 +23,18 @@ pub(crate) struct Finding {
 pub(crate) struct Outcome {
     pub(crate) comparisons: Vec<Comparison>,
     pub(crate) findings: Vec<Finding>,
-    /// Charts in separate files.
-    pub(crate) curves: Vec<Curve>,
 }
 
 impl Outcome {
     /// The result of a comparison in which the goal refers to `side`.
     pub(crate) fn of(goal: &'static str, comparison: Comparison, side: &str) -> Self {
         let value = comparison.ratio(side);
-        Self { comparisons: vec![comparison], findings: vec![Finding { goal, value }], curves: Vec::new() }
+        Self { comparisons: vec![comparison], findings: vec![Finding { goal, value }] }
     }
 
     pub(crate) fn extend(&mut self, more: Self) {
         self.comparisons.extend(more.comparisons);
         self.findings.extend(more.findings);
-        self.curves.extend(more.curves);
     }
 }
 
@@ -51,16 +47,16 @@ fn section(topic: &Topic, findings: &[Finding]) -> Option<String> {
     let mut rows = String::new();
     for goal in topic.goals {
         let Some(Finding { value, .. }) = findings.iter().find(|finding| finding.goal == goal.id) else { continue };
-        let met = if goal.is_met(value.median) { "yes" } else { "**no**" };
-        line(&mut rows, &format!("| {} | {value} | {} | {} | {met} |", goal.what, value.count, goal.bound_text()));
+        let missed = if goal.is_met(value.median) { "" } else { ", **missed**" };
+        line(&mut rows, &format!("| {} | {value} | {} | {}{missed} |", goal.what, value.count, goal.bound_text()));
     }
     if rows.is_empty() {
         return None;
     }
     let Topic { title, method, bound_heading, .. } = topic;
     let mut text = format!(
-        "\n## {title}\n\n{method}\n\n| Figure | Median (lowest..highest) | Measurements | {bound_heading} | Met |\n\
-         |---|---|---|---|---|\n{rows}"
+        "\n## {title}\n\n{method}\n\n| Figure | Median (lowest..highest) | Measurements | {bound_heading} |\n\
+         |---|---|---|---|\n{rows}"
     );
     for remark in topic.remarks {
         line(&mut text, &format!("\n{remark}"));
@@ -87,39 +83,24 @@ pub(crate) fn comparisons(comparisons: &[Comparison]) -> String {
     text
 }
 
-/// Writes `RESULTS.md` and its charts into a directory.
+/// Writes `RESULTS.md` into a directory.
 pub(crate) fn write(dir: &Path, bench: &Bench, outcome: &Outcome) -> anyhow::Result<()> {
     let path = dir.join("RESULTS.md");
     let text = report(&machine(), bench.rounds, bench.seconds, outcome);
-    fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
-    outcome.curves.iter().try_for_each(|curve| plot::draw_curve(&dir.join(file_of(curve)), curve))
+    fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))
 }
 
 fn report(machine: &str, rounds: u32, seconds: u64, outcome: &Outcome) -> String {
     format!(
         "# Benchmark results\n\n{machine}\n\n\
-         `make bench BENCH=\"--rounds {rounds} --seconds {seconds}\"` repeats this run and writes this file. The sides \
-         of a comparison are measured in turn, and each ratio is calculated within a round. Slow cases have fewer \
-         rounds, so each figure names its number of measurements.\n{}\n\
+         `make bench BENCH=\"--rounds {rounds} --seconds {seconds}\"` measures these figures and writes this file. The \
+         sides of a comparison take turns, and ratios are calculated within a round.\n{}\n\
          ## Rates and costs\n\n\
-         These are the medians of {rounds} rounds of {seconds} s behind the ratios above. They depend on the machine \
-         much more than the ratios do. The memory is read once, after the last round.\n\n{}{}",
+         These medians of {rounds} rounds of {seconds} s depend on the machine more than the ratios do. The memory is \
+         read after the last round.\n\n{}",
         topics(&outcome.findings),
         comparisons(&outcome.comparisons),
-        pictures(&outcome.curves),
     )
-}
-
-fn file_of(curve: &Curve) -> String {
-    format!("{}.svg", curve.name)
-}
-
-fn pictures(curves: &[Curve]) -> String {
-    let mut text = String::new();
-    for curve in curves {
-        line(&mut text, &format!("\n## {0}\n\n{1}\n\n![{0}]({2})", curve.title, curve.method, file_of(curve)));
-    }
-    text
 }
 
 /// The machine, date and commit in one line.
@@ -131,7 +112,11 @@ fn machine() -> String {
     let commit = Command::new("git").args(["describe", "--always", "--dirty"]).output();
     let commit = commit.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
     let day = jiff::Timestamp::now().strftime("%F %H:%M UTC");
-    format!("{day}, commit {commit}, {cores} cores of {}, Linux {}.", model.unwrap_or("an unknown CPU"), kernel.trim())
+    format!(
+        "{day}, release build of commit {commit}, {cores} cores of {}, Linux {}.",
+        model.unwrap_or("an unknown CPU"),
+        kernel.trim()
+    )
 }
 
 fn line(text: &mut String, line: &str) {
@@ -160,13 +145,13 @@ mod tests {
     fn a_figure_stands_once_with_its_method_and_its_number_of_measurements() {
         let text = report("A machine.", 5, 1, &outcome("put-200k", &[1.16, 1.67, 2.05]));
         assert_eq!(text.matches("1.67").count(), 1, "{text}");
-        assert!(text.contains("| 1.67 (1.16..2.05) | 3 | ≥ 2 x | **no** |"), "{text}");
+        assert!(text.contains("| 1.67 (1.16..2.05) | 3 | ≥ 2 x, **missed** |"), "{text}");
         assert!(text.contains("The *plain loop* is") && !text.contains("## Transcoding"), "{text}");
     }
 
     #[test]
     fn a_single_measurement_has_no_range() {
         let text = topics(&outcome("put-200k", &[2.5]).findings);
-        assert!(text.contains("| 2.50 | 1 | ≥ 2 x | yes |"), "{text}");
+        assert!(text.contains("| 2.50 | 1 | ≥ 2 x |"), "{text}");
     }
 }

@@ -30,6 +30,19 @@ pub(crate) struct Case {
     pub(crate) run: fn(&Bench) -> anyhow::Result<Outcome>,
 }
 
+/// The cases whose figures stand in `RESULTS.md`. The others run only on request.
+pub(crate) const REPORTED: &[&str] = &[
+    "web-hot-200k",
+    "population",
+    "put-200k",
+    "first-play",
+    "lecture",
+    "speech",
+    "search",
+    "library",
+    "etcd-university",
+];
+
 /// All cases in the order in which they run.
 pub(crate) const CASES: &[Case] = &[
     Case { name: "get-1m", what: "GET of 1 MiB from a node, 16 connections", run: node_get::one_mib },

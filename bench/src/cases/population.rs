@@ -43,7 +43,7 @@ pub(super) fn million(bench: &Bench) -> anyhow::Result<Outcome> {
         Finding { goal: "population-read", value: cost },
         Finding { goal: "population-restart", value: Spread::of(restarts) },
     ];
-    Ok(Outcome { comparisons: vec![comparison], findings, ..Outcome::default() })
+    Ok(Outcome { comparisons: vec![comparison], findings })
 }
 
 /// The node is killed, so it cannot save anything that would speed up the next start.

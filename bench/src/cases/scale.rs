@@ -16,7 +16,6 @@ use triton_testkit::{Etcd, StorageNode, WebService, clips};
 
 use crate::{
     harness::Bench,
-    plot::Curve,
     replay::{Costs, Queue, Recorded},
     result_tables::{Finding, Outcome},
     spread::Spread,
@@ -53,9 +52,9 @@ pub(super) fn workers(bench: &Bench) -> anyhow::Result<Outcome> {
         ratios.push(ratio);
         recorded = one.recorded;
     }
-    let curve = simulate(&Costs::of(&recorded))?;
+    simulate(&Costs::of(&recorded))?;
     let findings = vec![Finding { goal: "scale-two", value: Spread::of(ratios) }];
-    Ok(Outcome { findings, curves: vec![curve], ..Outcome::default() })
+    Ok(Outcome { findings, ..Outcome::default() })
 }
 
 /// The speed-up of two cores over one for single-threaded encoders. It is below two if both are threads of one physical
@@ -154,31 +153,19 @@ fn recorded(line: &str, plan: &Plan) -> Option<Recorded> {
 }
 
 /// Prints the simulated result for more workers.
-fn simulate(costs: &Costs) -> anyhow::Result<Curve> {
+fn simulate(costs: &Costs) -> anyhow::Result<()> {
     let plan = plan()?;
     let jobs = JobRecord::of_plan(VideoId::generate(), Generation::new(1), &plan);
     let queue = Queue::new(jobs, &plan, costs);
     println!("simulated: {SECONDS} s of video, {} jobs, as recorded with one worker", queue.len());
     println!("| Workers | Ready after (s) | Speed-up | Of the ideal |\n|---|---|---|---|");
-    let mut points = Vec::new();
     for workers in (0..).map(|power| 1 << power).take_while(|workers| *workers <= WORKERS_MAX) {
         let (ready, speed_up) = (queue.ready_seconds(workers), queue.speed_up(workers));
         let ideal = f64::from(u32::try_from(workers)?);
         println!("| {workers} | {ready:.1} | {speed_up:.2} | {:.0} % |", speed_up / ideal * 100.0);
     }
-    for workers in 1..=WORKERS_MAX {
-        points.push((f64::from(u32::try_from(workers)?), queue.speed_up(workers)));
-    }
     println!("the speed-up is at most {:.1} x, because of the longest job", queue.speed_up_max());
-    Ok(Curve {
-        name: "scale",
-        title: "Ten minutes of video: speed-up by number of workers (simulated)",
-        method: "The simulation replays the job durations of one real worker, in the order in which workers lease \
-                 jobs. The longest job limits the speed-up.",
-        x_label: "workers",
-        y_label: "speed-up",
-        points,
-    })
+    Ok(())
 }
 
 /// The plan for the clip.
