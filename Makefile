@@ -1,6 +1,6 @@
 # `make` lists the targets. Most of them run a script in scripts/.
 .DEFAULT_GOAL := help
-.PHONY: help run test test-changed test-ffmpeg7 fault check check-deps fmt bench package image cluster stop compose-up compose-down compose-test openapi clean
+.PHONY: help run test test-system test-release test-all test-changed test-ffmpeg7 fault check check-deps fmt bench package image cluster stop compose-up compose-down compose-test openapi clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -8,8 +8,17 @@ help: ## List the targets
 run: ## Install what is missing, build, and run the all-in-one server on http://127.0.0.1:8080
 	@scripts/run.sh
 
-test: ## Install what is missing for the tests and run every check and test
-	@scripts/test.sh
+test: ## Install what is missing; run the linters, the unit tests, the API tests and one journey in the browser
+	@scripts/test.sh test
+
+test-system: ## Test with real processes, etcd, S3, speech, the browser, other people's clients and earlier releases
+	@scripts/test.sh test-system
+
+test-release: ## Test the package, the images, compose and the containers' ffmpeg, and run long fault tests (needs Docker)
+	@scripts/test.sh test-release
+
+test-all: ## Run all three tiers of tests
+	@scripts/test.sh test test-system test-release
 
 test-changed: ## Run only the checks and tests that your changes affect (BASE=COMMIT compares with that commit)
 	@scripts/test-changed.sh

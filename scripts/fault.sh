@@ -4,7 +4,7 @@
 # Settings: SEEDS (1..=100), JOBS (half the processors), SECONDS_EACH and REPORT (target/fault-report.md).
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
-scripts/install.sh test
+scripts/install.sh system
 [ "$(id -u)" -eq 0 ] || say "Not root: cannot mount separate disks, so the faults that need them are skipped"
 say "Building"
 # Only a debug build can kill a process at a chosen step of a migration. Without

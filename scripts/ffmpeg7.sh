@@ -2,6 +2,7 @@
 # Runs the media tests with Debian 13's ffmpeg 7.1, which the containers ship: cargo builds the tests here, and a container
 # with that ffmpeg runs them. Arguments go to nextest, such as a part of a test's name.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+source scripts/tiers.sh
 
 scripts/install.sh test
 scripts/images.sh
@@ -10,7 +11,7 @@ say "Building the media tests"
 lists="$TARGET/ffmpeg7"
 mkdir -p "$lists"
 cargo metadata --locked --format-version 1 >"$lists/cargo.json"
-cargo nextest list --workspace --locked --test media --test end_to_end \
+cargo nextest list --workspace --locked --test media --test web --test http --test cli \
   --list-type binaries-only --message-format json >"$lists/binaries.json"
 
 say "An image with ffmpeg 7.1"
@@ -25,4 +26,5 @@ say "Media tests"
 nextest=$(command -v cargo-nextest)
 docker run --rm --init --volume "$PWD:$PWD" --volume "$TARGET:$TARGET" --volume "$nextest:$nextest:ro" --workdir "$PWD" \
   tritontube/ffmpeg7 "$nextest" nextest run --no-fail-fast \
+  -E 'binary(media) | test(/^(api::videos|system::pipeline)::/)' \
   --cargo-metadata "$lists/cargo.json" --binaries-metadata "$lists/binaries.json" "$@"

@@ -3,7 +3,8 @@
 #   install.sh run      for building and running the server
 #   install.sh speech   only for building triton-speech
 #   install.sh check    also for the fast checks
-#   install.sh test     also for the fast checks and the tests
+#   install.sh test     also for `make test`
+#   install.sh system   also for `make test-system`
 #   install.sh bench    also for the benchmarks
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
 #   install.sh package  also for making the Debian package
@@ -51,32 +52,33 @@ packages() {
     need etcd etcd-server
     need wrk wrk
   fi
-  if [ "$1" = package ] || [ "$1" = test ]; then
+  if [ "$1" = package ] || [ "$1" = system ]; then
     need git git
     need dpkg-shlibdeps dpkg-dev
   fi
-  [ "$1" = check ] || [ "$1" = test ] || return 0
+  [[ "$1" =~ ^(check|test|system)$ ]] || return 0
   # scripts/lint.sh gets its list of files from git.
   need git git
   need shellcheck shellcheck
   # Debian's Python needs a separate package for virtual environments.
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
-  [ "$1" = test ] || return 0
+  [ "$1" != check ] || return 0
   need chromium chromium
+  need jq jq
+  need openssl openssl
+  need_file /usr/share/fonts/truetype/dejavu fonts-dejavu-core
+  [ "$1" = system ] || return 0
   need cvlc vlc-bin
   # VLC's support for DASH and HLS is a separate package.
   compgen -G '/usr/lib/*/vlc/plugins/demux/libadaptive_plugin.so' >/dev/null || missing+=(vlc-plugin-base)
   need strace strace
-  need jq jq
   need etcd etcd-server
   need etcdctl etcd-client
-  need openssl openssl
   # The tests put these proxies in front of the service.
   need caddy caddy
   need nginx nginx-light
   # The fault suite changes clocks with this program.
   need faketime faketime
-  need_file /usr/share/fonts/truetype/dejavu fonts-dejavu-core
 }
 
 compose_packages() {
@@ -196,7 +198,7 @@ install_python() {
   if [ "$environment/installed" -nt "$list" ]; then return 0; fi
   say "Installing the packages of $list into ${environment#"$PWD/"}"
   python3 -m venv --clear "$environment"
-  "$environment/bin/pip" install --quiet --disable-pip-version-check --requirement "$list"
+  "$environment/bin/pip" install --quiet --no-compile --disable-pip-version-check --requirement "$list"
   touch "$environment/installed"
 }
 
@@ -223,13 +225,16 @@ if [ "${1:-}" = bench-speech ]; then
 fi
 command -v cargo >/dev/null || fail "please install Rust first: https://rustup.rs, or your system's rustup package"
 update_rust
-packages "${1:?run, speech, check, test, bench, package or compose}"
+packages "${1:?run, speech, check, test, system, bench, package or compose}"
 install_packages
 install_node
-[ "$1" = check ] || [ "$1" = test ] || exit 0
-install_python scripts/linters/requirements.txt "$LINTERS_PYTHON"
-[ "$1" = test ] || exit 0
+[[ "$1" =~ ^(check|test|system)$ ]] || exit 0
+if [ "$1" = check ]; then
+  install_python scripts/linters/requirements.txt "$LINTERS_PYTHON"
+  exit
+fi
 install_nextest
+[ "$1" = system ] || exit 0
 install_promtool
 install_seaweedfs
 install_speech_model

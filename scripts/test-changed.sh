@@ -16,13 +16,13 @@ changed_paths() {
 
 # rust_tests FILTER
 rust_tests() {
-  stages+=(check build unit integration)
+  stages+=(check build unit api integration)
   filters+=("$1")
 }
 
 everything() {
   rust_tests 'all()'
-  stages+=(openapi promises commands browser checkers containers package)
+  stages+=(openapi promises commands journey browser checkers)
 }
 
 # crate_changed FOLDER PATH
@@ -46,7 +46,7 @@ program_changed() {
     admin-cli) ;;
     # web-svc starts this program, but does not depend on its crate.
     triton-speech)
-      filters+=('package(triton-media) & test(speech)' 'package(web-svc) & binary(/^(speech_models|transcription)$/)')
+      filters+=('package(triton-media) & test(speech)' 'package(web-svc) & test(/^system::(speech_models|transcription)::/)')
       stages+=(package)
       return
       ;;
@@ -54,7 +54,7 @@ program_changed() {
     triton-cluster | triton-placement | triton-ring) filters+=('package(triton-faults)') ;;
     *)
       filters+=('package(triton-faults)')
-      stages+=(browser checkers)
+      stages+=(journey browser checkers)
       ;;
   esac
   # xtask compares the metrics in the code with their reference.
@@ -63,16 +63,21 @@ program_changed() {
 }
 
 path_changed() {
+  # xtask checks the links and the generated reference.
+  if [[ "$1" == *.md ]]; then
+    stages+=(build unit)
+    filters+=('package(xtask)')
+  fi
   case "$1" in
-    docs/metrics.md) rust_tests 'package(xtask)' ;;
     # A test runs the proxy configurations of this guide.
-    docs/security.md) rust_tests 'test(first_administrator::)' ;;
+    docs/run/security.md) rust_tests 'test(documented_proxies::)' ;;
+    docs/run/etcd.md) rust_tests 'test(etcd_operation::)' ;;
     # A test runs the compose file of this guide.
-    docs/install.md) stages+=(build package) ;;
+    docs/run/install.md) stages+=(build package) ;;
     README.md | docs/*.md) stages+=(build commands) ;;
     *.md | docs/* | bench/*.svg | LICENSE-*) ;;
     web-svc/ui/tests/unit/*) stages+=(check) ;;
-    web-svc/ui/* | scripts/browser.sh) stages+=(check build browser) ;;
+    web-svc/ui/* | scripts/browser.sh | scripts/journey.sh) stages+=(check build journey browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
     checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(check build checkers) ;;
     deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(check build package) ;;
@@ -102,6 +107,7 @@ if [ ${#stages[@]} -eq 0 ]; then
   echo "No change since ${base:0:8} affects a test. BASE=COMMIT compares with another commit."
   exit
 fi
+[[ ! "${stages[*]}" =~ promises|integration|browser|checkers|containers|package ]] || stages+=(install-system build-system)
 mapfile -t stages < <(printf '%s\n' "${stages[@]}" | sort -u)
 RUST_TESTS=$(printf '%s\n' "${filters[@]:-none()}" | sort -u | paste -s -d '|')
 export RUST_TESTS

@@ -1,77 +1,156 @@
 #!/usr/bin/env bash
-# Runs all checks and tests, as CI does, and prints the time of each stage.
-#   test.sh STAGE...  runs only these stages; RUST_TESTS is a filter of nextest for `unit` and `integration`
+# Runs tiers or single stages, and ends with their times and the slowest tests. Time never fails a run.
+#   test.sh [test|test-system|test-release|STAGE]...  the default is `test`
+# RUST_TESTS is a filter of nextest. If TEST_REPORTS names a folder, the summary includes the earlier runs in it.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+source scripts/tiers.sh
 
-# The stages that find the most mistakes in the least time come first.
-readonly STAGES=(install check openapi build unit promises commands integration browser checkers containers package)
-# A selection may have only unit tests, or none of them.
+# The tier, the stage, and its budget in seconds on two cores with an empty build cache.
+readonly STAGES=(
+  'test install 60'
+  'test check 480 beside'
+  'test openapi 90 beside'
+  'test build 870'
+  'test unit 120'
+  'test api 100'
+  'test commands 20'
+  'test journey 30'
+  'test-system install-system 180 beside'
+  'test-system build-system 210'
+  'test-system promises 60'
+  'test-system integration 1050'
+  'test-system browser 360'
+  'test-system checkers 120'
+  'test-release build-release 0'
+  'test-release containers 0'
+  'test-release package 0'
+  'test-release ffmpeg7 0'
+  'test-release schemathesis 0'
+  'test-release faults 0'
+)
+# A selection may have no test in some stages.
 [ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
 readonly RUST_TESTS="${RUST_TESTS:-all()}"
+readonly JUNIT=target/nextest/default/junit.xml
 
 stage_install() { scripts/install.sh test; }
 
-stage_check() { scripts/check.sh; }
+stage_check() { scripts/check.sh --without-clippy; }
 
 stage_openapi() { scripts/lint-openapi.sh; }
 
 stage_build() {
+  # Meanwhile, the stage `check` builds the page.
+  compile test --no-run "${TARGETS_WITHOUT_PAGE[@]}"
   scripts/ui.sh
-  # With the tests, cargo chooses the same features of the dependencies as nextest. Otherwise, it would build most crates twice.
-  cargo build --workspace --bins --tests --locked
+  compile test --no-run "${FAST_TARGETS[@]}"
 }
 
-stage_unit() {
-  scripts/rust-tests.sh "($RUST_TESTS) - kind(test)"
-  cargo test --workspace --doc --locked --quiet
+stage_unit() { scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
+
+stage_api() { scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
+
+stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
+
+stage_journey() { scripts/journey.sh; }
+
+stage_install_system() { scripts/install.sh system; }
+
+stage_build_system() {
+  scripts/ui.sh
+  compile build --bins --tests
 }
 
-stage_promises() { scripts/promises.sh; }
+stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
-stage_commands() { scripts/readme.sh; }
+stage_integration() { scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
 
-stage_integration() { scripts/rust-tests.sh "($RUST_TESTS) & kind(test)"; }
-
-stage_browser() { scripts/browser.sh; }
+stage_browser() { with_quick_ffmpeg scripts/browser.sh; }
 
 stage_checkers() {
   scripts/alerts.sh
-  scripts/checkers.sh
+  with_quick_ffmpeg scripts/checkers.sh
 }
 
-stage_containers() { with_engine scripts/compose.sh smoke; }
+stage_build_release() {
+  stage_install_system
+  stage_build_system
+}
 
-stage_package() { with_engine scripts/package-test.sh; }
+stage_containers() { scripts/compose.sh smoke; }
 
-# with_engine COMMAND...: runs a test that needs containers.
-with_engine() {
-  if scripts/images.sh; then
-    "$@"
+stage_package() { scripts/package-test.sh; }
+
+stage_ffmpeg7() { scripts/ffmpeg7.sh; }
+
+stage_schemathesis() { scripts/checkers.sh long; }
+
+stage_faults() {
+  use_memory_for_files
+  # These seeds have every kind of fault. Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
+  "$TARGET/debug/fault" --seeds "${SEEDS:-5..=13}" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report.md"
+  "$TARGET/debug/chaos" processes --minutes "${CHAOS_MINUTES:-3}" --seed "${CHAOS_SEED:-1}"
+}
+
+# compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.
+compile() {
+  cargo "$@" --workspace --locked --color never 2>&1 | tee "$TEST_REPORTS/cargo.log"
+  ! grep -E '^warning: .* generated [0-9]+ warning' "$TEST_REPORTS/cargo.log" || fail "clippy has found something: see above"
+}
+
+# run_stage TIER STAGE BUDGET [beside]
+run_stage() {
+  local began=$EPOCHSECONDS status
+  say "Stage: $2"
+  # In a condition, the stage would continue after its first failed command.
+  set +e
+  (
+    set -e
+    "stage_${2//-/_}"
+  )
+  status=$?
+  set -e
+  echo "$1 $2 $3 $began $EPOCHSECONDS $status ${4:-alone}" >>"$TEST_REPORTS/stages.txt"
+  [ ! -e "$JUNIT" ] || mv "$JUNIT" "$TEST_REPORTS/$2.xml"
+  return "$status"
+}
+
+# Checks and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
+run_beside() {
+  local row
+  # shellcheck disable=SC2086 # a row has several words
+  for row in "${beside[@]}"; do run_stage $row; done
+}
+
+[ $# -gt 0 ] || set -- test
+names=$(printf '%s\n' "${STAGES[@]}" | awk '!seen[$1]++ { printf "%s ", $1 } { printf "%s ", $2 }')
+for name; do
+  [[ " $names" == *" $name "* ]] || fail "there is no tier or stage '$name'. These exist: $names"
+done
+if [ -z "${TEST_REPORTS:-}" ]; then
+  export TEST_REPORTS="$PWD/test-output/reports"
+  rm -rf "$TEST_REPORTS"
+fi
+mkdir -p "$TEST_REPORTS"
+rm -f "$JUNIT"
+trap 'python3 scripts/run_summary.py "$TEST_REPORTS" || true' EXIT
+
+# The build needs its compilers, also if `make test` has not run before.
+[[ " $* " != *" test-system "* || " $* " == *" test "* ]] || scripts/install.sh test
+beside=()
+for row in "${STAGES[@]}"; do
+  read -r tier stage budget manner <<<"$row"
+  [[ " $* " == *" $tier "* || " $* " == *" $stage "* ]] || continue
+  if [ "$manner" = beside ]; then
+    beside+=("$row")
+    continue
+  elif [[ "$stage" == build || "$stage" == build-system ]]; then
+    # Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
+    run_beside >&2 | run_stage "$tier" "$stage" "$budget"
   else
-    [ -z "${CI:-}" ] || fail "no container engine runs here, and the stage '$stage' needs one"
-    remark="NOT TESTED: no container engine runs here"
+    run_beside
+    run_stage "$tier" "$stage" "$budget"
   fi
-}
-
-# time_row NAME SECONDS [REMARK]
-time_row() { printf '%-12s %3d:%02d  %s' "$1" $(($2 / 60)) $(($2 % 60)) "${3:-}"; }
-
-print_times() {
-  [ -z "$stage" ] || rows+=("$(time_row "$stage" $((SECONDS - began)) FAILED)")
-  say "Minutes and seconds of each stage"
-  printf '%s\n' "${rows[@]}" "$(time_row total "$SECONDS")"
-}
-
-for stage; do
-  [[ " ${STAGES[*]} " == *" $stage "* ]] || fail "there is no stage '$stage'. These exist: ${STAGES[*]}"
+  beside=()
 done
-rows=()
-trap print_times EXIT
-for stage in "${STAGES[@]}"; do
-  [[ $# -eq 0 || " $* " == *" $stage "* ]] || continue
-  say "Stage: $stage"
-  began=$SECONDS remark=
-  "stage_$stage"
-  rows+=("$(time_row "$stage" $((SECONDS - began)) "$remark")")
-done
-stage=
+run_beside

@@ -2,6 +2,9 @@
 # Builds the page that web-svc embeds, unless it is newer than its sources.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 cd web-svc/ui || exit
+# Two stages of the tests call this at the same time.
+exec 8<package.json
+flock 8
 
 if [ package-lock.json -nt node_modules/.package-lock.json ]; then
   say "Fetching the page's packages"

@@ -1,0 +1,82 @@
+"""Prints the slowest tests, and each stage's time beside its budget, from the reports of scripts/test.sh."""
+
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from xml.etree import ElementTree
+
+SLOWEST_TESTS = 20
+
+
+@dataclass
+class Stage:
+    tier: str
+    name: str
+    budget_s: int
+    began_s: int
+    ended_s: int
+    has_failed: bool
+    is_beside: bool
+    tests: list[tuple[float, str]]
+
+
+def main(folder: Path) -> None:
+    stages = [read_stage(folder, line) for line in read_lines(folder / "stages.txt")]
+    tests = sorted(((time, stage.name, name) for stage in stages for time, name in stage.tests), reverse=True)
+    if tests:
+        print("\n== The slowest tests")
+    for time, stage_name, name in tests[:SLOWEST_TESTS]:
+        print(f"{time:6.1f} s  {stage_name:<12} {name}")
+
+    print(f"\n{'== Stage':<20}{'Time':>7}{'Budget':>8}{'Tests':>7}")
+    tiers = dict.fromkeys(stage.tier for stage in stages)
+    for tier in tiers:
+        of_tier = [stage for stage in stages if stage.tier == tier]
+        for stage in of_tier:
+            print_row(f"  {stage.name}", [stage], stage.budget_s, "beside the build" if stage.is_beside else "")
+        print_row(tier, of_tier, budget_of(of_tier))
+    if len(tiers) > 1:
+        print_row("total", stages, budget_of(stages))
+    for line in read_lines(folder / "not-tested.txt"):
+        print(line)
+
+
+def read_lines(file: Path) -> list[str]:
+    return file.read_text().splitlines() if file.exists() else []
+
+
+def read_stage(folder: Path, line: str) -> Stage:
+    tier, name, budget, began, ended, status, manner = line.split()
+    tests = [test for file in folder.glob(f"{name}*.xml") for test in read_tests(file)]
+    return Stage(tier, name, int(budget), int(began), int(ended), status != "0", manner == "beside", tests)
+
+
+def read_tests(file: Path) -> list[tuple[float, str]]:
+    try:
+        cases = ElementTree.parse(file).iter("testcase")
+    except ElementTree.ParseError:
+        print(f"{file} is incomplete, so its tests are not counted")
+        return []
+    return [(float(case.get("time", 0)), case.get("name", "")) for case in cases if case.find("skipped") is None]
+
+
+def budget_of(stages: list[Stage]) -> int:
+    """Returns 0 if a stage has no budget."""
+    budgets = [stage.budget_s for stage in stages if not stage.is_beside]
+    return sum(budgets) if all(budgets) else 0
+
+
+def print_row(name: str, stages: list[Stage], budget_s: int, remark: str = "") -> None:
+    time_s = max(stage.ended_s for stage in stages) - min(stage.began_s for stage in stages)
+    count = sum(len(stage.tests) for stage in stages)
+    failed = "FAILED" if any(stage.has_failed for stage in stages) else ""
+    remarks = ", ".join(filter(None, [failed, "over budget" if 0 < budget_s < time_s else "", remark]))
+    print(f"{name:<20}{clock(time_s):>7}{clock(budget_s) if budget_s else '-':>8}{count or '':>7}  {remarks}".rstrip())
+
+
+def clock(seconds: int) -> str:
+    return f"{seconds // 60}:{seconds % 60:02}"
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]))

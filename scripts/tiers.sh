@@ -1,0 +1,31 @@
+# Sourced by the scripts that build or run Rust tests. Says how they are compiled, and to which stage each one belongs.
+# shellcheck shell=bash disable=SC2034 # the scripts that source this use the constants
+
+# Clippy compiles our crates, and so lints them in the same pass. `cargo clippy` would go through all dependencies again.
+export RUSTC_WORKSPACE_WRAPPER=clippy-driver
+
+# The targets of `make test`. Always select them from `--workspace`: with a list of packages, cargo would choose other
+# features of the dependencies, and compile them again.
+readonly TARGETS_WITHOUT_PAGE=(--test cli --test http --test service)
+readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web)
+
+# Filters of nextest. The last one takes the rest, so no test can be without a stage.
+readonly UNIT_TESTS='kind(lib) | package(xtask)'
+readonly API_TESTS='binary(/^(cli|http|service)$/) | (binary(web) & test(/^api::/))'
+readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS)"
+
+# with_quick_ffmpeg COMMAND...
+with_quick_ffmpeg() {
+  scripts/quick-ffmpeg.sh "$PWD/.run/quick-ffmpeg"
+  PATH="$PWD/.run/quick-ffmpeg:$PATH" "$@"
+}
+
+# Keeps temporary files in memory until this shell ends. Deleting thousands of them takes some disks longer than the tests.
+use_memory_for_files() {
+  [ "$(df --output=avail --block-size=1G /dev/shm | tail -n 1)" -gt 8 ] || return 0
+  TMPDIR=$(mktemp -d /dev/shm/tmp.XXXXXX)
+  export TMPDIR
+  # Without a handler, the shell would end at once and delete files that the tests still use.
+  trap 'exit 1' TERM
+  trap 'rm -rf "$TMPDIR"' EXIT
+}
