@@ -4,7 +4,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 # The order matters, because later blocks use variables and videos of earlier ones.
-readonly DOCUMENTS=(README.md docs/use/{videos,collections}.md docs/run/{cluster,moving,backup}.md docs/reference/api.md)
+readonly DOCUMENTS=(README.md docs/use/{videos,captions,collections}.md docs/run/{cluster,moving,backup,machines}.md
+  docs/reference/{files,api}.md)
 
 blocks() {
   awk 'function fail_at_mark() {
