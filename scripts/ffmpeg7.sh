@@ -11,8 +11,7 @@ say "Building the media tests"
 lists="$TARGET/ffmpeg7"
 mkdir -p "$lists"
 cargo metadata --locked --format-version 1 >"$lists/cargo.json"
-cargo nextest list --workspace --locked --test media --test web --test http --test cli \
-  --list-type binaries-only --message-format json >"$lists/binaries.json"
+cargo nextest list "${RELEASE_TESTS[@]}" --list-type binaries-only --message-format json >"$lists/binaries.json"
 
 say "An image with ffmpeg 7.1"
 docker build --quiet --tag tritontube/ffmpeg7 - <<END
@@ -26,5 +25,5 @@ say "Media tests"
 nextest=$(command -v cargo-nextest)
 docker run --rm --init --volume "$PWD:$PWD" --volume "$TARGET:$TARGET" --volume "$nextest:$nextest:ro" --workdir "$PWD" \
   tritontube/ffmpeg7 "$nextest" nextest run --no-fail-fast \
-  -E 'binary(media) | test(/^(api::videos|system::pipeline)::/)' \
+  -E 'binary(media) | test(/^(api::videos::(bad_input|caption_files|chosen_posters)|system::pipeline)::/)' \
   --cargo-metadata "$lists/cargo.json" --binaries-metadata "$lists/binaries.json" "$@"

@@ -6,12 +6,12 @@ source scripts/tiers.sh
 [ $# -gt 0 ] || fail "usage: rust-tests.sh 'test(NAME)' [OPTION...]"
 scripts/ui.sh
 # Without a choice of targets, the tests may need any of our programs.
-[ $# -gt 1 ] || cargo build --workspace --locked --bins --tests
-cargo nextest run --workspace --locked --no-run "${@:2}"
+[ $# -gt 1 ] || cargo build "${WORKSPACE[@]}" --bins --tests
+cargo nextest run "${WORKSPACE[@]}" --no-run "${@:2}"
 use_memory_for_files
 # OpenSSL reads all certificates of the system for every new HTTP client, which takes longer than most requests. Cargo needs them
 # to download crates, but no test does.
 export SSL_CERT_FILE=/dev/null
 # Many tests only wait, so two run for each processor.
 export NEXTEST_TEST_THREADS="${NEXTEST_TEST_THREADS:-$((2 * $(nproc)))}"
-with_quick_ffmpeg cargo nextest run --workspace --locked --no-fail-fast -E "$@"
+with_quick_ffmpeg cargo nextest run "${WORKSPACE[@]}" --no-fail-fast -E "$@"

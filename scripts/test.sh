@@ -24,9 +24,9 @@ readonly STAGES=(
   'test-release build-release 0'
   'test-release containers 0'
   'test-release package 0'
-  'test-release ffmpeg7 0'
   'test-release schemathesis 0'
   'test-release faults 0'
+  'test-release ffmpeg7 0'
 )
 # A selection may have no test in some stages.
 [ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
@@ -74,7 +74,8 @@ stage_checkers() {
 
 stage_build_release() {
   stage_install_system
-  stage_build_system
+  scripts/ui.sh
+  cargo build "${RELEASE_TESTS[@]}" --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
 }
 
 stage_containers() { scripts/compose.sh smoke; }
@@ -94,7 +95,7 @@ stage_faults() {
 
 # compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.
 compile() {
-  cargo "$@" --workspace --locked --color never 2>&1 | tee "$TEST_REPORTS/cargo.log"
+  cargo "$@" "${WORKSPACE[@]}" --color never 2>&1 | tee "$TEST_REPORTS/cargo.log"
   ! grep -E '^warning: .* generated [0-9]+ warning' "$TEST_REPORTS/cargo.log" || fail "clippy has found something: see above"
 }
 

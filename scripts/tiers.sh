@@ -3,15 +3,21 @@
 
 # Clippy compiles our crates, and so lints them in the same pass. `cargo clippy` would go through all dependencies again.
 export RUSTC_WORKSPACE_WRAPPER=clippy-driver
+# With huge pages, the allocator of the compiler causes fewer page faults. The allocator of our programs ignores this variable.
+export MALLOC_CONF=thp:always,metadata_thp:always
 
-# The targets of `make test`. Always select them from `--workspace`: with a list of packages, cargo would choose other
-# features of the dependencies, and compile them again.
-readonly TARGETS_WITHOUT_PAGE=(--test cli --test http --test service)
+# With a list of packages, cargo would choose other features of the dependencies, and compile them again. The only default
+# feature is jemalloc, which takes minutes to build.
+readonly WORKSPACE=(--workspace --locked --no-default-features)
+# The targets of `make test`.
+readonly TARGETS_WITHOUT_PAGE=(--test cli --test http)
 readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web)
+# The programs of `make test-release` get jemalloc, as those of users do.
+readonly RELEASE_TESTS=(--workspace --locked --test media --test web)
 
 # Filters of nextest. The last one takes the rest, so no test can be without a stage.
-readonly UNIT_TESTS='kind(lib) | package(xtask)'
-readonly API_TESTS='binary(/^(cli|http|service)$/) | (binary(web) & test(/^api::/))'
+readonly UNIT_TESTS='(kind(lib) - test(crash::workloads)) | package(xtask)'
+readonly API_TESTS='binary(/^(cli|http)$/) | (binary(web) & test(/^api::/))'
 readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS)"
 
 # with_quick_ffmpeg COMMAND...

@@ -1,4 +1,4 @@
-//! Follows docs/etcd.md with a real etcd: a full etcd, compaction, TLS and passwords.
+//! Follows docs/run/etcd.md with a real etcd: a full etcd, compaction, TLS and passwords.
 
 use std::{fs, path::Path, process::Command, sync::LazyLock, time::Duration};
 

@@ -67,8 +67,8 @@ async fn memory_does_not_grow_with_a_resumable_upload() {
 
 /// The smaller file fills all buffers, so 256 MiB more may hardly raise the peak.
 async fn assert_size_costs_no_memory(upload: impl AsyncFn(&WebService, &[u8])) {
-    // The allocator would keep freed memory for some seconds, so the peak would depend on the speed of the machine.
-    let web = WebService::start_with(NO_ENCODING, |program| program.env("_RJEM_MALLOC_CONF", "dirty_decay_ms:0")).await;
+    // The allocator would keep freed buffers for each thread, so the peak would depend on the order of their work.
+    let web = WebService::start_with(NO_ENCODING, |program| program.env("MALLOC_MMAP_THRESHOLD_", "65536")).await;
     upload(&web, &clip(64 << 20)).await;
     let small_mib = peak_mib(&web);
     upload(&web, &clip(320 << 20)).await;
