@@ -8,7 +8,8 @@ import socket
 from programs import ANY_PORT
 
 PROGRAMS = ["web-svc", "storage-svc", "tritonctl"]
-# A valid value for each flag that refuses "1".
+UNKNOWN_ID = "AZkAAAAAcACAAAAAAAAAAQ"
+# Valid values for each flag, by the flag's name or by the name of its value.
 SAMPLES = {
     "--listen": "127.0.0.1:25000",
     "--node-listen": "127.0.0.1:25001",
@@ -26,7 +27,14 @@ SAMPLES = {
     "--x264-preset": "veryfast",
     "--quota": "20G",
     "--time": "0:01",
-    "--video": "AZkAAAAAcACAAAAAAAAAAQ",
+    "--to": "embedded",
+    "--language": "en",
+    "START-END": "0-end",
+    "--recorded-at": "2026-07-12",
+    "--available-from": "2026-07-12",
+    "--ladder": "auto full",
+    "--speech-model": "auto tiny base small off",
+    **dict.fromkeys(["--video", "--collection", "VIDEO", "FILE_ID"], UNKNOWN_ID),
 }
 
 
@@ -41,6 +49,8 @@ def check_commands(findings, programs, commands):
         findings.expect(required_arguments(result.stdout) <= frozen["required"], f"`{line}` requires more arguments")
         refusal = run_once(programs, *words, "--no-such-flag", "--help")
         findings.expect(refusal.returncode == 2, f"`{line}`: cannot try flags")
+        for name in frozen.get("variables", []):
+            findings.expect(re.search(rf"env:\s+{name}\b", result.stdout), f"variable {name} of `{line}` is gone")
         for use in frozen["uses"]:
             result = run_once(programs, *words, *use, "--help")
             problem = result.stderr.partition("\n")[0]
@@ -98,35 +108,49 @@ def failing_flags(service, variable):
 
 
 def describe_cli(programs):
-    commands, variables = {}, {program: set() for program in PROGRAMS}
+    commands = {}
     for program in PROGRAMS:
-        describe_commands(programs, [program], commands, variables[program])
+        describe_commands(programs, [program], commands)
+    # check.py tries these variables. Those of subcommands, and files that are opened late, need only stay in the help.
+    variables = {
+        program: [name for name in commands[program]["variables"] if not re.match("TRITON_ETCD_.*_FILE", name)]
+        for program in PROGRAMS
+    }
+    for line, command in commands.items():
+        command["variables"] = sorted(set(command["variables"]) - set(variables[line.split()[0]]))
     # These variables of tritonctl have no flag.
-    variables["tritonctl"].update(["TRITON_CLUSTER_SECRET", "TRITON_TOKEN"])
-    return {"commands": commands, "variables": {program: sorted(names) for program, names in variables.items()}}
+    variables["tritonctl"] += ["TRITON_CLUSTER_SECRET", "TRITON_TOKEN"]
+    return {"commands": commands, "variables": variables}
 
 
-def describe_commands(programs, words, commands, variables):
+def describe_commands(programs, words, commands):
     text = programs.run(*words, "--help", env={"COLUMNS": "1000"}).stdout
     uses = []
     for entry in re.split(r"\n(?= {2,6}[-<\[])", text)[1:]:
-        variables.update(re.findall(r"\[env: (\w+)", entry))
         flag = re.match(r" +(?:(-\w), )?(--[\w-]+)(?:\.\.\.)?(?: <([^>]+)>)?", entry)
         listed = re.search(r"\[possible values: ([^\]]+)\]", entry)
         values = re.split(r",\s+", listed[1]) if listed else re.findall(r"^ {8,}- ([\w-]+)", entry, re.MULTILINE)
         if not flag:
-            uses += [[value] for value in values]
+            uses += [[UNKNOWN_ID] * ("<ID> <" in text) + [value] for value in values]
         elif flag[2] not in ("--help", "--version"):
+            values = values or SAMPLES.get(flag[2], SAMPLES.get(flag[3], "1")).split()
             for name in filter(None, flag.groups()[:2]):
-                uses += [[name, value] for value in values or [SAMPLES.get(flag[2], "1")]] if flag[3] else [[name]]
-    commands[" ".join(words)] = {"required": required_arguments(text), "uses": uses, "help": text}
+                uses += [[name, value] for value in values] if flag[3] else [[name]]
+    variables = re.findall(r"\[env:\s+(\w+)", text)
+    commands[" ".join(words)] = {
+        "required": required_arguments(text),
+        "uses": uses,
+        "variables": variables,
+        "help": text,
+    }
     section = re.search(r"^Commands:\n(.*?)\n\n", text, re.MULTILINE | re.DOTALL)
     for name in re.findall(r"^  (\S+)", section[1], re.MULTILINE) if section else []:
         if name != "help":
-            describe_commands(programs, [*words, name], commands, variables)
+            describe_commands(programs, [*words, name], commands)
 
 
-def describe_tritonctl(programs, client, token, video):
+def describe_tritonctl(programs, client, token, videos):
+    video, course = videos["public"]["id"], videos["cut"]["record"]["collection"]
     lines = [
         "video list",
         f"video show {video}",
@@ -134,15 +158,22 @@ def describe_tritonctl(programs, client, token, video):
         "node list",
         "cluster status",
         "rebalance status",
-        "video show AZkAAAAAcACAAAAAAAAAAQ",
+        f"video show {UNKNOWN_ID}",
         "whoami",
         "user list",
         "token list",
+        "collection list",
+        f"collection links {course}",
+        f"collection statistics {course}",
+        f"collection attendance {course}",
+        f"video files {videos['replaced']['id']}",
+        "backup list backup",
+        "backup verify backup",
     ]
     for line in lines:
         result = programs.tritonctl(client, "--json", *line.split(), token=token)
-        # The fields of the scrub depend on the time.
-        fields = sorted(name for name in printed_fields(result) if ".scrub." not in name)
+        # The fields of the scrub depend on the time, and the check undoes the cut.
+        fields = sorted(name for name in printed_fields(result) if ".scrub." not in name and ".cuts." not in name)
         yield {"args": line.split(), "exit": result.returncode, "fields": fields}
 
 

@@ -9,8 +9,8 @@ class Failure(Exception):
 
 
 class Findings:
-    def __init__(self):
-        self.release, self.count, self.lines = "", 0, []
+    def __init__(self, release=""):
+        self.release, self.count, self.lines = release, 0, []
 
     def expect(self, holds, text):
         self.count += 1
@@ -40,6 +40,12 @@ class Findings:
 
 
 def plain(value):
-    """An address without the parts that may change: the permission for a restricted video, and the query for caches."""
-    is_address = isinstance(value, str) and value.startswith("/")
-    return re.sub(r"^/g/[^/]+|\?.*", "", value) if is_address else value
+    """An address without the parts that may change: the port, the grant, and the query for caches."""
+    is_address = isinstance(value, str) and value.startswith(("/", "http://127.0.0.1:"))
+    return re.sub(r"^http://[^/]+|^/g/[^/]+|\?.*", "", value) if is_address else value
+
+
+def without(names, value):
+    if isinstance(value, dict):
+        return {name: without(names, item) for name, item in value.items() if name not in names}
+    return [without(names, item) for item in value] if isinstance(value, list) else value

@@ -5,6 +5,7 @@ import argparse
 import contextlib
 import json
 import re
+import shutil
 import sqlite3
 import sys
 import tarfile
@@ -12,11 +13,22 @@ import tempfile
 from pathlib import Path
 
 from command_line import describe_cli, describe_tritonctl
-from findings import plain
+from freezing.descriptions import describe_people, describe_video
+from freezing.sample_installation import (
+    PART_BYTES,
+    Videos,
+    make_clips,
+    store_speech,
+    store_videos,
+    upload,
+    wait_until_ready,
+)
+from freezing.sample_library import FAR_FUTURE, store_library
 from metric_names import current_metrics
-from programs import Client, Programs
-from sample_installation import PART_BYTES, begin_upload, make_clips, store_videos, upload
-from video_files import files_of, sha256
+from programs import Programs, output_of, send_upload
+from stored.video_files import sha256
+
+SPEECH_MODEL = Path(__file__).resolve().parents[2] / ".run/whisper-tiny"
 
 
 def main():
@@ -39,34 +51,60 @@ def main():
 
 
 def freeze(programs, commit, work):
-    out, clips, expected, metrics = programs.folder, make_clips(work), {"release": commit}, {}
+    out, videos, metrics = programs.folder, Videos(make_clips(work)), {}
+    expected = {"release": commit, "backups": ["1", "2"], "has_etcd_and_s3": True}
 
     def describe_interface(program, name, client):
         (out / f"openapi/{name}.json").write_bytes(client.get("/openapi.json"))
         found = current_metrics(programs, program, client)
         metrics[program] = {metric: sorted(found[metric]) for metric in sorted(found)}
 
-    with programs.web("data") as anonymous:
-        videos, admin = store_videos(anonymous, clips, expected)
-        for frozen in videos.values():
-            describe_video(anonymous, admin, frozen)
-        expected["tritonctl"] = list(describe_tritonctl(programs, anonymous, expected["token"], videos["public"]["id"]))
+    with programs.web("data", "--pack-after-minutes", "0") as anonymous:
+        store_videos(anonymous, videos, expected)
+        paths = store_library(anonymous, videos, expected)
         describe_interface("web-svc", "web", anonymous)
-    with programs.web("data", "--transcode-slots", "0") as anonymous:
-        admin = Client(anonymous.address, admin.headers)
-        videos["queued"] = queue_video(admin, clips["short"])
-        export = ["metadata", "export", "metadata.jsonl", "--people"]
-        programs.tritonctl(anonymous, *export, token=expected["token"]).check_returncode()
-        expected["upload"] = interrupt_upload(admin, clips["padded"], out)
-        describe_people(anonymous, admin, expected, videos)
-        # It grows when the upload is finished, and the export lacks the upload.
-        del expected["people"][0]["record"]["used_bytes"]
+    make_lasting(out / "data/catalog.db")
+    store_unpacked(programs, videos, expected)
+    store_unfinished(programs, videos, expected, paths)
+    make_lasting(out / "data/catalog.db")
+    with programs.web(shutil.copytree(out / "data", work / "copy")) as anonymous:
+        wait_until_ready(anonymous.signed_in(expected["people"][0]), f"/api/v1/videos/{videos['queued']['id']}")
+        expected["tritonctl"] = list(describe_tritonctl(programs, anonymous, expected["token"], videos))
     with programs.serve("storage-svc", work / "node") as node:
         describe_interface("storage-svc", "storage", node)
-    postpone_expiry(out / "data/catalog.db")
     expected["videos"] = list(videos.values())
-    for name, value in {"expected": expected, "metrics": metrics, "cli": describe_cli(programs)}.items():
+    bucket, cli = freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), describe_cli(programs)
+    for name, value in {"expected": expected, "metrics": metrics, "cli": cli, "bucket": bucket}.items():
         (out / f"{name}.json").write_text(json.dumps(value, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+    for file in filter(Path.is_file, out.rglob("*")):
+        for path in (work, programs.bin_dir, SPEECH_MODEL):
+            assert bytes(path) not in file.read_bytes(), f"{file} names a path of this machine"
+
+
+def store_unpacked(programs, videos, expected):
+    """Adds automatic captions and a watch position, whose records stay in their long form."""
+    with programs.web("data", "--speech-model", SPEECH_MODEL) as anonymous:
+        admin, carla = (anonymous.signed_in(expected["people"][index]) for index in (0, 2))
+        store_speech(admin, videos, expected)
+        carla.succeed("PUT", f"/api/v1/videos/{videos['replaced']['id']}/position", {"position_ms": 15000})
+        for frozen in videos.values():
+            describe_video(anonymous, admin, frozen)
+    shutil.rmtree(programs.folder / "data/models")
+
+
+def store_unfinished(programs, videos, expected, paths):
+    """Adds a queued video, writes the export and the backups, and then interrupts an upload."""
+    with programs.web("data", "--transcode-slots", "0") as anonymous:
+        admin = anonymous.signed_in(expected["people"][0])
+        videos["queued"] = queue_video(admin, videos.clips["short"])
+        for line in (
+            "metadata export metadata.jsonl --people",
+            "backup create backup",
+            "backup create backup --renditions",
+        ):
+            output_of(programs.tritonctl(anonymous, *line.split(), token=expected["token"]))
+        expected["upload"] = interrupt_upload(admin, videos.clips["padded"], programs.folder)
+        describe_people(anonymous, admin, expected, videos, paths)
 
 
 def queue_video(client, clip):
@@ -79,7 +117,7 @@ def interrupt_upload(client, clip, out):
     offset = PART_BYTES + 1000
     (out / "upload.rest").write_bytes(clip[offset:])
     return {
-        "id": begin_upload(client, clip, offset, "Unfinished"),
+        "id": send_upload(client, clip, offset, "Unfinished"),
         "offset": offset,
         "rest": "upload.rest",
         "original_sha256": sha256(clip),
@@ -87,50 +125,37 @@ def interrupt_upload(client, clip, out):
     }
 
 
-def describe_video(anonymous, client, frozen):
-    record = frozen["record"] = client.json(f"/api/v1/videos/{frozen['id']}")
-    places, frozen["files"], frozen["sha256"] = files_of(client, record), {}, {}
-    for place, addresses in places.items():
-        names = {plain(address): address for address in addresses}
-        frozen["files"][place] = sorted(names)
-        frozen["sha256"].update({name: sha256(client.get(address)) for name, address in sorted(names.items())})
-    base = f"/media/{frozen['id']}"
-    paths = [
-        f"/api/v1/videos/{frozen['id']}",
-        f"/api/v1/videos/{frozen['id']}/download",
-        f"{base}/master.m3u8",
-        f"{base}/manifest.mpd",
-        f"{base}/poster.jpg",
-        frozen["files"]["hls"][0],
-    ]
-    frozen["without_credentials"] = {path: anonymous.status(path) for path in paths}
+def freeze_etcd_and_s3(programs, out):
+    """Restores the backup into an installation with etcd and S3. Saves the snapshot, and returns the objects."""
+    objects, prefix = {}, "tritontube/records/"
+    with programs.etcd() as etcd:
+
+        def etcdctl(*args):
+            return programs.tool("etcdctl", "--endpoints", etcd, *args).strip()
+
+        with programs.web_with_s3(etcd, objects) as anonymous:
+            output_of(programs.tritonctl(anonymous, "backup", "restore", out / "backup"))
+        for key in etcdctl("get", "--prefix", "--keys-only", f"{prefix}video/").split():
+            etcdctl("put", key, lasting(key.removeprefix(prefix), etcdctl("get", "--print-value-only", key)))
+        etcdctl("snapshot", "save", out / "etcd.snapshot")
+    return objects
 
 
-def describe_people(anonymous, admin, expected, videos):
-    records = {user["name"]: user for user in admin.json("/api/v1/users")["items"]}
-    for person in expected["people"]:
-        person["record"] = records[person["name"]]
-        if person["record"]["disabled"]:
-            credentials = {"name": person["name"], "password": person["password"]}
-            person["sign_in_status"] = anonymous.request("POST", "/api/v1/session", credentials)[0]
-            continue
-        client = anonymous.signed_in(person)
-        person["videos"] = {video["id"]: client.status(f"/api/v1/videos/{video['id']}") for video in videos.values()}
-        paths = {
-            "anna": ["/api/v1/groups"],
-            "ben": ["/api/v1/history"],
-            "carla": ["/api/v1/history", "/api/v1/continue"],
-        }
-        person["answers"] = {path: client.json(path) for path in paths.get(person["name"], [])}
+def make_lasting(catalog):
+    with contextlib.closing(sqlite3.connect(catalog)) as database:
+        database.create_function("lasting", 2, lasting)
+        database.executescript("UPDATE records SET value = lasting(key, value); VACUUM")
 
 
-def postpone_expiry(path):
-    """Uploads expire after a year at most. This is the only change that the programs do not make themselves."""
-    with contextlib.closing(sqlite3.connect(path)) as database, database:
-        database.execute(
-            "UPDATE records SET value = json_set(value, '$.expires_at', '2126-01-01T00:00:00Z') "
-            "WHERE key LIKE 'upload/%'"
-        )
+def lasting(key, value):
+    """A record that neither expires nor names this machine. The programs make all other changes themselves."""
+    field, text = {
+        "upload": ("expires_at", FAR_FUTURE),
+        "invitation": ("expires_at", FAR_FUTURE),
+        "video": ("replaced_at|deleted_at", FAR_FUTURE),
+        "cluster": ("destination", "/mnt/backup"),
+    }.get(key.partition("/")[0], (None, None))
+    return re.sub(rf'"({field})":"[^"]*"', rf'"\1":"{text}"', value) if field else value
 
 
 def anonymised(member):

@@ -1,21 +1,31 @@
 """Runs the programs, and sends requests to the services."""
 
+import base64
 import contextlib
 import http.client
 import json
 import os
+import random
 import re
+import shutil
 import signal
+import socket
 import subprocess
 import tempfile
+import threading
 import time
 from pathlib import Path
 
 from findings import Failure, plain
+from stored.bucket import serve_bucket
 
 ANY_PORT = "127.0.0.1:0"
 DEADLINE_SECONDS = 120
 TUS = {"Tus-Resumable": "1.0.0"}
+# Below the ports that Linux gives to outgoing connections, so that none of these takes a port that was found free.
+UNUSED_PORTS = random.sample(range(26000, 27000), 1000)
+# Ends the waits of all threads, which then stop their services.
+STOPPING = threading.Event()
 
 
 class Programs:
@@ -23,7 +33,7 @@ class Programs:
 
     def __init__(self, bin_dir, folder):
         self.bin_dir, self.folder = Path(bin_dir), Path(folder)
-        ignored = re.compile(r"TRITON_.*|RUST_LOG|XDG_CONFIG_HOME|.*_proxy", re.IGNORECASE)
+        ignored = re.compile(r"TRITON_.*|AWS_.*|ETCD.*|RUST_LOG|XDG_CONFIG_HOME|.*_proxy", re.IGNORECASE)
         self.env = {name: value for name, value in os.environ.items() if not ignored.fullmatch(name)}
         self.env.update(HOME=str(folder), NO_COLOR="1")
 
@@ -43,13 +53,16 @@ class Programs:
         env = {"TRITON_TOKEN": token} if token else {}
         return self.run("tritonctl", "--server", f"http://{client.address}", *args, env=env)
 
+    def tool(self, name, *args):
+        """Runs a program of the system, which must succeed."""
+        return output_of(self.run(installed(name), *args))
+
     @contextlib.contextmanager
-    def serve(self, program, *args):
-        client = Client(None)
+    def running(self, path, args, is_ready, env=None):
         with tempfile.TemporaryFile(dir=self.folder) as log:
             process = subprocess.Popen(
-                [self.bin_dir / program, "--listen", ANY_PORT, *args],
-                env={**self.env, "TRITON_SPEECH_MODEL": "off"},
+                [path, *args],
+                env={**self.env, **(env or {})},
                 cwd=self.folder,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -57,17 +70,15 @@ class Programs:
                 start_new_session=True,
             )
 
-            def is_ready():
+            def has_started():
                 output = os.pread(log.fileno(), 1 << 20, 0).decode(errors="replace")
                 if process.poll() is not None:
-                    raise Failure(f"{program} does not start: {output.strip()[-400:]}")
-                announced = re.search(rf"{program} listens on http://(\S+)\n", output)
-                client.address = announced and announced[1]
-                return announced and client.status("/readyz") == 200
+                    raise Failure(f"{path.name} does not start: {output.strip()[-400:]}")
+                return is_ready(output)
 
             try:
-                wait_for(program, is_ready)
-                yield client
+                wait_for(path.name, has_started)
+                yield
             finally:
                 process.terminate()
                 try:
@@ -76,8 +87,44 @@ class Programs:
                     os.killpg(process.pid, signal.SIGKILL)
                     process.wait()
 
-    def web(self, data_dir, *args):
-        return self.serve("web-svc", "--data-dir", data_dir, "--node-listen", ANY_PORT, *args)
+    @contextlib.contextmanager
+    def serve(self, program, *args, env=None):
+        client = Client(None)
+
+        def is_ready(output):
+            announced = re.search(rf"{program} listens on http://(\S+)\n", output)
+            client.address = announced and announced[1]
+            return announced and client.status("/readyz") == 200
+
+        env = {"TRITON_SPEECH_MODEL": "off", **(env or {})}
+        with self.running(self.bin_dir / program, ["--listen", ANY_PORT, *args], is_ready, env):
+            yield client
+
+    def web(self, data_dir, *args, env=None):
+        return self.serve("web-svc", "--data-dir", data_dir, "--node-listen", ANY_PORT, *args, env=env)
+
+    @contextlib.contextmanager
+    def etcd(self, snapshot=None):
+        address, peer = free_address(), f"http://{free_address()}"
+        member = ["--data-dir", "etcd", "--initial-cluster", f"default={peer}", "--initial-advertise-peer-urls", peer]
+        if snapshot:
+            self.tool(shutil.which("etcdutl") or "etcdctl", "snapshot", "restore", snapshot, *member)
+        urls = [
+            "--listen-peer-urls",
+            peer,
+            "--listen-client-urls",
+            f"http://{address}",
+            "--advertise-client-urls",
+            f"http://{address}",
+        ]
+        with self.running(installed("etcd"), [*member, *urls], lambda log: "ready to serve client requests" in log):
+            yield address
+
+    @contextlib.contextmanager
+    def web_with_s3(self, etcd, objects):
+        stores = ["--metadata", f"etcd://{etcd}", "--storage", "s3://frozen/videos"]
+        with serve_bucket(objects) as env, self.web("with-s3", *stores, env=env) as client:
+            yield client
 
 
 class Client:
@@ -114,9 +161,57 @@ class Client:
         return Client(self.address, {"Cookie": "; ".join(cookie.split(";")[0] for cookie in cookies)})
 
 
+def send_upload(client, content, offset, title, headers=None):
+    """Begins a resumable upload, and sends its first `offset` bytes."""
+    headers = {**TUS, **(headers or {})}
+    metadata = f"title {base64.b64encode(title.encode()).decode()},filename Y2xpcC5tcDQ=,from RXZh"
+    creation = {**headers, "Upload-Length": str(len(content)), "Upload-Metadata": metadata}
+    path = client.succeed("POST", "/api/v1/uploads", headers=creation)[0]["Location"]
+    client.succeed(
+        "PATCH",
+        path,
+        content[:offset],
+        {**headers, "Upload-Offset": "0", "Content-Type": "application/offset+octet-stream"},
+    )
+    return path.rpartition("/")[2]
+
+
+def wait_until_packed(admin):
+    path = "/api/v1/admin/metadata?people=true&positions=true"
+    wait_for("the packing", lambda: not re.search(rb'"key":"(track|position)/', admin.get(path)))
+
+
+def free_address():
+    while UNUSED_PORTS:
+        port = UNUSED_PORTS.pop()
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return f"127.0.0.1:{port}"
+    raise Failure("there is no free port")
+
+
+def installed(name):
+    path = shutil.which(name)
+    if not path:
+        raise Failure(f"{name} is not installed")
+    return Path(path).absolute()
+
+
+def output_of(result):
+    """The output of a program that must have succeeded."""
+    if result.returncode != 0:
+        end = (result.stdout + result.stderr).strip()[-400:]
+        raise Failure(f"{Path(result.args[0]).name} ends with {result.returncode}: {end}")
+    return result.stdout
+
+
+def read_json(path):
+    return json.loads(path.read_text(encoding="utf-8"))
+
+
 def wait_for(what, condition, seconds=DEADLINE_SECONDS):
     deadline = time.monotonic() + seconds
     while not condition():
-        if time.monotonic() > deadline:
+        if STOPPING.is_set() or time.monotonic() > deadline:
             raise Failure(f"waited in vain for {what}")
         time.sleep(0.05)

@@ -1,37 +1,26 @@
-"""Checks that the data directory and the export of a release open whole."""
+"""Checks that a running installation has everything that a release stored. `where` names how it was opened."""
 
 import os
 import subprocess
 from urllib.parse import quote
 
-from findings import Failure, plain
-from programs import DEADLINE_SECONDS, TUS, wait_for
-from video_files import files_of, sha256
+from findings import Failure, plain, without
+from programs import DEADLINE_SECONDS, TUS, send_upload, wait_for
+from stored.video_files import files_of, hls_files, sha256
+
+# The fields that may change when videos are encoded again, as after the restore of backup 1.
+OF_ENCODING = {"playback", "renditions", "duration_ms", "etag", "poster", "time_ms", "retention_ms"}
 
 
-def check_data(findings, anonymous, expected, folder):
-    check_addresses(findings, anonymous, expected, "data")
-    check_people(findings, anonymous, expected, "data")
-    client = as_administrator(anonymous, expected)
-    check_videos(findings, client, expected, "data")
-    for frozen in expected["videos"]:
-        if frozen["name"] in ("public", "private"):
-            check_plays(findings, client, frozen)
-    with findings.step("data: upload"):
-        check_upload(findings, client, expected["upload"], folder)
-
-
-def check_export(findings, programs, folder, expected):
-    """Follows docs/moving.md: the old storage joins a new installation, which imports the export."""
-    has_positions = '"key":"position/' in (folder / "metadata.jsonl").read_text(encoding="utf-8")
-    with programs.serve("storage-svc", folder / "old-node") as node, programs.web(folder / "new") as anonymous:
-        result = programs.tritonctl(
-            anonymous, "metadata", "import", "metadata.jsonl", "--node", f"http://{node.address}"
-        )
-        if result.returncode != 0:
-            raise Failure(result.stderr.strip())
-        check_people(findings, anonymous, expected, "export", has_positions)
-        check_videos(findings, as_administrator(anonymous, expected), expected, "export")
+def check_installation(findings, anonymous, expected, where):
+    admin = as_administrator(anonymous, expected)
+    check_videos(findings, admin, expected, where)
+    check_people(findings, anonymous, expected, where)
+    check_share_links(findings, anonymous, expected, where)
+    if where not in ("packed", "export", "backup 1"):
+        check_addresses(findings, anonymous, expected, where)
+    if "library" in expected:
+        check_library(findings, anonymous, admin, expected["library"], where)
 
 
 def check_first_accounts(findings, anonymous, expected):
@@ -60,7 +49,7 @@ def check_addresses(findings, anonymous, expected, where):
             findings.expect(now == status, f"{where}: video {frozen['name']}: {path} returned {status}, returns {now}")
 
 
-def check_people(findings, anonymous, expected, where, has_positions=True):
+def check_people(findings, anonymous, expected, where):
     for person in expected.get("people", []):
         what = f"{where}: person {person['name']}"
         with findings.step(what):
@@ -77,8 +66,16 @@ def check_people(findings, anonymous, expected, where, has_positions=True):
                 now = client.status(f"/api/v1/videos/{video}")
                 findings.expect(now == status, f"{what}: video {video} returned {status}, returns {now}")
             for path, answer in person["answers"].items():
-                if has_positions or path == "/api/v1/groups":
-                    findings.expect_kept(answer, client.json(path), f"{what}: {path}")
+                # The export of 710bbce8 contains no watch positions.
+                if (expected["release"], where) != ("710bbce8", "export") or path == "/api/v1/groups":
+                    findings.expect_kept(
+                        without(OF_ENCODING if where == "backup 1" else (), answer),
+                        client.json(path),
+                        f"{what}: {path}",
+                    )
+
+
+def check_share_links(findings, anonymous, expected, where):
     for link in expected.get("links", []):
         what, path = f"{where}: share link {link['name']}", f"/api/v1/links/{link['token']}"
         with findings.step(what):
@@ -86,9 +83,46 @@ def check_people(findings, anonymous, expected, where, has_positions=True):
             findings.expect(status == link["wrong_password_status"], f"{what}: a wrong password returns {status}")
             video = anonymous.json(path, "POST", {"password": link["password"]})
             frozen = next(frozen for frozen in expected["videos"] if frozen["id"] == link["video"])
-            check_files(findings, anonymous, video, frozen, what)
+            if where != "backup 1":
+                check_files(findings, anonymous, video, frozen, what)
             original = sha256(anonymous.get(video["download"]))
             findings.expect(original == frozen["original_sha256"], f"{what}: the original has another content")
+
+
+def check_library(findings, anonymous, admin, library, where):
+    """The logo, the links of a collection, and the changes that can be taken back. This changes the installation."""
+    with findings.step(f"{where}: logo"):
+        logo = anonymous.get(anonymous.json("/api/v1/site")["logo"]["url"])
+        findings.expect(sha256(logo) == library["logo_sha256"], f"{where}: the logo has another content")
+    with findings.step(what := f"{where}: guest link"):
+        link = library["guest_link"]
+        findings.expect(
+            anonymous.request("POST", link["path"], {"password": "wrong"})[0] >= 400, f"{what} takes a wrong password"
+        )
+        answer = anonymous.json(link["path"], "POST", {"password": link["password"]})
+        findings.expect_kept(without(OF_ENCODING, link["answer"]), answer, what)
+        for video in answer["items"]:
+            findings.expect(anonymous.get(min(hls_files(anonymous, video["playback"]["hls"]))), f"{what} does not play")
+    with findings.step(what := f"{where}: hand-in link"):
+        link = library["hand_in_link"]
+        content = admin.get(f"/api/v1/videos/{link['video']}/download")
+        video = send_upload(anonymous, content, len(content), "Later homework", {"Hand-In-Token": link["token"]})
+        findings.expect_kept(link["record"], admin.json(f"/api/v1/videos/{video}"), what)
+    # An export contains no invitations.
+    if where != "export":
+        with findings.step(what := f"{where}: invitation"):
+            answer = anonymous.json(
+                library["invitation"]["path"], "POST", {"name": "newcomer", "password": "a password of today"}
+            )
+            findings.expect_kept(library["invitation"]["record"], answer["user"], what)
+    for undo in library["undos"]:
+        with findings.step(what := f"{where}: {undo['name']}"):
+            admin.succeed(undo["method"], undo["path"])
+            # No backup has the renditions of a former file, and the installation with S3 comes from a backup.
+            is_encoded_again = (
+                where == "backup 1" or "former-files" in undo["path"] and where not in ("data", "packed", "export")
+            )
+            check_video(findings, admin, undo["video"], what, is_encoded_again)
 
 
 def check_videos(findings, client, expected, where):
@@ -97,16 +131,29 @@ def check_videos(findings, client, expected, where):
         what = f"{where}: video {frozen['name']}"
         with findings.step(what):
             findings.expect(frozen["id"] in listed, f"{what} is not in the list")
-            video = client.json(f"/api/v1/videos/{frozen['id']}")
-            findings.expect_kept(frozen["record"], video, what)
-            check_original(findings, client, frozen["id"], frozen["original_sha256"], what)
-            if "files" in frozen:
-                check_files(findings, client, video, frozen, what)
-            else:
-                check_becomes_ready(findings, client, frozen["id"], what)
+            check_video(findings, client, frozen, what, where == "backup 1")
     for search in expected["searches"]:
         with findings.step(f"{where}: {search['path']}"):
             wait_until_found(client, search)
+
+
+def check_video(findings, client, frozen, what, is_encoded_again):
+    if is_encoded_again or "files" not in frozen:
+        check_becomes_ready(findings, client, frozen["id"], what)
+    video = client.json(f"/api/v1/videos/{frozen['id']}")
+    findings.expect_kept(without(OF_ENCODING if is_encoded_again else (), frozen["record"]), video, what)
+    check_original(findings, client, frozen["id"], frozen["original_sha256"], what)
+    if "files" not in frozen:
+        return
+    if is_encoded_again:
+        findings.expect(abs(video["duration_ms"] - frozen["record"]["duration_ms"]) < 200, f"{what} has another length")
+        captions = [plain(caption["url"]) for caption in frozen["record"]["captions"]]
+        frozen = {**frozen, "files": {"hls": [], "dash": [], "record": captions}}
+    elif "cut_sha256" in frozen:
+        findings.expect(
+            sha256(client.get(video["download"])) == frozen["cut_sha256"], f"{what}: the download has another content"
+        )
+    check_files(findings, client, video, frozen, what)
 
 
 def wait_until_found(client, search):

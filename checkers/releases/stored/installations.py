@@ -1,0 +1,77 @@
+"""Opens the data of a release in every supported way. Each check gets a copy of the archive, which it may change."""
+
+import functools
+
+from api_documents import check_document
+from command_line import check_tritonctl
+from metric_names import check_metrics
+from programs import output_of, read_json, wait_until_packed
+from stored.contents import as_administrator, check_first_accounts, check_installation, check_plays, check_upload
+
+
+def checks_of(expected):
+    """Yields (name, check) for everything that this archive allows, the slowest first."""
+    for number in expected.get("backups", []):
+        yield f"backup {number}", functools.partial(check_backup, number=number)
+    if expected.get("has_etcd_and_s3"):
+        yield "etcd and S3", check_etcd_and_s3
+    yield from {"data": check_data, "packed": check_packed, "export": check_export, "storage-svc": check_node}.items()
+
+
+def check_data(findings, programs, expected):
+    with programs.web("data") as anonymous:
+        with findings.step("data"):
+            check_installation(findings, anonymous, expected, "data")
+        admin = as_administrator(anonymous, expected)
+        for frozen in expected["videos"]:
+            if frozen["name"] in ("public", "private"):
+                check_plays(findings, admin, frozen)
+        with findings.step("data: upload"):
+            check_upload(findings, admin, expected["upload"], programs.folder)
+        check_tritonctl(findings, programs, anonymous, expected)
+        check_interface(findings, programs, "web", anonymous)
+        if "people" not in expected:
+            check_first_accounts(findings, anonymous, expected)
+
+
+def check_packed(findings, programs, expected):
+    """Packing rewrites the records, but by default only after the other checks have ended."""
+    with programs.web("data", "--pack-after-minutes", "0") as anonymous:
+        wait_until_packed(as_administrator(anonymous, expected))
+        check_installation(findings, anonymous, expected, "packed")
+
+
+def check_export(findings, programs, expected):
+    """Follows docs/run/moving.md: the old storage joins a new installation, which imports the export."""
+    with programs.serve("storage-svc", "data/node") as node, programs.web("new") as anonymous:
+        command = ["metadata", "import", "metadata.jsonl", "--node", f"http://{node.address}"]
+        output_of(programs.tritonctl(anonymous, *command))
+        check_installation(findings, anonymous, expected, "export")
+
+
+def check_backup(findings, programs, expected, number):
+    with programs.web("restored") as anonymous:
+        for action in ("verify", "restore"):
+            output_of(programs.tritonctl(anonymous, "backup", action, "backup", number))
+        check_installation(findings, anonymous, expected, f"backup {number}")
+        # The restored token works, and the destination takes further backups.
+        output_of(programs.tritonctl(anonymous, "backup", "create", "backup", "--take-over", token=expected["token"]))
+
+
+def check_etcd_and_s3(findings, programs, expected):
+    objects = read_json(programs.folder / "bucket.json")
+    with programs.etcd("etcd.snapshot") as etcd, programs.web_with_s3(etcd, objects) as anonymous:
+        check_installation(findings, anonymous, expected, "etcd and S3")
+
+
+def check_node(findings, programs, _expected):
+    with programs.serve("storage-svc", "empty-node") as node:
+        check_interface(findings, programs, "storage", node)
+
+
+def check_interface(findings, programs, name, client):
+    folder, program = programs.folder, f"{name}-svc"
+    with findings.step(f"{name} API"):
+        check_document(findings, read_json(folder / f"openapi/{name}.json"), client.json("/openapi.json"), name)
+    with findings.step(f"metrics of {program}"):
+        check_metrics(findings, programs, program, client, read_json(folder / "metrics.json")[program])
