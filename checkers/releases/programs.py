@@ -35,7 +35,8 @@ class Programs:
         self.bin_dir, self.folder = Path(bin_dir), Path(folder)
         ignored = re.compile(r"TRITON_.*|AWS_.*|ETCD.*|RUST_LOG|XDG_CONFIG_HOME|.*_proxy", re.IGNORECASE)
         self.env = {name: value for name, value in os.environ.items() if not ignored.fullmatch(name)}
-        self.env.update(HOME=str(folder), NO_COLOR="1")
+        # OpenSSL would read all certificates of the system for each new client, and nothing here uses TLS.
+        self.env.update(HOME=str(folder), NO_COLOR="1", SSL_CERT_FILE=os.devnull)
 
     def run(self, program, *args, env=None):
         return subprocess.run(
