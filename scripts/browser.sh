@@ -1,25 +1,29 @@
 #!/usr/bin/env bash
-# Runs the browser tests with Chromium and separate servers. TRITON_SCREENSHOTS=FOLDER also takes screenshots of every page.
+# Runs the browser tests, except the one of journey.sh. TRITON_SCREENSHOTS=FOLDER also takes screenshots of every page.
+#   browser.sh NAME...  runs only these files, such as `watch`
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
-source scripts/server.sh
-shopt -s extglob
+source scripts/test-lanes.sh
 
 [ -z "${TRITON_SCREENSHOTS:-}" ] || TRITON_SCREENSHOTS=$(realpath --canonicalize-missing "$TRITON_SCREENSHOTS")
-readonly TESTS=web-svc/ui/tests/browser
-export TRITON_PROGRAMS="$TARGET/debug"
+export TESTS=web-svc/ui/tests/browser TEST_SPEECH_MODEL
+# The longest files begin first.
+readonly FIRST=(recording machines transcription watch sharing accounts collections uploads)
 
-run_tests() { TRITON_URL="http://$ADDRESS" TRITON_CLIP="$SCRATCH/clip.mp4" node --test --test-concurrency=1 "$@"; }
+run_file() { node_test browser "$TESTS/$1.test.mjs"; }
 
-# Each server stops at the end of its subshell.
-(
-  TRITON_X264_PRESET=ultrafast start_server
-  run_tests "$TESTS"/!(accounts|sharing|growing).test.mjs
-  # These protect the server with a first administrator, which cannot be undone, so they come last.
-  TRITON_ACCOUNTS_URL="http://$ADDRESS" run_tests "$TESTS"/{accounts,sharing}.test.mjs
-)
-(
-  # This test plays a video while it is being encoded, so it needs a large clip and the default preset, which is slower.
-  start_server
-  clip 1280x720 "$SCRATCH/large.mp4"
-  TRITON_LARGE_CLIP="$SCRATCH/large.mp4" run_tests "$TESTS/growing.test.mjs"
-)
+names=("$@")
+if [ $# -eq 0 ]; then
+  # This file counts frames in real time, so it runs alone.
+  run_file hidden-recording
+  names=("${FIRST[@]}")
+  for file in "$TESTS"/*.test.mjs; do
+    name=$(basename "$file" .test.mjs)
+    [[ " journey hidden-recording ${FIRST[*]} " == *" $name "* ]] || names+=("$name")
+  done
+fi
+
+TRITON_PREPARED=$(mktemp -d)
+export TRITON_PREPARED
+trap 'rm -rf "$TRITON_PREPARED"' EXIT
+node "$TESTS/prepare.mjs"
+in_lanes "${TEST_LANES:-3}" run_file "${names[@]}"

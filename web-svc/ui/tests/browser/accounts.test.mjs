@@ -2,25 +2,29 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { Installation, prepared } from './installation.mjs';
 import { until, untilLoaded } from './playback.mjs';
-import { ADMIN, fromEnvironment, Session } from './session.mjs';
+import { ADMIN, Session } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
 const PASSWORD = ADMIN.password;
-/** The first administrator cannot be undone, so these tests need a server of their own. */
-const base = process.env.TRITON_ACCOUNTS_URL;
 
-describe('accounts', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see tests/browser/README.md' }, () => {
+describe('accounts', () => {
+  let installation;
   /** @type {Session} */
   let session;
   let id = '';
   let firstPassword = '';
 
   before(async () => {
-    session = await Session.open(base);
+    installation = await Installation.start();
+    session = await Session.open(installation.url);
   });
 
-  after(() => session.close());
+  after(async () => {
+    await session?.close();
+    await installation?.close();
+  });
 
   /** @param {string} item */
   async function pickFromMenu(item) {
@@ -206,7 +210,7 @@ describe('accounts', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see
     const { user } = await (await request.get(`${session.base}/api/v1/session`)).json();
     const limitTo = (/** @type {number | null} */ quota_bytes) => request.patch(`${session.base}/api/v1/users/${user.id}`, { data: { quota_bytes } });
     await limitTo(1);
-    await page.getByLabel('Video files').setInputFiles(fromEnvironment('TRITON_CLIP'));
+    await page.getByLabel('Video files').setInputFiles(prepared('long.mp4'));
     await page.getByText('This video does not fit into your space').waitFor();
     await limitTo(null);
     await page.getByRole('button', { name: 'Try again' }).click();
@@ -268,7 +272,7 @@ describe('accounts', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see
 
   test('after signing out, neither the back button nor another tab shows a private video', async () => {
     // With this flag, browsers load a page anew for the back button.
-    const shared = await Session.open(base, ['--disable-back-forward-cache']);
+    const shared = await Session.open(installation.url, ['--disable-back-forward-cache']);
     const { context, page } = shared;
     const endSession = () => context.request.delete(`${shared.base}/api/v1/session`);
     async function goBack() {
@@ -312,9 +316,9 @@ describe('accounts', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see
   test('an upload stays in its tab while its person signs out in another one, and signs in again', async () => {
     const { context, page } = session;
     const network = await context.newCDPSession(page);
-    await network.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 20_000 });
+    await network.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 10_000 });
     await session.visit('/upload');
-    await page.getByLabel('Video files').setInputFiles(fromEnvironment('TRITON_CLIP'));
+    await page.getByLabel('Video files').setInputFiles(prepared('long.mp4'));
     await page.locator('li[data-stage=sending][data-video]').waitFor();
     await page.getByRole('link', { name: 'Home', exact: true }).first().click();
     await context.request.delete(`${session.base}/api/v1/session`);

@@ -2,31 +2,30 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { openSetting, pickAction, playing, until, untilLoaded } from './playback.mjs';
-import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { Installation, prepared } from './installation.mjs';
+import { openSetting, pickAction, until, untilLoaded } from './playback.mjs';
+import { Session, WIDTHS } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
 const ENGLISH = '1\n00:00:00,000 --> 00:00:19,000\nTom & Jerry <i>sing</i>\n';
 const GERMAN = '1\n00:00:00,000 --> 00:00:19,000\nTom und Jerry singen ein sehr langes Lied, das zwei Zeilen braucht\n';
 
+let installation;
 /** @type {Session} */
 let session;
-let folder = '';
 let id = '';
 
 before(async () => {
-  session = await Session.open();
-  folder = await mkdtemp(path.join(tmpdir(), 'triton-captions-'));
+  installation = await Installation.start();
+  session = await Session.open(installation.url);
 });
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
-  await rm(folder, { recursive: true, force: true });
+  await session?.close();
+  await installation?.close();
 });
 
 /** The texts that the browser shows over the picture now. */
@@ -80,10 +79,10 @@ async function pick(name) {
 
 test('a text track of the file is read over the picture', { timeout: TRANSCODE_MS }, async () => {
   const { page } = session;
-  const [text, film] = [path.join(folder, 'en.srt'), path.join(folder, 'film.mkv')];
+  const [text, film] = [path.join(installation.dir, 'en.srt'), path.join(installation.dir, 'film.mkv')];
   await writeFile(text, ENGLISH);
   const streams = ['-map', '0', '-map', '1', '-c', 'copy', '-c:s', 'srt', '-metadata:s:s:0', 'language=eng'];
-  execFileSync('ffmpeg', ['-v', 'error', '-i', fromEnvironment('TRITON_CLIP'), '-i', text, ...streams, film]);
+  execFileSync('ffmpeg', ['-v', 'error', '-i', prepared('long.mp4'), '-i', text, ...streams, film]);
   const form = new FormData();
   form.set('title', `Captions ${process.pid}`);
   form.set('file', new Blob([await readFile(film)]), 'film.mkv');
@@ -120,8 +119,8 @@ test('c turns them off and on, and the page remembers', async () => {
 
 test('added captions can be chosen as soon as one returns to the video', { timeout: TRANSCODE_MS }, async () => {
   const { page } = session;
-  const good = path.join(folder, 'film.de.srt');
-  const bad = path.join(folder, 'film.fr.srt');
+  const good = path.join(installation.dir, 'film.de.srt');
+  const bad = path.join(installation.dir, 'film.fr.srt');
   await writeFile(good, `${GERMAN}\n2\n00:00:18,000 --> soon\nlost\n`);
   await writeFile(bad, '1\n00:00:01,000 --> soon\nHello\n');
   await pickAction(page, 'Captions');

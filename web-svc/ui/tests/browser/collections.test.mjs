@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Installation } from './installation.mjs';
+import { Installation, prepared } from './installation.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const TITLES = Array.from({ length: 10 }, (_, i) => `Clip ${i + 1}`);
@@ -28,14 +28,13 @@ describe('collections', () => {
   const videos = {};
 
   before(async () => {
-    installation = await Installation.create();
-    await installation.startWeb('--node-listen', '127.0.0.1:0');
+    installation = await Installation.start();
     [owner, visitor] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
     await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
     await send('POST', '/setup', ADMIN);
     await send('POST', '/users', { ...PUPIL, role: 'viewer', groups: ['Biology 101'] });
     const file = path.join(installation.dir, 'short.mp4');
-    execFileSync('ffmpeg', ['-v', 'error', '-i', installation.clip, '-t', '0.6', file]);
+    execFileSync('ffmpeg', ['-v', 'error', '-i', prepared('short.mp4'), '-t', '0.6', file]);
     clip = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(file) };
   });
 

@@ -2,17 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
+import { Installation, prepared } from './installation.mjs';
 import { openSetting, pickQuality, untilLoaded } from './playback.mjs';
-import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { Session, WIDTHS } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
 
+let installation;
 let session;
-let folder = '';
 let id = '';
 
 async function upload(file, fields) {
@@ -41,12 +41,12 @@ async function openIn(pretend, address = `/v/${id}`) {
 
 before(
   async () => {
-    session = await Session.open();
-    folder = await mkdtemp(path.join(tmpdir(), 'triton-devices-'));
-    const file = path.join(folder, 'tour.mp4');
+    installation = await Installation.start();
+    session = await Session.open(installation.url);
+    const file = path.join(installation.dir, 'tour.mp4');
     const tracks = '-t 6 -map 0:v -map 0:a -map 0:a -c copy -metadata:s:a:0 language=eng -metadata:s:a:1 language=fra';
     const location = ['-metadata', 'location=+48.8584+002.2945/'];
-    execFileSync('ffmpeg', ['-v', 'error', '-i', fromEnvironment('TRITON_CLIP'), ...tracks.split(' '), ...location, file]);
+    execFileSync('ffmpeg', ['-v', 'error', '-i', prepared('long.mp4'), ...tracks.split(' '), ...location, file]);
     id = await upload(file, { title: 'A tour' });
     await untilReady(id);
   },
@@ -54,9 +54,8 @@ before(
 );
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
-  await rm(folder, { recursive: true, force: true });
+  await session?.close();
+  await installation?.close();
 });
 
 test('another audio track keeps the picked quality, and another quality keeps the track', async () => {
@@ -126,12 +125,10 @@ test('the owner learns about the location, and turns downloads off and on', asyn
   await session.picture('download-switch');
 });
 
-test('the next videos are the older ones, and then the newest, with the own unlisted ones', async (t) => {
-  const file = path.join(folder, 'short.mp4');
-  execFileSync('ffmpeg', ['-v', 'error', '-f', 'lavfi', '-i', 'testsrc=s=64x36:r=5:d=1', '-pix_fmt', 'yuv420p', file]);
+test('the next videos are the older ones, and then the newest, with the own unlisted ones', async () => {
+  const file = prepared('short.mp4');
   const middle = await upload(file, { title: 'Middle' });
   const newest = await upload(file, { title: 'Newest', visibility: 'unlisted' });
-  t.after(() => Promise.all([middle, newest].map((video) => session.forget(video))));
   await Promise.all([middle, newest].map(untilReady));
   await session.visit(`/v/${middle}`);
   const entries = session.page.locator('.tab-list > li');
@@ -140,7 +137,7 @@ test('the next videos are the older ones, and then the newest, with the own unli
   assert.deepEqual([listed[0], listed.at(-1)], [id, newest]);
 });
 
-test('on a phone, an upload names its audience, and a failed one stays readable', async (t) => {
+test('on a phone, an upload names its audience, and a failed one stays readable', async () => {
   const { page } = session;
   await page.setViewportSize(WIDTHS.phone);
   // The server processes the clip, but the page is told that this has failed.
@@ -152,10 +149,8 @@ test('on a phone, an upload names its audience, and a failed one stays readable'
     await route.fulfill(address.endsWith('/events') ? { contentType: 'text/event-stream', body: stream } : { json: video });
   });
   await session.visit('/upload');
-  await page.getByLabel('Video files').setInputFiles(path.join(folder, 'short.mp4'));
+  await page.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
   const row = page.locator('li[data-state=failed]');
-  const uploaded = await row.getAttribute('data-video');
-  t.after(() => session.forget(uploaded));
   await page.getByRole('heading', { name: '1 video could not be processed' }).waitFor();
   await row.getByText('Everyone').waitFor();
   const { width } = await row.getByRole('status').boundingBox();

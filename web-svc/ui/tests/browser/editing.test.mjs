@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Installation } from './installation.mjs';
 import { Session } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
@@ -28,17 +28,17 @@ is swordfish.
 Cells divide.
 `;
 
+let installation;
 /** @type {Session} */
 let session;
 /** @type {import('playwright-core').Page} */
 let page;
-let folder = '';
 let id = '';
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.start();
+  session = await Session.open(installation.url);
   page = session.page;
-  folder = await mkdtemp(path.join(tmpdir(), 'triton-editing-'));
   const form = new FormData();
   form.set('file', new Blob([await readFile(clip('lesson.mp4', 12))]), 'lesson.mp4');
   ({ id } = await session.send('POST', '/api/v1/videos', form));
@@ -47,15 +47,14 @@ before(async () => {
 });
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
-  await rm(folder, { recursive: true, force: true });
+  await session?.close();
+  await installation?.close();
 });
 
 function clip(name, seconds) {
   const sources = ['-f', 'lavfi', '-i', NUMBERS, '-f', 'lavfi', '-i', SOUND];
-  execFileSync('ffmpeg', ['-v', 'error', ...sources, '-t', String(seconds), '-preset', 'ultrafast', path.join(folder, name)]);
-  return path.join(folder, name);
+  execFileSync('ffmpeg', ['-v', 'error', ...sources, '-t', String(seconds), '-preset', 'ultrafast', path.join(installation.dir, name)]);
+  return path.join(installation.dir, name);
 }
 
 const video = () => session.send('GET', `/api/v1/videos/${id}`);

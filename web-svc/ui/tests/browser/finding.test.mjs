@@ -1,26 +1,27 @@
 /** Finding a video: the home page, the list of all videos, the search and the history. */
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { fromEnvironment, Session } from './session.mjs';
+import { Installation } from './installation.mjs';
+import { Session } from './session.mjs';
 
-const PLAYABLE_MS = 300_000;
-/** Unique, so that the test may run on a server that has videos already. */
-const WORD = `quokka${Date.now()}`;
-const TITLE = `A walk ${process.pid}-${Date.now()}`;
+const WORD = 'quokka';
+const TITLE = 'A walk';
 const SENTENCE = `Here you can see a ${WORD} and its young.`;
 const START_S = 3;
 /** A word that is said more often than the results show. */
-const OFTEN = `wombat${Date.now()}`;
+const OFTEN = 'wombat';
 const OTHERS = Array.from({ length: 6 }, (_, i) => `00:${10 + i}.000 --> 00:${10 + i}.900\nThis is ${OFTEN} ${i}.\n`).join('\n');
 
+let installation;
 /** @type {Session} */
 let session;
 let id = '';
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.startWithVideo({ title: TITLE });
+  [id] = installation.videos;
+  session = await Session.open(installation.url);
   // Counts everything that moves without a click or a key.
   await session.context.addInitScript(() => {
     /** @type {any} */ (window).shift = 0;
@@ -28,26 +29,18 @@ before(async () => {
       for (const entry of /** @type {any[]} */ (list.getEntries())) /** @type {any} */ (window).shift += entry.value;
     }).observe({ type: 'layout-shift', buffered: true });
   });
-  const form = new FormData();
-  form.set('title', TITLE);
-  form.set('file', new Blob([await readFile(fromEnvironment('TRITON_CLIP'))]), 'clip.mp4');
-  id = (await session.send('POST', '/api/v1/videos', form)).id;
-  const end = Date.now() + PLAYABLE_MS;
-  while (!(await session.send('GET', `/api/v1/videos/${id}`)).playable) {
-    assert.ok(Date.now() < end, 'the video is not playable in time');
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-}, { timeout: PLAYABLE_MS + 60_000 });
+});
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
+  await session?.close();
+  await installation?.close();
 });
 
 const video = () => session.page.locator(`main li[data-video="${id}"]`);
 
 test('the home page shows the newest video, and nothing moves while it loads', async () => {
   const { page } = session;
+  await page.emulateMedia({ reducedMotion: 'no-preference' });
   await session.visit('/');
   await video().first().waitFor();
   await page.waitForLoadState('networkidle');

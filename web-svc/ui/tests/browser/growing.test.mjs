@@ -1,35 +1,30 @@
 /** A viewer who opens a video while most of it is still being made sees it to its end without loading the page again. */
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
+import { startWithHeldEncoder } from './held-encoder.mjs';
+import { Installation, prepared } from './installation.mjs';
 import { playing, until, untilLoaded } from './playback.mjs';
-import { fromEnvironment, Session } from './session.mjs';
+import { Session } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
+const FRAMES = 200;
 
+let installation, encoder;
 /** @type {Session} */
 let session;
 let id = '';
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.create();
+  encoder = await startWithHeldEncoder(installation);
+  session = await Session.open(installation.url);
 });
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
+  await session?.close();
+  await installation?.close();
 });
-
-async function upload() {
-  const form = new FormData();
-  form.set('title', `Growing ${process.pid}`);
-  form.set('file', new Blob([await readFile(fromEnvironment('TRITON_LARGE_CLIP'))]), 'clip.mp4');
-  const answer = await fetch(`${session.base}/api/v1/videos`, { method: 'POST', body: form });
-  const text = await answer.text();
-  assert.ok(answer.ok, text);
-  return /** @type {{ id: string }} */ (JSON.parse(text)).id;
-}
 
 async function state() {
   const answer = await fetch(`${session.base}/api/v1/videos/${id}`);
@@ -38,24 +33,19 @@ async function state() {
 
 test('a player that opens early goes on to the end', { timeout: TRANSCODE_MS }, async () => {
   const { page } = session;
-  id = await upload();
+  ({ id } = await (await installation.upload({ title: 'Growing' }, prepared('long.mp4'))).json());
   let arrive = () => {};
   const slow = new Promise((resolve) => (arrive = () => resolve(null)));
   await page.route(/seg-0000[3-9]/, async (route) => {
     await slow;
     await route.continue();
   });
-  // However fast the machine is, the player first sees only the beginning of the video.
-  let beginning = '';
-  let isHeld = true;
-  await page.route(/manifest\.mpd/, async (route) => {
-    if (!isHeld) return route.continue();
-    beginning ||= await (await route.fetch()).text();
-    return route.fulfill({ contentType: 'application/dash+xml', body: beginning });
-  });
   // The player asks only for segments that exist.
   const asked = page.waitForRequest(/\dp\/seg-00003/, { timeout: TRANSCODE_MS });
   await session.visit(`/v/${id}`);
+  await page.getByRole('heading', { level: 1, name: 'Growing' }).waitFor();
+  // The page turns into a player by itself when the first chunk exists.
+  await encoder.allowBefore(1);
   await page.waitForFunction(() => Boolean(/** @type {any} */ (window).triton), null, { timeout: TRANSCODE_MS });
   await untilLoaded(page);
   assert.equal(await state(), 'processing', 'it plays before all of it is made');
@@ -69,7 +59,7 @@ test('a player that opens early goes on to the end', { timeout: TRANSCODE_MS }, 
   await session.picture('watch-growing');
   await page.evaluate(() => void (/** @type {any} */ (window).triton.video.currentTime = 19));
   await page.getByText('This part is still on its way').waitFor();
-  isHeld = false;
+  await encoder.allowAll();
   await page.evaluate(() => void (/** @type {any} */ (window).triton.video.currentTime = 1));
   await asked;
   await until(page, 'the last part that arrives', (now) => now.time_s > 4.5);
@@ -82,10 +72,11 @@ test('a player that opens early goes on to the end', { timeout: TRANSCODE_MS }, 
   assert.deepEqual(waiting, { isWaiting: true, text: undefined }, 'a slow connection is no reason to say that a part is missing');
   arrive();
   await page.unrouteAll({ behavior: 'wait' });
+  await page.evaluate(() => void (/** @type {any} */ (window).triton.video.playbackRate = 2));
   const end = await until(page, 'the end', (now) => now.time_s > 19.8 && now.duration_s < 20.5, TRANSCODE_MS);
   assert.ok(Math.abs(end.duration_s - 20) < 0.3, `the length is known in the end: ${end.duration_s}`);
   assert.ok(await page.evaluate(() => /** @type {any} */ (window).openedEarly), 'the page was loaded once');
   await page.getByText(/still processing|complete in/).waitFor({ state: 'detached', timeout: TRANSCODE_MS });
   assert.equal(await state(), 'ready');
-  assert.ok((await playing(page)).framesDecoded > 300, 'all of it was decoded');
+  assert.ok((await playing(page)).framesDecoded > FRAMES * 0.9, 'all of it was decoded');
 });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -16,12 +16,24 @@ const DEADLINE_MS = 120_000;
 const run = promisify(execFile);
 
 /** Repeats `check` until it returns true. */
-async function eventually(what, check) {
+export async function eventually(what, check) {
   const end = Date.now() + DEADLINE_MS;
   while (!(await check())) {
     assert.ok(Date.now() < end, `${what}: not within ${DEADLINE_MS} ms`);
     await sleep(100);
   }
+}
+
+/** The path of a file that prepare.mjs makes. */
+export function prepared(name) {
+  assert.ok(process.env.TRITON_PREPARED, 'run this file with scripts/browser.sh');
+  return path.join(process.env.TRITON_PREPARED, name);
+}
+
+/** The default size is the smallest usual one with two qualities. Few frames save time in the encoder and in the browser. */
+export async function makeClip(file, { seconds, size = '512x288', fps = 10, hasSound = true }) {
+  const sources = [`testsrc2=size=${size}:rate=${fps}`, ...(hasSound ? ['sine'] : [])].flatMap((source) => ['-f', 'lavfi', '-i', source]);
+  await run('ffmpeg', ['-v', 'error', ...sources, '-t', String(seconds), '-preset', 'ultrafast', file]);
 }
 
 export class Installation {
@@ -30,21 +42,50 @@ export class Installation {
   /** The ids of all videos whose upload has succeeded. */
   videos = [];
   /** Further environment variables of the processes. */
-  variables = {};
+  variables = { TRITON_X264_PRESET: 'ultrafast' };
 
   static async create() {
     const installation = new Installation();
-    installation.dir = await mkdtemp(path.join(tmpdir(), 'triton-machines-'));
-    installation.clip = path.join(installation.dir, 'clip.mp4');
-    await run('ffmpeg', ['-v', 'error', '-f', 'lavfi', '-i', 'testsrc2=size=160x90:rate=10:duration=2', installation.clip]);
+    installation.dir = await mkdtemp(path.join(tmpdir(), 'triton-installation-'));
+    installation.dataDir = path.join(installation.dir, 'web');
     return installation;
   }
 
-  /** Starts the web service. It has no cache, so everything that plays comes from the nodes. */
+  /** A running web service without videos. */
+  static async start(...flags) {
+    const installation = await Installation.create();
+    await installation.startWeb(...flags);
+    return installation;
+  }
+
+  /** A running web service with a ready video of the long clip, which gets these details. */
+  static async startWithVideo(details) {
+    const installation = await Installation.create();
+    await cp(prepared('data'), installation.dataDir, { recursive: true });
+    try {
+      await installation.startWeb();
+      const videos = `${installation.url}/api/v1/videos`;
+      const [{ id }] = (await (await fetch(videos)).json()).items;
+      const headers = { 'content-type': 'application/json' };
+      const answer = await fetch(`${videos}/${id}`, { method: 'PATCH', headers, body: JSON.stringify(details) });
+      assert.ok(answer.ok, await answer.text());
+      installation.videos.push(id);
+      return installation;
+    } catch (error) {
+      await installation.close();
+      throw error;
+    }
+  }
+
   async startWeb(...flags) {
-    const quick = ['--repair-interval-seconds', '1', '--reclaim-grace-seconds', '1', '--x264-preset', 'ultrafast'];
-    const own = ['--listen', '127.0.0.1:0', '--data-dir', path.join(this.dir, 'web'), '--cache-bytes', '0'];
-    this.url = `http://${await this.#start('web', 'web-svc', [...own, ...quick, ...flags])}`;
+    const own = ['--listen', '127.0.0.1:0', '--node-listen', '127.0.0.1:0', '--data-dir', this.dataDir];
+    this.url = `http://${await this.#start('web', 'web-svc', [...own, ...flags])}`;
+    await eventually('the web service is ready', async () => (await fetch(`${this.url}/readyz`)).ok);
+  }
+
+  /** Starts the web service with these storage nodes. It has no cache, so everything that plays comes from them. */
+  startCluster(urls) {
+    return this.startWeb('--storage', urls.join(), '--cache-bytes', '0', '--repair-interval-seconds', '1', '--reclaim-grace-seconds', '1');
   }
 
   /** Starts the storage node on the machine with this loopback address, or starts it again. Returns its address. */
@@ -52,24 +93,24 @@ export class Installation {
     return this.#start(host, 'storage-svc', ['--listen', this.#addresses.get(host) ?? `${host}:0`, path.join(this.dir, host)]);
   }
 
-  /** Ends a process without a warning, like a power cut. */
-  async switchOff(name) {
+  /** Ends a process, by default without a warning, like a power cut. */
+  async switchOff(name, signal = 'SIGKILL') {
     const child = this.#processes.get(name);
     this.#processes.delete(name);
-    if (child.kill('SIGKILL')) await once(child, 'exit');
+    if (child.kill(signal)) await once(child, 'exit');
   }
 
-  /** Uploads the clip, and returns the response. */
-  async upload(title) {
+  /** Uploads a clip, and returns the response. */
+  async upload(fields, clip = prepared('short.mp4')) {
     const body = new FormData();
-    body.set('title', title);
-    body.set('file', new Blob([await readFile(this.clip)]), 'clip.mp4');
+    for (const [name, value] of Object.entries(fields)) body.set(name, value);
+    body.set('file', new Blob([await readFile(clip)]), 'clip.mp4');
     return fetch(`${this.url}/api/v1/videos`, { method: 'POST', body });
   }
 
   /** Returns true if a new video is accepted, after it has become ready. */
-  async uploads() {
-    const answer = await this.upload('Summer concert');
+  async uploads(clip) {
+    const answer = await this.upload({ title: 'Summer concert' }, clip);
     if (answer.status === 503) return false;
     assert.equal(answer.status, 202, await answer.clone().text());
     const { id } = await answer.json();
@@ -93,6 +134,9 @@ export class Installation {
 
   async close() {
     await Promise.all([...this.#processes.keys()].map((name) => this.switchOff(name)));
+    // The log is gone with the folder, and its errors can explain a failed test.
+    const log = await readFile(path.join(this.dir, 'web.log'), 'utf8').catch(() => '');
+    for (const line of log.match(/^.*"ERROR".*$/gm)?.slice(-5) ?? []) console.log(line);
     await rm(this.dir, { recursive: true, force: true, maxRetries: 10 });
   }
 

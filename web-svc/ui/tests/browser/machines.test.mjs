@@ -50,7 +50,7 @@ describe('a cluster that grows from one machine to four', () => {
 
   before(async () => {
     installation = await Installation.create();
-    await installation.startWeb('--storage', `http://${await installation.switchOn(A)}`);
+    await installation.startCluster([`http://${await installation.switchOn(A)}`]);
     assert.ok(await installation.uploads());
     session = await Session.open(installation.url);
     page = session.page;
@@ -197,7 +197,7 @@ describe('a laptop', () => {
     const installation = await Installation.create();
     let session;
     try {
-      await installation.startWeb('--node-listen', '127.0.0.1:0', ...(await flagsOf(installation.dir)));
+      await installation.startWeb(...(await flagsOf(installation.dir)));
       session = await Session.open(installation.url);
       await check(session, session.page, installation);
       assert.deepEqual([session.pageErrors, session.foreignRequests], [[], []]);
@@ -218,7 +218,7 @@ describe('a laptop', () => {
         assert.equal((await installation.doctor()).machines[0].switch_off.code, 'runs-website');
         await session.picture('machines-laptop');
 
-        await installation.upload('Sports day');
+        await installation.upload({ title: 'Sports day' });
         await page.getByRole('heading', { level: 1, name: 'No machine processes the waiting videos' }).waitFor();
         await page.getByRole('link', { name: 'Sports day' }).waitFor();
         await session.audit('a laptop with a queue');

@@ -1,10 +1,10 @@
-/** Many people and many videos at once: the pages "People" and "My videos". The file starts its own web service. */
+/** Many people and many videos at once: the pages "People" and "My videos". */
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, afterEach, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Installation } from './installation.mjs';
+import { Installation, prepared } from './installation.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 let installation;
@@ -14,8 +14,7 @@ let teacher;
 let pupil;
 
 before(async () => {
-  installation = await Installation.create();
-  await installation.startWeb('--node-listen', '127.0.0.1:0');
+  installation = await Installation.start();
   [teacher, pupil] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
   await send('POST', '/setup', { data: ADMIN });
 });
@@ -163,7 +162,7 @@ const values = (valueOf) => async () => (await send('GET', '/videos?mine=true&so
 
 test('a selection of videos gets an audience, tags and a collection, with undo', async () => {
   const { page } = teacher;
-  const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(installation.clip) };
+  const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(prepared('short.mp4')) };
   for (const [title, recorded_at] of Object.entries(VIDEOS)) {
     await send('POST', '/videos', { multipart: { title, recorded_at, visibility: title === 'Alps' ? 'unlisted' : 'public', file } });
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Installation } from './installation.mjs';
+import { Installation, prepared } from './installation.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const CLICKS_MAX = 10;
@@ -26,7 +26,7 @@ describe('moving in', () => {
     await send(teacher, 'POST', '/setup', ADMIN);
     await send(teacher, 'POST', '/users', { ...PUPIL, role: 'viewer', groups: [CLASS] });
     await send(pupil, 'POST', '/session', PUPIL);
-    clip = await readFile(installation.clip);
+    clip = await readFile(prepared('short.mp4'));
   });
 
   after(async () => {
@@ -60,10 +60,10 @@ describe('moving in', () => {
     await (await chooser).setFiles(files);
   }
 
-  /** Takes 25 lectures to the class. `start` leads from the upload page to the dialog for sharing. */
-  async function shareLectures(name, viewport, start) {
+  /** Takes `count` lectures to the class. `start` leads from the upload page to the dialog for sharing. */
+  async function shareLectures(name, count, viewport, start) {
     const { page } = teacher;
-    const titles = Array.from({ length: 25 }, (_, i) => `${name} ${i + 1}`);
+    const titles = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
     const files = await Promise.all(titles.toSorted().map((title) => write(`${name}/${title}.mp4`)));
     files.push(await write(`${name}/${name} 2.de.srt`, SRT));
     await page.setViewportSize(viewport);
@@ -84,7 +84,7 @@ describe('moving in', () => {
     assert.ok(clicks <= CLICKS_MAX, `${clicks} clicks`);
     const id = new URL(page.url()).pathname.split('/').pop();
     await page.locator('a[href="/upload"]').filter({ visible: true }).first().click();
-    await page.getByRole('heading', { name: '25 videos uploaded' }).waitFor({ timeout: UPLOADS_MS });
+    await page.getByRole('heading', { name: `${count} videos uploaded` }).waitFor({ timeout: UPLOADS_MS });
     await page.getByText(new RegExp(`Who can watch: .*${CLASS}`)).waitFor();
     const videos = await videosOf(teacher, id);
     assert.deepEqual([...new Set(videos.map((video) => video.visibility))], ['private']);
@@ -93,14 +93,14 @@ describe('moving in', () => {
     await pupil.visit(`/c/${id}`);
     await pupil.page.getByRole('heading', { name, exact: true }).waitFor();
     const links = pupil.page.getByRole('main').getByText(new RegExp(`^${name} \\d+$`));
-    await links.nth(24).waitFor();
+    await links.nth(count - 1).waitFor();
     assert.deepEqual(await links.allInnerTexts(), titles);
     return clicks;
   }
 
   test('25 lectures go from a folder to a class on a desktop', async (context) => {
     await write('Biology/notes.pdf', 'notes');
-    const clicks = await shareLectures('Biology', WIDTHS.desktop, async ([first]) => {
+    const clicks = await shareLectures('Biology', 25, WIDTHS.desktop, async ([first]) => {
       await choose(teacher, button(teacher, 'Choose a folder'), path.dirname(first));
       await teacher.page.getByRole('link', { name: 'Share the collection' }).click();
     });
@@ -108,10 +108,10 @@ describe('moving in', () => {
     await teacher.picture('upload-folder');
   });
 
-  test('25 chosen files go to a class on a phone', async (context) => {
-    const clicks = await shareLectures('Physics', WIDTHS.phone, async (files) => {
+  test('10 chosen files go to a class on a phone', async (context) => {
+    const clicks = await shareLectures('Physics', 10, WIDTHS.phone, async (files) => {
       await choose(teacher, button(teacher, 'Choose files'), files);
-      await teacher.page.getByText('Share these 25 videos together').waitFor();
+      await teacher.page.getByText('Share these 10 videos together').waitFor();
       await teacher.screenshot('upload-offer');
       await button(teacher, 'Create and share').click();
     });

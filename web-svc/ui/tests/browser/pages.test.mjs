@@ -2,17 +2,21 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { Installation } from './installation.mjs';
 import { Session, WIDTHS } from './session.mjs';
 
+let installation;
 /** @type {Session} */
 let session;
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.start();
+  session = await Session.open(installation.url);
 });
 
 after(async () => {
-  await session.close();
+  await session?.close();
+  await installation?.close();
 });
 
 test('a search without results, an unknown page and an unknown video each offer a way on', async () => {
@@ -232,10 +236,11 @@ test('no page asked another host for anything, and none failed', async () => {
   assert.deepEqual(session.pageErrors, []);
 
   // The guard itself is shown to work: a request to another host is seen although the security policy stops it.
-  await session.page.evaluate(async () => {
+  const foreign = `${session.base.replace('127.0.0.1', 'localhost')}/font.woff2`;
+  await session.page.evaluate(async (address) => {
     const stopped = new Promise((resolve) => addEventListener('securitypolicyviolation', resolve, { once: true }));
-    await fetch('http://another-host.invalid/font.woff2').catch(() => null);
+    await fetch(address).catch(() => null);
     await stopped;
-  });
-  assert.deepEqual([...new Set(session.foreignRequests)], ['http://another-host.invalid/font.woff2']);
+  }, foreign);
+  assert.deepEqual([...new Set(session.foreignRequests)], [foreign]);
 });

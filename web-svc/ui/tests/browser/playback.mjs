@@ -1,6 +1,7 @@
 /** Reads the state of the player on the watch page from the media element and the player that the page exposes. */
 
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -47,7 +48,7 @@ export async function until(page, what, condition, deadline_ms = 20_000) {
     const now = await playing(page);
     if (condition(now)) return now;
     assert.ok(Date.now() < end, `${what}: not within ${deadline_ms} ms, the player says ${JSON.stringify(now)}`);
-    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(resolve)));
+    await sleep(50);
   }
 }
 

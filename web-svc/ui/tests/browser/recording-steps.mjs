@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
-import { CHROMIUM, FLAGS } from './session.mjs';
+import { CHROMIUM, FLAGS } from './chromium.mjs';
 
 /** Two cameras, three microphones and a screen, all with moving test pictures or beeps. */
 export const FAKE_DEVICES = '--use-fake-device-for-media-stream=fps=30,device-count=2';
@@ -18,6 +18,19 @@ export const ALLOW_DEVICES = '--use-fake-ui-for-media-stream';
 export const PROCESSING_MS = 180_000;
 
 export const button = (page, name) => page.getByRole('button', { name, exact: true });
+
+/** Makes the pictures small and turns audio filters off, so that a busy machine can still record in real time. */
+export function shrinkDevices(page, fps = 30) {
+  return page.addInitScript((frameRate) => {
+    const unfiltered = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
+    const sizes = { getUserMedia: { width: 320, height: 240 }, getDisplayMedia: { width: { max: 480 }, height: { max: 270 } } };
+    for (const [name, size] of Object.entries(sizes)) {
+      const open = navigator.mediaDevices[name].bind(navigator.mediaDevices);
+      navigator.mediaDevices[name] = ({ video, audio, ...options }) =>
+        open({ ...options, video: video && { ...video, ...size, frameRate }, audio: audio && { ...audio, ...unfiltered } });
+    }
+  }, fps);
+}
 
 /** Opens the preview on the page for recording. `source` is "Screen", "Camera" or "Both". */
 export async function preview(page, source) {
@@ -47,6 +60,25 @@ export async function recordUntil(page, seconds) {
   await eventually(`${seconds} s are recorded`, async () => (await elapsed(page)) >= seconds);
 }
 
+/** Gives the page `isAllSent()`, which returns true if the recording is paused and the server has confirmed all its bytes. */
+export function countBytes(page) {
+  return page.addInitScript(() => {
+    let [recorded_bytes, confirmed_bytes, isPaused] = [0, 0, false];
+    const [start, send] = [MediaRecorder.prototype.start, fetch];
+    MediaRecorder.prototype.start = function (piece_ms) {
+      this.addEventListener('dataavailable', ({ data }) => (recorded_bytes += data.size));
+      this.addEventListener('pause', () => (isPaused = true));
+      start.call(this, piece_ms);
+    };
+    window.fetch = async (...request) => {
+      const answer = await send(...request);
+      confirmed_bytes = Number(answer.headers.get('upload-offset') ?? confirmed_bytes);
+      return answer;
+    };
+    window.isAllSent = () => isPaused && recorded_bytes > 0 && confirmed_bytes === recorded_bytes;
+  });
+}
+
 /** Returns the first result of `check` that is not falsy. */
 export async function eventually(what, check) {
   const end = Date.now() + PROCESSING_MS;
@@ -54,7 +86,7 @@ export async function eventually(what, check) {
     const result = await check();
     if (result) return result;
     assert.ok(Date.now() < end, `${what}: not within ${PROCESSING_MS} ms`);
-    await sleep(100);
+    await sleep(200);
   }
 }
 
@@ -79,6 +111,7 @@ export async function openPlainBrowser() {
   child.stderr.resume();
   const browser = await chromium.connectOverCDP(address, { noDefaults: true });
   const [context] = browser.contexts();
+  await shrinkDevices(context.pages()[0]);
   return {
     context,
     page: context.pages()[0],

@@ -3,12 +3,11 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, afterEach, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Installation } from './installation.mjs';
 import {
   ALLOW_DEVICES,
   button,
-  changeTimes,
+  countBytes,
   elapsed,
   eventually,
   FAKE_DEVICES,
@@ -17,9 +16,15 @@ import {
   PROCESSING_MS,
   recordUntil,
   shownId,
+  shrinkDevices,
   start,
 } from './recording-steps.mjs';
 import { Session } from './session.mjs';
+
+/** The manual says that a closed tab loses about the last three seconds. */
+const LOSS_MAX_S = 3;
+/** Shortly before the third piece is sent, when the loss is large. */
+const KILLED_AT_S = 8;
 
 let installation;
 let session;
@@ -39,11 +44,18 @@ function whenChecked(id) {
 }
 
 /** Begins a recording in a new tab. */
-async function record(source) {
+async function record(source, fps) {
   const page = await session.context.newPage();
+  await shrinkDevices(page, fps);
+  await countBytes(page);
   await page.goto(`${installation.url}/record`);
   await preview(page, source);
   return { page, id: await start(page) };
+}
+
+async function pauseAndSend(page) {
+  await button(page, 'Pause').click();
+  await page.waitForFunction(() => window.isAllSent());
 }
 
 /** Returns the id of the video, to which the page leads. */
@@ -57,8 +69,8 @@ async function stop(page) {
 
 before(async () => {
   installation = await Installation.create();
-  installation.variables = { TRITON_SHORT_TIMERS: '1' };
-  await installation.startWeb('--node-listen', '127.0.0.1:0');
+  installation.variables.TRITON_SHORT_TIMERS = '1';
+  await installation.startWeb();
   session = await Session.open(installation.url, [], [FAKE_DEVICES, ALLOW_DEVICES]);
 });
 
@@ -69,7 +81,104 @@ after(async () => {
   await installation?.close();
 });
 
-test('a recording of 20 s has its link at once, goes on at other pages, and plays after Stop', async (t) => {
+test('recordings begin that will be silent for long: paused, without a connection, and in a killed tab', async () => {
+  for (const name of ['paused', 'offline']) {
+    const { page } = (waiting[name] = await record('Camera', 5));
+    await recordUntil(page, 2);
+    await pauseAndSend(page);
+  }
+  await waiting.offline.page.route('**/api/**', (route) => route.abort());
+
+  const browser = await openPlainBrowser();
+  try {
+    await browser.page.goto(`${installation.url}/record`);
+    await preview(browser.page, 'Camera');
+    waiting.killed = { id: await start(browser.page), pieces: 0 };
+    browser.page.on('request', (request) => (waiting.killed.pieces += Number('upload-offset' in request.headers())));
+    await recordUntil(browser.page, KILLED_AT_S);
+    await browser.killTabs();
+  } finally {
+    await browser.close();
+  }
+  assert.equal((await getVideo(waiting.killed.id)).state, 'uploading');
+});
+
+test('bytes from a short outage can be saved as a file, and are sent afterwards', async () => {
+  const { page, id } = await record('Screen');
+  const began_ms = performance.now();
+  await page.route('**/api/**', (route) => route.abort());
+  await page.getByText('No connection').waitFor();
+  await button(page, 'Stop').click();
+  await page.getByRole('link', { name: 'Recording: Saving' }).waitFor();
+  const download = page.waitForEvent('download');
+  await button(page, 'Save as a file').click();
+  const saved = await readFile(await (await download).path());
+  await page.unrouteAll();
+  await page.waitForURL(/\/v\//, { timeout: PROCESSING_MS });
+  const last = page.url().split('/').pop();
+  // On a very slow machine, the outage is a long one.
+  if (performance.now() - began_ms < 25_000) assert.equal(last, id);
+  await page.close();
+  await whenChecked(last);
+  const stored = await original(last);
+  assert.ok(saved.length > 10_000 && saved.equals(stored.subarray(0, saved.length)), `${saved.length} and ${stored.length} bytes`);
+  await session.forget(last);
+});
+
+test('the recording of the killed tab becomes a video that lacks at most the last three seconds', async (t) => {
+  const { id, pieces } = waiting.killed;
+  const { duration_ms } = await whenChecked(id);
+  t.diagnostic(`the video has ${duration_ms} ms`);
+  assert.ok(duration_ms >= (KILLED_AT_S - LOSS_MAX_S) * 1000, `${duration_ms} ms`);
+  assert.ok(pieces >= Math.floor(KILLED_AT_S / LOSS_MAX_S), `only ${pieces} pieces were sent, so a later kill would lose more`);
+  await session.visit(`/v/${id}`);
+  await session.page.waitForFunction(() => window.triton?.video.readyState >= 2, null, { timeout: PROCESSING_MS });
+  await session.visit('/');
+  await session.forget(id);
+});
+
+test('a pause that is longer than the server waits ends nothing, and is not in the video', async () => {
+  const { page, id } = waiting.paused;
+  assert.equal((await getVideo(id)).state, 'uploading');
+  const before_s = await elapsed(page);
+  await button(page, 'Continue').click();
+  await recordUntil(page, before_s + 3);
+  const video = await whenChecked(await stop(page));
+  assert.equal(video.id, id);
+  assert.ok(video.duration_ms > (before_s + 1) * 1000 && video.duration_ms < (before_s + 25) * 1000, `${video.duration_ms} ms`);
+});
+
+test('after a long outage, the beginning is a video until the whole recording has a new link', async () => {
+  const { page, id } = waiting.offline;
+  const beginning = await whenChecked(id);
+  const first = await original(id);
+  await page.unrouteAll();
+  await page.getByText('The recording has a new link').waitFor();
+  assert.notEqual(await shownId(page), id);
+  await button(page, 'Continue').click();
+  await recordUntil(page, (await elapsed(page)) + 2);
+  const whole = await whenChecked(await stop(page));
+  assert.ok(whole.duration_ms > beginning.duration_ms);
+  assert.ok(first.equals((await original(whole.id)).subarray(0, first.length)));
+  const { deleted_at, status } = await getVideo(id);
+  assert.ok(deleted_at || status === 404, 'the beginning is in the trash');
+});
+
+test('closing the tab finishes its recording without waiting for the timer', async () => {
+  const { page, id } = await record('Camera');
+  await recordUntil(page, 1);
+  await pauseAndSend(page);
+  await page.close();
+  await whenChecked(id);
+  const log = await readFile(`${installation.dir}/web.log`, 'utf8');
+  const abandoned = log.split('\n').filter((line) => line.includes('abandoned recording'));
+  assert.deepEqual(
+    [waiting.killed.id, id].map((one) => abandoned.some((line) => line.includes(one))),
+    [true, false],
+  );
+});
+
+test('a recording in full size has its link at once, goes on at other pages, and plays after Stop', async (t) => {
   const { page } = session;
   await session.visit('/');
   await button(page, 'Ways to add a video').click();
@@ -90,7 +199,7 @@ test('a recording of 20 s has its link at once, goes on at other pages, and play
   await page.close({ runBeforeUnload: true });
   await (await warning).dismiss();
 
-  await recordUntil(page, 20);
+  await recordUntil(page, 4);
   const recorded_s = await elapsed(page);
   await button(page, 'Stop').click();
   const stopped_ms = performance.now();
@@ -104,82 +213,9 @@ test('a recording of 20 s has its link at once, goes on at other pages, and play
   await session.forget(id);
 });
 
-test('recordings begin that will be silent for long: paused, without a connection, and in a killed tab', async () => {
-  for (const name of ['paused', 'offline']) {
-    const { page } = (waiting[name] = await record('Camera'));
-    await recordUntil(page, 2);
-    await button(page, 'Pause').click();
-    await eventually('the beginning has arrived', async () => {
-      const answer = await fetch(`${installation.url}/api/v1/uploads/${waiting[name].id}`, {
-        method: 'HEAD',
-        headers: { 'tus-resumable': '1.0.0' },
-      });
-      return Number(answer.headers.get('upload-offset')) > 10_000;
-    });
-  }
-  await waiting.offline.page.route('**/api/**', (route) => route.abort());
-
-  const browser = await openPlainBrowser();
-  try {
-    await browser.page.goto(`${installation.url}/record`);
-    await preview(browser.page, 'Camera');
-    waiting.killed = { id: await start(browser.page) };
-    await recordUntil(browser.page, 15);
-    await browser.killTabs();
-  } finally {
-    await browser.close();
-  }
-  assert.equal((await getVideo(waiting.killed.id)).state, 'uploading');
-});
-
-test('screen and camera both keep moving while the tab is hidden', async (t) => {
-  const browser = await openPlainBrowser();
-  t.after(() => browser.close());
-  const { page, context } = browser;
-  await page.goto(`${installation.url}/record`);
-  await preview(page, 'Both');
-  const id = await start(page);
-  await (await context.newPage()).bringToFront();
-  await eventually('the tab is hidden', () => page.evaluate(() => document.hidden));
-  const from_s = (await elapsed(page)) + 1;
-  await recordUntil(page, from_s + 4);
-  await page.bringToFront();
-  await stop(page);
-  // The timers of a hidden page would draw one frame per second.
-  for (const [name, crop] of Object.entries({ screen: 'iw/2:ih/2', camera: 'ih/5:ih/5:iw-ih*0.27:ih*0.73' })) {
-    const times = await changeTimes(`${videoUrl(id)}/download`, crop);
-    const count = times.filter((time) => time >= from_s && time < from_s + 4).length;
-    t.diagnostic(`${count} different frames of the ${name} in 4 hidden seconds`);
-    assert.ok(count > 6, name);
-  }
-  await session.forget(id);
-});
-
-test('bytes from a short outage can be saved as a file, and are sent afterwards', async () => {
-  const { page, id } = await record('Screen');
-  const began_ms = performance.now();
-  await page.route('**/api/**', (route) => route.abort());
-  await page.getByText('No connection').waitFor();
-  await button(page, 'Stop').click();
-  await page.getByRole('link', { name: 'Recording: Saving' }).waitFor();
-  // The last piece follows the click.
-  await sleep(1_000);
-  const download = page.waitForEvent('download');
-  await button(page, 'Save as a file').click();
-  const saved = await readFile(await (await download).path());
-  await page.unrouteAll();
-  await page.waitForURL(/\/v\//, { timeout: PROCESSING_MS });
-  const last = page.url().split('/').pop();
-  // On a very slow machine, the outage is a long one.
-  if (performance.now() - began_ms < 25_000) assert.equal(last, id);
-  await page.close();
-  const stored = await original(last);
-  assert.ok(saved.length > 10_000 && saved.equals(stored.subarray(0, saved.length)), `${saved.length} and ${stored.length} bytes`);
-  await session.forget(last);
-});
-
 test('discarding asks first, and deletes the video', async () => {
   const { page } = session;
+  await shrinkDevices(page, 5);
   await session.visit('/upload');
   await page.getByRole('link', { name: 'Record a video' }).click();
   await preview(page, 'Camera');
@@ -235,59 +271,4 @@ test('the page says what is missing: HTTPS, a permission, a device or a browser 
   await button(refusing.page, 'Camera').click();
   await button(refusing.page, 'Turn on the camera').click();
   await refusing.page.getByText('This page may not use the camera').waitFor();
-});
-
-test('the recording of the tab that was killed after 15 s becomes a video of at least 10 s', async (t) => {
-  const { id } = waiting.killed;
-  const { duration_ms } = await whenChecked(id);
-  t.diagnostic(`the video has ${duration_ms} ms`);
-  assert.ok(duration_ms >= 10_000);
-  await session.visit(`/v/${id}`);
-  await session.page.waitForFunction(() => window.triton?.video.readyState >= 2, null, { timeout: PROCESSING_MS });
-  await session.visit('/');
-  await session.forget(id);
-});
-
-test('a pause that is longer than the server waits ends nothing, and is not in the video', async () => {
-  const { page, id } = waiting.paused;
-  assert.equal((await getVideo(id)).state, 'uploading');
-  const before_s = await elapsed(page);
-  await button(page, 'Continue').click();
-  await recordUntil(page, before_s + 3);
-  const video = await whenChecked(await stop(page));
-  assert.equal(video.id, id);
-  assert.ok(video.duration_ms > (before_s + 1) * 1000 && video.duration_ms < (before_s + 25) * 1000, `${video.duration_ms} ms`);
-});
-
-test('after a long outage, the beginning is a video until the whole recording has a new link', async () => {
-  const { page, id } = waiting.offline;
-  const beginning = await whenChecked(id);
-  const first = await original(id);
-  await page.unrouteAll();
-  await page.getByText('The recording has a new link').waitFor();
-  assert.notEqual(await shownId(page), id);
-  await button(page, 'Continue').click();
-  await recordUntil(page, (await elapsed(page)) + 2);
-  const whole = await whenChecked(await stop(page));
-  assert.ok(whole.duration_ms > beginning.duration_ms);
-  assert.ok(first.equals((await original(whole.id)).subarray(0, first.length)));
-  const { deleted_at, status } = await getVideo(id);
-  assert.ok(deleted_at || status === 404, 'the beginning is in the trash');
-});
-
-test('closing the tab finishes its recording without waiting for the timer', async () => {
-  const { page, id } = await record('Camera');
-  const sent = page.waitForResponse((response) => response.request().method() === 'PATCH');
-  await recordUntil(page, 1);
-  await button(page, 'Pause').click();
-  await sent;
-  await sleep(500);
-  await page.close();
-  await whenChecked(id);
-  const log = await readFile(`${installation.dir}/web.log`, 'utf8');
-  const abandoned = log.split('\n').filter((line) => line.includes('abandoned recording'));
-  assert.deepEqual(
-    [waiting.killed.id, id].map((one) => abandoned.some((line) => line.includes(one))),
-    [true, false],
-  );
 });

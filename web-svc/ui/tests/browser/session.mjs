@@ -6,50 +6,28 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright-core';
+import { CHROMIUM, FLAGS } from './chromium.mjs';
 
-export const CHROMIUM = process.env.TRITON_CHROMIUM ?? '/usr/bin/chromium';
-export const FLAGS = [
-  '--headless',
-  '--no-sandbox',
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-];
 /** A step of the page itself; waiting for the transcode has its own, longer deadline. */
 const STEP_MS = 20_000;
 
-/** The first administrator of the server at `TRITON_ACCOUNTS_URL`. accounts.test.mjs creates it; later files sign in. */
+/** The first administrator, in the files that need accounts. */
 export const ADMIN = { name: 'mira', password: 'correct horse battery' };
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
-/** Tags of the rules that depend on the theme, which changes only colours. */
-const THEME_TAGS = ['cat.color'];
-/** Another width also hides labels, headings and landmarks, shows other controls, and makes areas scroll. */
-const WIDTH_TAGS = [...THEME_TAGS, 'cat.name-role-value', 'cat.aria', 'cat.forms', 'cat.keyboard', 'cat.semantics'];
-/** The audit without tags runs all rules. */
+/** Another width hides labels, headings and landmarks, shows other controls, and makes areas scroll. */
+const WIDTH_TAGS = ['cat.color', 'cat.name-role-value', 'cat.aria', 'cat.forms', 'cat.keyboard', 'cat.semantics'];
+/** The audit without tags runs all rules. A theme changes only colours, so the themes take turns. */
 const AUDITS = [
   { width: 360, colorScheme: 'light', tags: WIDTH_TAGS },
-  { width: 360, colorScheme: 'dark', tags: THEME_TAGS },
-  { width: 768, colorScheme: 'dark', tags: THEME_TAGS },
-  { width: 768, colorScheme: 'light', tags: WIDTH_TAGS },
+  { width: 768, colorScheme: 'dark', tags: WIDTH_TAGS },
   { width: 1440, colorScheme: 'light' },
-  { width: 1440, colorScheme: 'dark', tags: THEME_TAGS },
 ];
 
 /** The folder for screenshots. Without it, the tests take none. */
 const SCREENSHOTS = process.env.TRITON_SCREENSHOTS;
 
 export const WIDTHS = { phone: { width: 390, height: 844 }, desktop: { width: 1280, height: 800 } };
-
-/** @param {string} name @returns {string} */
-export function fromEnvironment(name) {
-  const value = process.env[name];
-  assert.ok(value, `${name} is not set: see tests/browser/README.md`);
-  return value;
-}
 
 export class Session {
   /** @param {string} base @param {string} profile @param {import('playwright-core').BrowserContext} context */
@@ -66,7 +44,7 @@ export class Session {
   }
 
   /** @param {string[]} ignoredFlags flags that Playwright would add @param {string[]} flags further ones */
-  static async open(base = fromEnvironment('TRITON_URL'), ignoredFlags = [], flags = []) {
+  static async open(base, ignoredFlags = [], flags = []) {
     const profile = await mkdtemp(path.join(tmpdir(), 'triton-browser-'));
     const context = await chromium.launchPersistentContext(profile, {
       executablePath: CHROMIUM,
@@ -74,6 +52,8 @@ export class Session {
       ignoreDefaultArgs: ignoredFlags,
       viewport: WIDTHS.desktop,
       locale: 'en-GB',
+      // Without a graphics card, animations cost much processor time. The journey keeps them.
+      reducedMotion: 'reduce',
     });
     context.setDefaultTimeout(STEP_MS);
     const session = new Session(new URL(base).origin, profile, context);
@@ -126,7 +106,7 @@ export class Session {
     if (SCREENSHOTS) await this.page.screenshot({ path: path.join(SCREENSHOTS, `${name}.png`) });
   }
 
-  /** Fails if axe-core finds a violation in the current state of the page, at three widths, light and dark. @param {string} name */
+  /** Fails if axe-core finds a violation in the current state of the page, at three widths. @param {string} name */
   async audit(name) {
     // A script element would be stopped by the page's security policy.
     if (!(await this.page.evaluate(() => 'axe' in window))) await this.page.evaluate(await readFile(AXE, 'utf8'));
@@ -147,7 +127,7 @@ export class Session {
       violations.push(...found.map((violation) => `${width} px, ${colorScheme}: ${violation}`));
     }
     await this.page.setViewportSize(WIDTHS.desktop);
-    await this.page.emulateMedia({ colorScheme: 'light', reducedMotion: 'no-preference' });
+    await this.page.emulateMedia({ colorScheme: 'light' });
     assert.deepEqual(violations, [], name);
   }
 

@@ -4,16 +4,16 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { after, before, describe, test } from 'node:test';
+import { eventually, Installation, prepared } from './installation.mjs';
 import { playing, until, untilLoaded } from './playback.mjs';
-import { ADMIN, fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const TRANSCODE_MS = 300_000;
 const LINK_PASSWORD = 'summer 2026';
 const TITLE = `Shared ${process.pid}`;
-/** accounts.test.mjs, which runs before this file, creates the administrator there. */
-const base = process.env.TRITON_ACCOUNTS_URL;
 
-describe('sharing', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see tests/browser/README.md' }, () => {
+describe('sharing', () => {
+  let installation;
   /** @type {Session} */
   let owner;
   /** Another browser, which is not signed in. @type {Session} */
@@ -21,36 +21,33 @@ describe('sharing', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see 
   let id = '';
 
   before(async () => {
-    owner = await Session.open(base);
+    installation = await Installation.start();
+    owner = await Session.open(installation.url);
     await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
-    visitor = await Session.open(base);
-    const { page } = owner;
-    await owner.visit('/login');
-    await page.getByLabel('User name').fill(ADMIN.name);
-    await page.getByLabel('Password', { exact: true }).fill(ADMIN.password);
-    await page.getByRole('button', { name: 'Sign in' }).click();
-    await page.getByRole('button', { name: `Account: ${ADMIN.name}` }).waitFor();
+    visitor = await Session.open(installation.url);
+    const pupil = { name: 'tom', role: 'viewer', groups: ['Class 7b'] };
+    for (const [address, data] of Object.entries({ setup: ADMIN, users: pupil })) {
+      const answer = await owner.context.request.post(`${owner.base}/api/v1/${address}`, { data });
+      assert.ok(answer.ok(), await answer.text());
+    }
     id = await upload();
   });
 
   after(async () => {
-    if (id) await owner.context.request.delete(`${owner.base}/api/v1/videos/${id}?now=true`);
-    await owner.close();
-    await visitor.close();
+    await Promise.all([owner?.close(), visitor?.close()]);
+    await installation?.close();
   });
 
   /** Uploads a private video, and waits until it is ready. */
   async function upload() {
-    const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(fromEnvironment('TRITON_CLIP')) };
+    const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(prepared('long.mp4')) };
     const videos = `${owner.base}/api/v1/videos`;
     const answer = await owner.context.request.post(videos, { multipart: { title: TITLE, description: 'The end begins at 0:08.', visibility: 'private', file } });
     assert.ok(answer.ok(), await answer.text());
     /** @type {{ id: string }} */
     const video = await answer.json();
-    await owner.visit(`/v/${video.id}`);
-    await owner.page.waitForFunction(() => Boolean(/** @type {any} */ (window).triton), null, { timeout: TRANSCODE_MS });
-    await untilLoaded(owner.page);
-    await owner.page.getByText(/still processing|complete in/).waitFor({ state: 'detached', timeout: TRANSCODE_MS });
+    const state = async () => (await (await owner.context.request.get(`${videos}/${video.id}`)).json()).state;
+    await eventually('the video is ready', async () => (await state()) === 'ready');
     return video.id;
   }
 
@@ -373,7 +370,6 @@ describe('sharing', { skip: base ? false : 'TRITON_ACCOUNTS_URL is not set: see 
     await deleted.waitFor({ state: 'detached' });
     const answer = await owner.context.request.post(`${owner.base}/api/v1/videos/${id}/restore`);
     assert.equal(answer.status(), 404);
-    id = '';
   });
 
   test('no page failed, and none of the owner’s asked another host for anything', () => {

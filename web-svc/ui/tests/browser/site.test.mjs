@@ -1,36 +1,28 @@
-/** Tests the settings of the site. Other tests use the same server, so the defaults return at the end. */
+/** Tests the settings of the site. */
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { Installation, prepared } from './installation.mjs';
+import { Session, WIDTHS } from './session.mjs';
 
 const NAME = 'Riverside <b>School</b> & "Friends"';
 const IMPRINT = 'https://example.org/imprint';
 
+let installation;
 /** @type {Session} */
 let session;
-let uploadId;
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.start();
+  session = await Session.open(installation.url);
 });
 
 after(async () => {
-  await session.close();
-  await session.send('PATCH', '/api/v1/site', JSON.stringify({ name: null, accent: null, legal_url: null, default_visibility: null }));
-  await session.send('DELETE', '/api/v1/site/logo');
-  if (uploadId) await session.forget(uploadId);
+  await session?.close();
+  await installation?.close();
 });
 
 const accentOf = (locator) => locator.evaluate((element) => getComputedStyle(element).getPropertyValue('--accent'));
-
-async function eventually(condition) {
-  const deadline = Date.now() + 60_000;
-  while (!(await condition())) {
-    assert.ok(Date.now() < deadline, `${condition} did not become true`);
-    await session.page.waitForTimeout(100);
-  }
-}
 
 async function drawLogo() {
   const address = await session.page.evaluate(() => {
@@ -98,11 +90,9 @@ test('the upload page starts with the audience of the site', async () => {
   const { page } = session;
   await session.visit('/upload');
   const created = page.waitForResponse((response) => response.url().endsWith('/api/v1/uploads') && response.status() === 201);
-  await page.locator('main [type=file]').first().setInputFiles(fromEnvironment('TRITON_CLIP'));
-  uploadId = (await created).headers().location.split('/').at(-1);
+  await page.locator('main [type=file]').first().setInputFiles(prepared('short.mp4'));
+  const uploadId = (await created).headers().location.split('/').at(-1);
   assert.equal((await session.send('GET', `/api/v1/videos/${uploadId}`)).visibility, 'unlisted');
   assert.ok(await page.getByRole('radio', { name: 'Anyone with the link' }).isChecked());
-  // A video cannot be deleted during its upload.
-  await eventually(async () => (await session.send('GET', `/api/v1/videos/${uploadId}`)).state !== 'uploading');
   assert.deepEqual([...session.pageErrors, ...session.foreignRequests], []);
 });

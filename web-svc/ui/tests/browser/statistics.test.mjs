@@ -47,8 +47,7 @@ describe('statistics', () => {
   let installation, owner, visitor, video, course;
 
   before(async () => {
-    installation = await Installation.create();
-    await installation.startWeb('--node-listen', '127.0.0.1:0');
+    installation = await Installation.start();
     [owner, visitor] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
     await send('POST', '/setup', ADMIN);
     await send('POST', '/users', { ...PUPIL, display_name: 'Ada Lovelace', role: 'viewer' });

@@ -1,4 +1,4 @@
-/** Automatic captions, from the upload to the correction. The file starts its own web service, which downloads the model `tiny`. */
+/** Automatic captions, from the upload to the correction. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -10,7 +10,7 @@ import { Installation } from './installation.mjs';
 import { openSetting, playFrom, playing, untilLoaded } from './playback.mjs';
 import { Session } from './session.mjs';
 
-/** For the download of the model and the transcription, on a busy machine. */
+/** For the conversion of the model and the transcription, on a busy machine. */
 const SPEECH_MS = 600_000;
 const FIRST = 'Good morning and welcome to the garden.';
 const SECOND = 'The elephant drinks water from the river.';
@@ -23,7 +23,7 @@ let id = '';
 
 before(async () => {
   installation = await Installation.create();
-  await installation.startWeb('--node-listen', '127.0.0.1:0', '--speech-model', 'tiny', '--sandbox', 'required');
+  await installation.startWeb('--speech-model', process.env.TEST_SPEECH_MODEL, '--sandbox', 'required');
   session = await Session.open(installation.url);
 });
 
@@ -74,7 +74,7 @@ test('after one upload, search finds a spoken word, and a click plays from there
     assert.ok(['queued', 'running', 'done'].includes(transcription.state), JSON.stringify(transcription));
     assert.ok(['idle', 'downloading', 'ready'].includes(speech[0].state), JSON.stringify(speech));
     if (transcription.state === 'done') assert.match(await (await fetch(session.base + captions[0].url)).text(), /elephant/i);
-    await sleep(250);
+    await sleep(500);
   }
   await page.getByRole('combobox', { name: 'Search' }).fill('elephant');
   await page.keyboard.press('Enter');
@@ -146,7 +146,7 @@ test('the owner starts again in a chosen language, and a title typed meanwhile i
   await page.getByLabel('Spoken language').selectOption('English');
   const [response] = await Promise.all([page.waitForResponse('**/transcription'), button('Create again').click()]);
   assert.deepEqual(response.request().postDataJSON(), { language: 'en', background: false });
-  while (['queued', 'running'].includes((await getVideo()).transcription.state)) await sleep(250);
+  while (['queued', 'running'].includes((await getVideo()).transcription.state)) await sleep(500);
   await page.getByText('The captions are complete').waitFor();
   await session.audit('edit with automatic captions');
   await button('Save').click();
@@ -175,7 +175,21 @@ test('two people correct different sentences, and both corrections stay', async 
   assert.match(await (await fetch(`${session.base}/media/${id}/captions/en.txt`)).text(), /evening[^]*giraffe/);
 });
 
+test('the Machines page shows the speech model', async () => {
+  await session.visit('/machines');
+  await session.page
+    .locator('[data-speech=ready]')
+    .getByText(/Speech model: .*tiny/)
+    .waitFor();
+  await session.picture('transcription-machines');
+});
+
 test('My videos creates captions for a selection, and the Edit page stops that', async () => {
+  // Without its model, a transcription stays in the queue, so it cannot end before the click.
+  await session.close();
+  await installation.switchOff('web', 'SIGTERM');
+  await installation.startWeb('--speech-model', path.join(installation.dir, 'no-model'));
+  session = await Session.open(installation.url);
   const { page } = session;
   await session.send('DELETE', `/api/v1/videos/${id}/captions/en`);
   await installation.uploads();
@@ -184,18 +198,9 @@ test('My videos creates captions for a selection, and the Edit page stops that',
   await button('Create captions').click();
   await page.getByText('1 video gets captions. Skipped 1 video').waitFor();
 
-  // The transcription may end before the click, so the page keeps seeing its beginning.
-  const queued = { ...(await getVideo()), transcription: { state: 'queued', progress: 0, language: null, reason: null, cause: null } };
-  await page.route(`**/api/v1/videos/${id}`, (route) => route.fulfill({ json: queued }));
   await session.visit(`/v/${id}/edit#captions`);
-  const [stopped] = await Promise.all([page.waitForResponse('**/transcription'), button('Stop').click()]);
-  assert.deepEqual([stopped.request().method(), stopped.status()], ['DELETE', 204]);
-  await page.unrouteAll();
+  assert.equal((await getVideo()).transcription.state, 'queued');
+  await Promise.all([page.waitForResponse('**/transcription'), button('Stop').click()]);
+  assert.equal((await getVideo()).transcription, null);
   await page.getByLabel('Spoken language').waitFor();
-});
-
-test('the Machines page shows the speech model', async () => {
-  await session.visit('/machines');
-  await session.page.locator('[data-speech=ready]').getByText('Speech model: tiny').waitFor();
-  await session.picture('transcription-machines');
 });

@@ -1,37 +1,38 @@
 /** Uploads as they happen: strange files, closed browsers, lost connections, and people who change their mind. */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
-import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { Installation, prepared } from './installation.mjs';
+import { Session, WIDTHS } from './session.mjs';
 
 const DEADLINE_MS = 180_000;
 
+let installation;
 /** @type {Session} */
 let session;
-let folder = '';
 /** @type {import('playwright-core').CDPSession} */
 let network;
 
 before(async () => {
-  session = await Session.open();
+  installation = await Installation.start();
+  session = await Session.open(installation.url);
   network = await session.context.newCDPSession(session.page);
-  folder = await mkdtemp(path.join(tmpdir(), 'triton-files-'));
   // Closing the tab during an upload asks first.
   session.page.on('dialog', (dialog) => void dialog.accept());
 });
 
 beforeEach(async () => {
-  await session.visit('/upload');
+  // The page of the previous test could store its uploads again.
+  await session.visit('/healthz');
   await session.page.evaluate(() => localStorage.clear());
-  await session.page.reload();
+  await session.visit('/upload');
 });
 
 after(async () => {
-  await session.close();
-  await rm(folder, { recursive: true, force: true });
+  await session?.close();
+  await installation?.close();
 });
 
 /** Limits the bytes per second that the page can send; -1 is no limit. @param {number} uploadThroughput */
@@ -41,17 +42,17 @@ async function limitTo(uploadThroughput, offline = false) {
 
 /** @param {string} name @param {string | Buffer} content */
 async function file(name, content) {
-  const at = path.join(folder, name);
+  const at = path.join(installation.dir, name);
   await writeFile(at, content);
   return at;
 }
 
 /** A real clip with a box behind it that players skip, so that there is time to do something. @param {string} name */
-async function longFile(name) {
-  const box = Buffer.alloc(16 << 20);
+async function longFile(name, padding_bytes = 16 << 20) {
+  const box = Buffer.alloc(padding_bytes);
   box.writeUInt32BE(box.length);
   box.write('free', 4);
-  return file(name, Buffer.concat([await readFile(fromEnvironment('TRITON_CLIP')), box]));
+  return file(name, Buffer.concat([await readFile(prepared('short.mp4')), box]));
 }
 
 /** @param {string[]} files */
@@ -99,7 +100,7 @@ async function untilHalfSent() {
 }
 
 test('of a heap of strange files, the videos arrive and the others say what is wrong', { timeout: DEADLINE_MS }, async () => {
-  const clip = await readFile(fromEnvironment('TRITON_CLIP'));
+  const clip = await readFile(prepared('short.mp4'));
   const party = await file('Party 🎬.mp4', clip);
   await choose(
     party,
@@ -218,8 +219,8 @@ test('an interrupted upload continues if its file is dropped on another page', a
 
 test('details are saved during the upload, which survives a lost connection and other pages', { timeout: DEADLINE_MS }, async () => {
   const { page } = session;
-  const at = await longFile('Edited.mp4');
-  await limitTo(300_000);
+  const at = await longFile('Edited.mp4', 4 << 20);
+  await limitTo(50_000);
   await choose(at);
   // Before, the details would be a part of the request that creates the upload.
   await page.locator('li[data-stage=sending][data-video]').waitFor();
@@ -273,7 +274,7 @@ test('the screen stays on until everything is sent', { timeout: DEADLINE_MS }, a
     Object.assign(window, { screenLock: calls });
   });
   await page.reload();
-  await choose(await file('Awake.mp4', await readFile(fromEnvironment('TRITON_CLIP'))));
+  await choose(await file('Awake.mp4', await readFile(prepared('short.mp4'))));
   const id = await received('Awake');
   await page.waitForFunction(() => /** @type {any} */ (window).screenLock.join() === 'request,release');
   await session.forget(id);
@@ -282,9 +283,8 @@ test('the screen stays on until everything is sent', { timeout: DEADLINE_MS }, a
 test('several files get their audience together', { timeout: DEADLINE_MS }, async () => {
   const { page } = session;
   await limitTo(100_000);
-  const clip = await readFile(fromEnvironment('TRITON_CLIP'));
   const names = ['Overture', 'Dance', 'Encore'];
-  await choose(...(await Promise.all(names.map((name) => file(`${name}.mp4`, clip)))));
+  await choose(...(await Promise.all(names.map((name) => longFile(`${name}.mp4`, 2 << 20)))));
   await page.getByRole('button', { name: 'Select all' }).click();
   await page.getByRole('heading', { name: '3 videos', exact: true }).waitFor();
   await page.getByRole('radio', { name: /^Anyone with the link/ }).check();

@@ -1,12 +1,11 @@
 /** The watch page: chapters, the transcript, and videos that continue where somebody has left off. */
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
+import { Installation } from './installation.mjs';
 import { pauseAfter, play, playFrom, playing, until, untilLoaded } from './playback.mjs';
-import { fromEnvironment, Session, WIDTHS } from './session.mjs';
+import { Session, WIDTHS } from './session.mjs';
 
-const TRANSCODE_MS = 300_000;
 const DESCRIPTION = 'Where rain comes from.\n\n0:00 The sea\n0:04 Clouds\n0:09 Rain\n\nMore at https://example.org/rain.';
 const CAPTIONS = `WEBVTT
 
@@ -20,27 +19,21 @@ Now there is a cloud.
 It rains on the sea.
 `;
 
+let installation;
 /** @type {Session} */
 let session;
 let id = '';
 
 before(async () => {
-  session = await Session.open();
-  const form = new FormData();
-  form.set('title', `Watching ${process.pid}`);
-  form.set('description', DESCRIPTION);
-  form.set('file', new Blob([await readFile(fromEnvironment('TRITON_CLIP'))]), 'clip.mp4');
-  id = (await session.send('POST', '/api/v1/videos', form)).id;
+  installation = await Installation.startWithVideo({ title: 'The water cycle', description: DESCRIPTION });
+  [id] = installation.videos;
+  session = await Session.open(installation.url);
   await session.send('PUT', `/api/v1/videos/${id}/captions/en`, new Blob([CAPTIONS]));
-  // Opened early, so that the page turns into the video by itself.
-  await session.visit(`/v/${id}`);
-  await session.page.waitForFunction(() => Boolean(/** @type {any} */ (window).triton), null, { timeout: TRANSCODE_MS });
-  await session.page.getByText(/still processing|complete in/).waitFor({ state: 'detached', timeout: TRANSCODE_MS });
-}, { timeout: TRANSCODE_MS * 2 });
+});
 
 after(async () => {
-  if (id) await session.forget(id);
-  await session.close();
+  await session?.close();
+  await installation?.close();
 });
 
 /** Asserts that a click jumps to this time. @param {import('playwright-core').Locator} link @param {number} time_s */
@@ -57,7 +50,7 @@ async function jumps(link, time_s) {
 
 test('chapters and times in the description jump there', async () => {
   const { page } = session;
-  await page.reload();
+  await session.visit(`/v/${id}`);
   await untilLoaded(page);
   await page.getByRole('tab', { name: 'Chapters' }).click();
   await jumps(page.getByRole('tabpanel').getByRole('link', { name: /Clouds/ }), 4);
@@ -145,7 +138,7 @@ test('a video continues in another browser, and can start over', async () => {
   assert.equal((await saved).status(), 204);
   const { time_s } = await playing(page);
 
-  const other = await Session.open();
+  const other = await Session.open(installation.url);
   try {
     await other.visit(`/v/${id}`);
     await untilLoaded(other.page);
@@ -268,7 +261,7 @@ test('a lost connection disturbs only when nothing is left to play', async () =>
 });
 
 test('a browser that refuses sound plays without it, and offers it', async () => {
-  const other = await Session.open();
+  const other = await Session.open(installation.url);
   try {
     // Safari forgets a click after a moment.
     await other.context.addInitScript(() => {
@@ -294,7 +287,7 @@ test('a browser that refuses sound plays without it, and offers it', async () =>
 });
 
 test('the way back leads to the page before, where the video continues', async () => {
-  const other = await Session.open();
+  const other = await Session.open(installation.url);
   const { page } = other;
   try {
     // Many phones have no such object.
