@@ -1,18 +1,16 @@
 /** Parsers of other people read every manifest and every segment of a video that is ready. */
 
 import assert from 'node:assert/strict';
-import { before, test } from 'node:test';
+import { test } from 'node:test';
 import * as MP4Box from 'mp4box';
 import { parse } from 'mpd-parser';
-import { bytes, FPS, FRAMES, MEDIA, playlists, ready, SECONDS, text } from './video.mjs';
+import { bytes, FPS, FRAMES, MEDIA, playlists, SECONDS, text } from './video.mjs';
 
 /** A block of AAC is the least that sound can be longer than its picture. */
 const AAC_BLOCK_S = 1024 / 48_000;
 
 /** @param {number} one @param {number} other */
 const byNumber = (one, other) => one - other;
-
-before(ready);
 
 /** @param {number} actual @param {number} wanted @param {number} tolerance @param {string} what */
 function assertNear(actual, wanted, tolerance, what) {

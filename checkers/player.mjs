@@ -6,20 +6,10 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright-core';
-import { BASE, FRAMES, MEDIA, READY_MS, SECONDS } from './video.mjs';
+import { CHROMIUM, FLAGS } from '../web-svc/ui/tests/browser/chromium.mjs';
+import { FRAMES, MEDIA, READY_MS, SECONDS } from './video.mjs';
 
-const CHROMIUM = process.env.TRITON_CHROMIUM ?? '/usr/bin/chromium';
-const FLAGS = [
-  '--headless',
-  '--no-sandbox',
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  '--autoplay-policy=no-user-gesture-required',
-];
+const ARGS = [...FLAGS, '--autoplay-policy=no-user-gesture-required'];
 const require = createRequire(import.meta.url);
 
 /** The code that starts each player in the page. `window.failed` receives its errors. */
@@ -57,17 +47,18 @@ async function beginShaka(manifest) {
  * Returns the number of buffered ranges, and the times to which the player has jumped.
  * @param {keyof typeof PLAYERS} name
  */
-export async function playToTheEnd(name, { media, frames, seconds } = { media: MEDIA, frames: FRAMES, seconds: SECONDS }) {
+export async function playToTheEnd(name, { media, frames, seconds, onPlaying } = { media: MEDIA, frames: FRAMES, seconds: SECONDS }) {
   const { script, manifest, begin } = PLAYERS[name];
   const profile = await mkdtemp(path.join(tmpdir(), 'triton-checkers-'));
-  const context = await chromium.launchPersistentContext(profile, { executablePath: CHROMIUM, args: FLAGS });
+  const context = await chromium.launchPersistentContext(profile, { executablePath: CHROMIUM, args: ARGS });
   try {
     const page = context.pages()[0] ?? (await context.newPage());
     // Scripts of the checkers under the server's own address, so that the players need no permission of it.
-    await page.route(`${BASE}/checkers/`, (route) =>
+    const address = new URL('/checkers/', media).href;
+    await page.route(address, (route) =>
       route.fulfill({ contentType: 'text/html', body: '<!doctype html><video muted width="320"></video>' }),
     );
-    await page.goto(`${BASE}/checkers/`);
+    await page.goto(address);
     await page.addScriptTag({ content: await readFile(require.resolve(script), 'utf8') });
     await page.evaluate(() => {
       const [video, jumps_s] = [document.querySelector('video'), []];
@@ -75,6 +66,7 @@ export async function playToTheEnd(name, { media, frames, seconds } = { media: M
       Object.assign(window, { video, jumps_s, failed: [] });
     });
     await page.evaluate(begin, `${media}/${manifest}`);
+    await onPlaying?.();
     const over = () => /** @type {any} */ (window).video.ended || /** @type {any} */ (window).failed.length > 0;
     await page.waitForFunction(over, null, { timeout: READY_MS, polling: 100 });
     const played = await page.evaluate(() => {

@@ -1,10 +1,8 @@
 /** Players of other people play a video that is ready to its end, without a complaint. */
 
-import { before, describe, test } from 'node:test';
+import { describe, test } from 'node:test';
 import { playToTheEnd } from './player.mjs';
-import { READY_MS, ready } from './video.mjs';
-
-before(ready);
+import { READY_MS } from './video.mjs';
 
 // They play in real time, so all run at once.
 describe('players', { concurrency: 3 }, () => {

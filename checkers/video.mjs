@@ -6,12 +6,11 @@ import HLS from 'hls-parser';
 /** @param {string} name @returns {string} */
 function fromEnvironment(name) {
   const value = process.env[name];
-  assert.ok(value, `${name} is not set: see README.md`);
+  assert.ok(value, `${name} is not set: run this file with scripts/checkers.sh`);
   return value;
 }
 
 export const BASE = fromEnvironment('TRITON_URL');
-const ID = fromEnvironment('TRITON_VIDEO');
 /** The beginning of the addresses that players get. */
 export const MEDIA = fromEnvironment('TRITON_MEDIA');
 /** The source: so many pictures at so many a second, with sound. */
@@ -37,10 +36,10 @@ export async function bytes(url) {
 }
 
 /** The video as the API shows it, once it satisfies the condition. @param {(video: any) => boolean} condition */
-export async function once(condition, id = ID) {
+export async function once(condition, id, base = BASE) {
   const end = Date.now() + READY_MS;
   for (;;) {
-    const video = JSON.parse(await text(`${BASE}/api/v1/videos/${id}`));
+    const video = JSON.parse(await text(`${base}/api/v1/videos/${id}`));
     assert.notEqual(video.state, 'failed', video.reason);
     if (condition(video)) return video;
     assert.ok(Date.now() < end, `not in time: ${JSON.stringify(video)}`);
@@ -48,19 +47,16 @@ export async function once(condition, id = ID) {
   }
 }
 
-export const ready = () => once((video) => video.state === 'ready');
-
-/** A rendition as the master playlist names it, with its media playlist. @param {string} uri */
-async function media(uri) {
-  const url = `${MEDIA}/${uri}`;
+/** A rendition as the master playlist names it, with its media playlist. @param {string} url */
+async function media(url) {
   return { url, playlist: /** @type {any} */ (HLS.parse(await text(url))) };
 }
 
 /** All media playlists, read by a parser that takes nothing that the specification forbids. */
-export async function playlists() {
-  const master = /** @type {any} */ (HLS.parse(await text(`${MEDIA}/master.m3u8`)));
+export async function playlists(address = MEDIA) {
+  const master = /** @type {any} */ (HLS.parse(await text(`${address}/master.m3u8`)));
   assert.ok(master.isMasterPlaylist);
-  const uri = (/** @type {any} */ rendition) => rendition.uri;
+  const uri = (/** @type {any} */ rendition) => `${address}/${rendition.uri}`;
   const sounds = new Set(master.variants.flatMap((/** @type {any} */ variant) => variant.audio.map(uri)));
   const pictures = await Promise.all(master.variants.map(uri).map(media));
   const sound = await Promise.all([...sounds].map(media));
