@@ -9,7 +9,6 @@ from schemathesis.core.parameters import ParameterLocation
 KEY = "schemathesis"
 
 node = Api(FACTS["nodes"][0])
-node.send("PUT", f"/v1/blobs/{KEY}", data=b"content")
 
 
 @schemathesis.hook
@@ -21,7 +20,10 @@ def before_call(context, case, kwargs):
     if is_valid(case, ParameterLocation.PATH):
         if "key" in case.path_parameters:
             # Schemathesis would write the slashes of a key as %2F, but each blob has exactly one address.
-            case.path_parameters["key"] = KEY if operation in ("getBlob", "headBlob") else f"{KEY}-{time.monotonic_ns()}"
+            key = case.path_parameters["key"] = f"{KEY}-{time.monotonic_ns()}"
+            if operation in ("getBlob", "headBlob"):
+                # The node may not be a replica of this blob, so an older copy could be gone.
+                node.send("PUT", f"/v1/blobs/{key}", data=b"content").raise_for_status()
         if operation == "releasePartition":
             # A replica keeps its copies.
             not_own = (partition for partition, nodes in enumerate(layout["table"]) if own_position not in nodes)
