@@ -1,5 +1,7 @@
 //! The common parts of the services' OpenAPI documents.
 
+use std::collections::HashSet;
+
 use axum::Router;
 use serde_json::Value;
 use triton_api::{Problem, rest::problem::PROBLEM_JSON, secret::SIGNATURE_HEADER};
@@ -133,7 +135,9 @@ fn drop_unused_schemas(document: &mut OpenApi) {
         let Ok(text) = serde_json::to_string(document) else { return };
         let Some(components) = document.components.as_mut() else { return };
         let before = components.schemas.len();
-        components.schemas.retain(|name, _| text.contains(&format!("\"#/components/schemas/{name}\"")));
+        let references = text.split("\"#/components/schemas/").skip(1);
+        let used: HashSet<&str> = references.filter_map(|rest| rest.split('"').next()).collect();
+        components.schemas.retain(|name, _| used.contains(name.as_str()));
         // Removing a schema can make others unused. The next round removes them.
         if components.schemas.len() == before {
             return;
