@@ -16,7 +16,7 @@ changed_paths() {
 
 # rust_tests FILTER
 rust_tests() {
-  stages+=(check build unit api integration)
+  stages+=(check build unit api integration short-faults)
   filters+=("$1")
 }
 

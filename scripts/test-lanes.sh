@@ -20,7 +20,7 @@ in_lanes() {
   local count=$1 function=$2
   shift 2
   # The server's ffmpeg has this low priority. It would starve if the tests that wait for it had a higher one.
-  local priority=(nice -n 10)
+  local priority=(nice -n 19)
   # As root, Chromium would raise its own priority again.
   local fixed=(setpriv --bounding-set -sys_nice --inh-caps -sys_nice)
   if "${fixed[@]}" true 2>/dev/null; then priority+=("${fixed[@]}"); fi

@@ -18,7 +18,8 @@ readonly STAGES=(
   'test-system install-system 180 beside'
   'test-system build-system 210'
   'test-system promises 60'
-  'test-system integration 1050'
+  'test-system integration 930'
+  'test-system short-faults 120'
   'test-system browser 360'
   'test-system checkers 120'
   'test-release build-release 0'
@@ -27,6 +28,7 @@ readonly STAGES=(
   'test-release schemathesis 0'
   'test-release faults 0'
   'test-release ffmpeg7 0'
+  'test-release long-tests 0'
 )
 # A selection may have no test in some stages.
 [ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
@@ -48,7 +50,8 @@ stage_build() {
 
 stage_unit() { scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
 
-stage_api() { scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
+# The services give ffmpeg the lowest priority. With a higher one, the tests that wait for it would use up its processor time.
+stage_api() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
 
 stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
 
@@ -63,7 +66,9 @@ stage_build_system() {
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
-stage_integration() { scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+stage_integration() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+
+stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS"; }
 
 stage_browser() { with_quick_ffmpeg scripts/browser.sh; }
 
@@ -83,6 +88,8 @@ stage_containers() { scripts/compose.sh smoke; }
 stage_package() { scripts/package-test.sh; }
 
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
+
+stage_long_tests() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
 
 stage_schemathesis() { scripts/checkers.sh long; }
 
@@ -113,7 +120,9 @@ run_stage() {
   set -e
   echo "$1 $2 $3 $began $EPOCHSECONDS $status ${4:-alone}" >>"$TEST_REPORTS/stages.txt"
   [ ! -e "$JUNIT" ] || mv "$JUNIT" "$TEST_REPORTS/$2.xml"
-  return "$status"
+  [ "$status" -eq 0 ] || echo "$2" >>"$TEST_REPORTS/failed.txt"
+  # After a failed test, the other stages still run, so that one run shows every failure.
+  [[ "$2" != install* && "$2" != build* ]] || return "$status"
 }
 
 # Checks and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
@@ -133,7 +142,8 @@ if [ -z "${TEST_REPORTS:-}" ]; then
   rm -rf "$TEST_REPORTS"
 fi
 mkdir -p "$TEST_REPORTS"
-rm -f "$JUNIT"
+rm -f "$JUNIT" "$TEST_REPORTS/failed.txt"
+trap 'exit 130' INT
 trap 'python3 scripts/run_summary.py "$TEST_REPORTS" || true' EXIT
 
 # The build needs its compilers, also if `make test` has not run before.
@@ -155,3 +165,4 @@ for row in "${STAGES[@]}"; do
   beside=()
 done
 run_beside
+[ ! -e "$TEST_REPORTS/failed.txt" ] || fail "these stages failed: $(xargs <"$TEST_REPORTS/failed.txt")"

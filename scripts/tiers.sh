@@ -18,7 +18,10 @@ readonly RELEASE_TESTS=(--workspace --locked --test media --test web)
 # Filters of nextest. The last one takes the rest, so no test can be without a stage.
 readonly UNIT_TESTS='(kind(lib) - test(crash::workloads)) | package(xtask)'
 readonly API_TESTS='binary(/^(cli|http)$/) | (binary(web) & test(/^api::/))'
-readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS)"
+readonly SHORT_FAULT_TESTS='package(triton-faults) & kind(test)'
+# Searches through many seeds or steps, for `make test-release`. Cheaper tests of the same guarantees run in CI.
+readonly LONG_TESTS='test(/^(bit_flips|system::migration_steps)::|crash::workloads::random_/)'
+readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS | ($SHORT_FAULT_TESTS) | $LONG_TESTS)"
 
 # with_quick_ffmpeg COMMAND...
 with_quick_ffmpeg() {

@@ -15,7 +15,7 @@ use triton_api::{
 use crate::{caller, free_port};
 
 /// Interval for checking the state of a video.
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A web service as its clients see it. Its data directory is deleted with it.
 #[derive(Debug)]

@@ -29,8 +29,8 @@ where
                 return;
             }
             assert!(began.elapsed() < deadline, "not within {deadline:?}: the condition at {caller}");
-            // An expensive check must leave the processors to the work that it waits for.
-            tokio::time::sleep((check_began.elapsed() * 4).clamp(PAUSE_MIN, PAUSE_MAX)).await;
+            // An expensive check or a long wait must leave the processors to the work that it waits for.
+            tokio::time::sleep((check_began.elapsed() * 4).max(began.elapsed() / 20).clamp(PAUSE_MIN, PAUSE_MAX)).await;
         }
     }
 }

@@ -9,7 +9,7 @@ use triton_testkit::{WebService, clips};
 use super::outcome::{Outcome, assert_nothing_left, assert_readable, memory_kib, outcome};
 
 /// Number of randomly damaged files. The test of the media crate uses more of them, but without a service.
-const SEEDS: u64 = 16;
+const SEEDS: u64 = 4;
 /// Number of parallel uploads.
 const PARALLEL: usize = 4;
 

@@ -85,14 +85,14 @@ async fn data_is_private_even_after_an_upgrade_from_open_permissions() {
     assert_eq!((mode(&data), accessible_to_others(&data)), (0o700, Vec::new()));
 }
 
-/// The address from which an ffmpeg process of this service reads. All users can see it in the process list.
+/// The address from which the slow encoder of this service reads. All users can see it in the process list.
 fn ffmpeg_source(web: &WebService) -> Option<String> {
     let parent = format!("\nPPid:\t{}\n", web.process.pid());
     let processes = fs::read_dir("/proc").unwrap().filter_map(|entry| Some(entry.ok()?.path()));
     let mut children =
         processes.filter(|path| fs::read_to_string(path.join("status")).is_ok_and(|s| s.contains(&parent)));
     children.find_map(|path| {
-        let arguments = fs::read_to_string(path.join("cmdline")).ok()?;
+        let arguments = fs::read_to_string(path.join("cmdline")).ok().filter(|line| line.contains("veryslow"))?;
         arguments.split('\0').find(|argument| argument.starts_with("http://127.0.0.1:")).map(str::to_owned)
     })
 }
@@ -102,8 +102,11 @@ async fn originals_for_ffmpeg_are_not_served_to_other_users() {
     if !rustix::process::geteuid().is_root() {
         return cannot_test("only root can become another user");
     }
-    let (web, dir) = (WebService::start(&["--transcode-slots", "1"]).await, tempfile::tempdir().unwrap());
-    web.upload(&clips::clip(dir.path(), "a.mp4", 60, "1280x720")).await;
+    let (web, dir) = (
+        WebService::start(&["--transcode-slots", "1", "--x264-preset", "veryslow"]).await,
+        tempfile::tempdir().unwrap(),
+    );
+    web.upload(&clips::clip(dir.path(), "a.mp4", 2, "1280x720")).await;
     let source = OnceCell::new();
     eventually(SETTLE_DEADLINE, || async { ffmpeg_source(&web).is_some_and(|found| source.set(found).is_ok()) }).await;
     let source = source.into_inner().unwrap();

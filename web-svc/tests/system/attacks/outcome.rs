@@ -42,7 +42,7 @@ pub(crate) async fn outcome(web: &WebService, name: &str, content: Vec<u8>) -> O
             VideoState::Failed => return Outcome::Failed(video.reason.unwrap_or_default()),
             _ => assert!(began.elapsed() < END_DEADLINE, "{name} is still not finished: {video:?}"),
         }
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
 

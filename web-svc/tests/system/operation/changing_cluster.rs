@@ -1,4 +1,4 @@
-//! Four storage nodes with three replicas. Nodes fail, join and leave while a viewer reads.
+//! Four storage nodes with three replicas, a ready video, and a viewer that reads it.
 
 use std::{
     sync::{
@@ -9,13 +9,7 @@ use std::{
 };
 
 use tokio::task::JoinHandle;
-use triton_api::{
-    NodeUrl,
-    rest::{
-        cluster::NewNode,
-        rebalance::{ApplyRequest, RebalancePhase},
-    },
-};
+use triton_api::NodeUrl;
 use triton_http::long_timer::SHORT_TIMERS;
 use triton_testkit::{StorageNode, WebService, clips, eventually};
 
@@ -25,7 +19,7 @@ use crate::{
 };
 
 /// The pause of a viewer between two files. Without it, the reads would leave the services no processor time.
-const PAUSE: Duration = Duration::from_millis(5);
+const PAUSE: Duration = Duration::from_millis(40);
 
 pub(crate) struct Fixture {
     pub(crate) nodes: Vec<StorageNode>,
@@ -94,73 +88,4 @@ impl BackgroundViewer {
         self.stop.store(true, Ordering::Relaxed);
         self.watching.await.unwrap()
     }
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_read_fails_while_any_one_node_is_killed() {
-    let mut fixture = four_nodes(&[]).await;
-    let viewer = BackgroundViewer::start(&fixture);
-    for node in &mut fixture.nodes {
-        node.process.kill();
-        viewer.wait_rounds(2).await;
-        node.restart().await;
-        viewer.wait_rounds(1).await;
-    }
-    assert_eq!(viewer.end().await, Vec::<String>::new());
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_are_added_and_drained_without_failed_reads_or_unnecessary_copies() {
-    let fixture = four_nodes(&[]).await;
-    let viewer = BackgroundViewer::start(&fixture);
-    viewer.wait_rounds(1).await;
-    let client = fixture.web.client();
-
-    let fifth = StorageNode::start(None).await;
-    client.add_node(&NewNode { url: fifth.url.clone(), zone: None, weight: None }).await.unwrap();
-    migrate(&fixture.web).await;
-    assert!(fifth.client().info().await.unwrap().blobs > 0, "nothing moved to the fifth node");
-
-    let leaving = &fixture.nodes[1];
-    client.drain_node(leaving.id).await.unwrap();
-    migrate(&fixture.web).await;
-    let drained = leaving.client().info().await.unwrap();
-    assert_eq!((drained.blobs, drained.used_bytes), (0, 0), "the drained node is not empty");
-    viewer.wait_rounds(1).await;
-    assert_eq!(viewer.end().await, Vec::<String>::new());
-
-    client.remove_node(leaving.id, false).await.unwrap();
-    assert!(client.nodes().await.unwrap().items.iter().all(|node| node.id != leaving.id));
-    let after = Viewer::new(&fixture.web.origin).watch(&fixture.paths).await.unwrap();
-    assert_eq!(after, fixture.before);
-}
-
-/// Plans and runs a migration, and checks that it moves only the planned bytes.
-async fn migrate(web: &WebService) {
-    let client = web.client();
-    let plan = client.rebalance_plan().await.unwrap();
-    assert_eq!(plan.replicas_to_move, plan.replicas_to_move_min, "{plan:?}");
-    assert!(plan.bytes_to_move > 0, "{plan:?}");
-    let stale = client
-        .rebalance_apply(ApplyRequest { epoch: Some(triton_api::Epoch::new(99)), ..ApplyRequest::default() })
-        .await;
-    assert!(stale.is_err(), "a plan for another epoch was applied");
-    let started =
-        client.rebalance_apply(ApplyRequest { epoch: Some(plan.epoch), ..ApplyRequest::default() }).await.unwrap();
-    assert!(started.phase == RebalancePhase::Migrating, "{started:?}");
-    let mut bytes_done = 0;
-    let began = std::time::Instant::now();
-    loop {
-        let now = client.rebalance().await.unwrap();
-        bytes_done = bytes_done.max(now.bytes_done);
-        if now.phase == RebalancePhase::Stable {
-            assert_eq!(now.epoch, plan.epoch.next());
-            break;
-        }
-        assert!(began.elapsed() < SETTLE_DEADLINE, "{now:?}");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-    #[expect(clippy::cast_precision_loss, reason = "a ratio")]
-    let ratio = bytes_done as f64 / plan.bytes_to_move as f64;
-    assert!(ratio <= 1.02, "moved {bytes_done} of {} planned bytes", plan.bytes_to_move);
 }

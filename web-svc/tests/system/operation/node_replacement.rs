@@ -53,7 +53,7 @@ fn key_of(path: &str) -> BlobKey {
 async fn failed_node_is_replaced_and_reinstated_without_failed_reads_or_resurrected_blobs() {
     let mut fixture = four_nodes(&["--replace-after-seconds", "3"]).await;
     let dir = tempfile::tempdir().unwrap();
-    let deleted = fixture.web.upload(&clips::clip(dir.path(), "deleted.mp4", 6, "320x180")).await;
+    let deleted = fixture.web.upload(&clips::clip(dir.path(), "deleted.mp4", 2, "160x90")).await;
     fixture.web.ready(deleted.id, READY_DEADLINE).await;
     let deleted_paths = Viewer::new(&fixture.web.origin).paths(deleted.id).await;
     let viewer = BackgroundViewer::start(&fixture);
@@ -103,13 +103,14 @@ async fn hanging_node_delays_no_viewer_and_is_detected() {
             assert_eq!(segment[path], fixture.before[path]);
         }
         rounds += 1;
+        tokio::time::sleep(Duration::from_millis(200)).await;
         let cluster = client.cluster().await.unwrap();
         let seen = node(&cluster, hanging.id);
         if seen.health == NodeHealth::Down {
             assert!(seen.health_since.is_some() && seen.state == NodeState::Active, "{seen:?}");
             break;
         }
-        assert!(rounds < 10_000, "the hanging node was never detected");
+        assert!(rounds < 600, "the hanging node was never detected");
     }
     assert!(slowest < SEGMENT_TIME_MAX, "a segment took {slowest:?}");
     hanging.process.resume();

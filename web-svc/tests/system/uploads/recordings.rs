@@ -81,7 +81,6 @@ async fn abandoned_recordings_become_videos_with_all_stored_bytes() {
         std::fs::write(&sent, content).unwrap();
         let sent = frames(sent.path().to_str().unwrap());
         let played = frames(&format!("{}/media/{}/master.m3u8", web.origin, id_of(path)));
-        eprintln!("FRAMES {played} {sent}");
         // The last fragment of an MP4 file names all of its 30 frames, also if some have not arrived.
         let named = if *content == &mp4 { sent.next_multiple_of(30) } else { sent };
         assert!(sent > 150 && (sent..=named + 1).contains(&played), "{played} of {sent} frames");

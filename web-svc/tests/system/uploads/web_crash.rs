@@ -9,7 +9,7 @@ use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::slow_upload::SlowUpload};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn transcoding_continues_after_a_kill() {
     let dir = tempfile::tempdir().unwrap();
-    let clip = clips::clip(dir.path(), "clip.mp4", 30, "640x360");
+    let clip = clips::clip(dir.path(), "clip.mp4", 30, "320x180");
     let mut web = WebService::start(&[]).await;
     let video = web.upload(&clip).await;
     let client = web.client();
@@ -31,7 +31,7 @@ async fn transcoding_continues_after_a_kill() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stopped_service_releases_its_job_and_resumes_it_after_the_restart() {
     let dir = tempfile::tempdir().unwrap();
-    let clip = clips::clip(dir.path(), "clip.mp4", 20, "640x360");
+    let clip = clips::clip(dir.path(), "clip.mp4", 30, "320x180");
     let mut web = WebService::start(&[]).await;
     let video = web.upload(&clip).await;
     let client = web.client();
