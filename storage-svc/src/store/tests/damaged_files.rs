@@ -70,9 +70,14 @@ fn check_bypasses_the_page_cache() {
     get(&store, "a").unwrap();
     assert!(is_in_memory());
     let file_name = blob_file(dir.path(), "a").file_name().unwrap().to_str().unwrap().to_owned();
-    let Checked::Open(blob) = store.check(partition("a"), &file_name).unwrap() else { panic!("it is there") };
-    assert!(!is_in_memory());
-    assert_eq!(blob.read(&(0..10)).unwrap(), vec![7; 10]);
+    let is_dropped = |_| {
+        let Checked::Open(blob) = store.check(partition("a"), &file_name).unwrap() else { panic!("it is there") };
+        let is_dropped = !is_in_memory();
+        assert_eq!(blob.read(&(0..10)).unwrap(), vec![7; 10]);
+        is_dropped
+    };
+    // One attempt can miss: the kernel may keep a busy page, and the probe itself begins to read the page again.
+    assert!((0..20).any(is_dropped));
 }
 
 #[test]
