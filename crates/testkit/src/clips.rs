@@ -7,7 +7,7 @@ use std::{
     time::SystemTime,
 };
 
-/// Creates an H.264 and AAC clip with a test picture and a tone. In tests, silence follows after two seconds.
+/// Creates an H.264 and AAC clip with a test picture and a tone. In short test clips, it ends after two seconds.
 ///
 /// # Panics
 ///
@@ -42,8 +42,9 @@ pub fn padded_clip(dir: &Path, name: &str, padding_bytes: u32) -> PathBuf {
 
 fn encoded_clip(dir: &Path, name: &str, seconds: u32, size: &str, options: &str) -> PathBuf {
     let picture = format!("testsrc2=size={size}:rate=30:duration={seconds}");
-    // The AAC encoder needs more time for a tone than x264 for a small picture, so only benchmarks get a long one.
-    let tone_seconds = if cfg!(debug_assertions) { seconds.min(2) } else { seconds };
+    // The AAC encoder needs more time for a tone than x264 for a small picture, so most clips end in silence.
+    // Benchmarks and the clips of five minutes or more are about this time.
+    let tone_seconds = if cfg!(debug_assertions) && seconds < 300 { seconds.min(2) } else { seconds };
     let tone = format!("sine=frequency=440:duration={tone_seconds},apad=whole_dur={seconds}");
     let mut arguments = vec!["-f", "lavfi", "-i", &picture, "-f", "lavfi", "-i", &tone];
     arguments.extend("-c:v libx264 -pix_fmt yuv420p -c:a aac -shortest".split(' '));
