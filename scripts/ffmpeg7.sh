@@ -11,7 +11,7 @@ say "Building the media tests"
 lists="$TARGET/ffmpeg7"
 mkdir -p "$lists"
 cargo metadata --locked --format-version 1 >"$lists/cargo.json"
-cargo nextest list "${RELEASE_TESTS[@]}" --list-type binaries-only --message-format json >"$lists/binaries.json"
+cargo nextest list "${WORKSPACE[@]}" --test media --test web --list-type binaries-only --message-format json >"$lists/binaries.json"
 
 say "An image with ffmpeg 7.1"
 docker build --quiet --tag tritontube/ffmpeg7 - <<END

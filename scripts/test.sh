@@ -80,7 +80,8 @@ stage_checkers() {
 stage_build_release() {
   stage_install_system
   scripts/ui.sh
-  cargo build "${RELEASE_TESTS[@]}" --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
+  # These programs get jemalloc, as those of users do. With a test among the targets, the dependencies keep their features.
+  cargo build --workspace --locked --test media --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
 }
 
 stage_containers() { scripts/compose.sh smoke; }

@@ -12,8 +12,6 @@ readonly WORKSPACE=(--workspace --locked --no-default-features)
 # The targets of `make test`.
 readonly TARGETS_WITHOUT_PAGE=(--test cli --test http)
 readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web)
-# The programs of `make test-release` get jemalloc, as those of users do.
-readonly RELEASE_TESTS=(--workspace --locked --test media --test web)
 
 # Filters of nextest. The last one takes the rest, so no test can be without a stage.
 readonly UNIT_TESTS='(kind(lib) - test(crash::workloads)) | package(xtask)'
