@@ -27,13 +27,18 @@ async fn begin_upload(web: &WebService) -> TcpStream {
     connection
 }
 
+/// Sends one byte of each upload.
+async fn send_byte(uploads: &mut [TcpStream]) {
+    for upload in uploads {
+        // The service may have refused this upload already.
+        upload.write_all(b".").await.ok();
+    }
+}
+
 /// Sends one byte of each upload per second, for a minute.
 async fn send_slowly(uploads: &mut [TcpStream]) {
     for _ in 0..60 {
-        for upload in &mut *uploads {
-            // The service may have refused this upload already.
-            upload.write_all(b".").await.ok();
-        }
+        send_byte(uploads).await;
         sleep(Duration::from_secs(1)).await;
     }
 }
@@ -48,6 +53,12 @@ async fn slow_uploads_do_not_block_others() {
     let mut slow = Vec::new();
     for _ in 0..process_memory::limit_bytes() / 8 / PART_BYTES + 16 {
         slow.push(begin_upload(&web).await);
+        // Hundreds at the same moment would wait for the database of a busy machine, and not for memory.
+        if slow.len() % 32 == 0 {
+            let begun = async || web.text("/api/v1/admin/metadata").await.matches("\"receiving_process\"").count();
+            eventually(SETTLE_DEADLINE, async || begun().await >= slow.len() - 16).await;
+            send_byte(&mut slow).await;
+        }
     }
     // The test proves nothing until another upload has to wait.
     eventually(SETTLE_DEADLINE, || async { timeout(Duration::from_secs(5), web.upload(&clip)).await.is_err() }).await;
