@@ -14,7 +14,7 @@ use triton_testkit::{Etcd, EtcdOptions, StorageNode, WebService, eventually};
 
 use super::{
     DEADLINE,
-    speaking::{clip_with_sound, speech_args, spoken_clip, transcribed},
+    speaking::{clip_with_sound, on_one_core, speech_args, spoken_clip, transcribed},
 };
 
 /// About 75 seconds, which is more than one piece.
@@ -57,7 +57,7 @@ async fn kills_and_uploads_lose_and_double_no_word() {
     let web =
         WebService::start_on(std::slice::from_ref(&node.url), &["--metadata", &etcd.url(), "--transcode-slots", "0"])
             .await;
-    let mut worker = WebService::worker(&etcd.url(), &speech_args()).await;
+    let mut worker = WebService::worker_with(&etcd.url(), &speech_args(), on_one_core).await;
     let client = web.client();
     eventually(DEADLINE, || async { web.text("/api/v1/admin/health").await.contains(r#""speech":[{"#) }).await;
     let id = web.upload(&spoken_clip(dir.path(), LECTURE)).await.id;
@@ -84,7 +84,7 @@ async fn kills_and_uploads_lose_and_double_no_word() {
     let transcription = client.video(id).await.unwrap().transcription.unwrap();
     assert!(transcription.state == TranscriptionState::Running && transcription.progress > 0.0, "{transcription:?}");
 
-    let _successor = WebService::worker(&etcd.url(), &speech_args()).await;
+    let _successor = WebService::worker_with(&etcd.url(), &speech_args(), on_one_core).await;
     let (video, transcription) = transcribed(&web, id).await;
     assert_eq!(transcription.state, TranscriptionState::Done);
     assert_eq!(web.text(&video.captions[0].url).await, expected);
@@ -93,7 +93,7 @@ async fn kills_and_uploads_lose_and_double_no_word() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn piece_that_always_crashes_the_engine_is_left_out() {
     let dir = tempfile::tempdir().unwrap();
-    let web = WebService::start(&speech_args()).await;
+    let web = WebService::start_with(&speech_args(), on_one_core).await;
     let id = web.upload(&spoken_clip(dir.path(), LECTURE)).await.id;
     let jobs = async || serde_json::from_str::<Page<Job>>(&web.text("/api/v1/admin/jobs").await).unwrap().items;
     // The second piece runs while the first one waits for its next attempt.

@@ -13,7 +13,7 @@ use triton_testkit::{WebService, clips, eventually};
 
 use super::{
     DEADLINE,
-    speaking::{SHORT_TEXT, clip_with_sound, speech_args, spoken_clip, transcribed},
+    speaking::{SHORT_TEXT, clip_with_sound, on_one_core, speech_args, spoken_clip, transcribed},
 };
 use crate::support::backups::Backups;
 
@@ -75,7 +75,7 @@ async fn upload_gets_captions_that_a_correction_replaces_for_good() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_language_replaces_automatic_captions_and_a_backup_keeps_them() {
     let backups = Backups::in_directory();
-    let web = WebService::start(&speech_args()).await;
+    let web = WebService::start_with(&speech_args(), on_one_core).await;
     let id = web.upload(&spoken_clip(backups.dir.path(), SHORT_TEXT)).await.id;
     assert_eq!(start(&web, id, json!({"language": "de"})).await.0, 202);
     assert_eq!(transcribed(&web, id).await.0.captions[0].language.as_str(), "de");
@@ -112,7 +112,7 @@ async fn waiting_transcription_can_be_ended_and_goes_on_after_a_restore() {
     assert_eq!(speech_jobs(&web).await, 1);
 
     backups.run(&web, "create --renditions", 0);
-    let restored = WebService::start(&speech_args()).await;
+    let restored = WebService::start_with(&speech_args(), on_one_core).await;
     backups.run(&restored, "restore", 0);
     assert_eq!(transcribed(&restored, ids[2]).await.1.state, TranscriptionState::Done);
     assert_eq!(restored.client().video(ids[0]).await.unwrap().captions, []);
@@ -121,7 +121,7 @@ async fn waiting_transcription_can_be_ended_and_goes_on_after_a_restore() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn videos_without_speech_get_no_words() {
     let dir = tempfile::tempdir().unwrap();
-    let web = WebService::start(&speech_args()).await;
+    let web = WebService::start_with(&speech_args(), on_one_core).await;
     for source in ["anullsrc=d=130", "sine=f=330:d=4"] {
         let (video, transcription) = transcribed(&web, web.upload(&clip_with_sound(dir.path(), source)).await.id).await;
         assert_eq!((transcription.state, video.captions), (TranscriptionState::NoSpeech, Vec::new()), "{source}");

@@ -6,7 +6,7 @@ use triton_api::{
     VideoId,
     rest::{transcription::Transcription, video::Video},
 };
-use triton_testkit::{WebService, clips, eventually, speech_model_dir};
+use triton_testkit::{Program, WebService, clips, eventually, speech_model_dir};
 
 use super::DEADLINE;
 
@@ -28,6 +28,13 @@ pub(crate) fn clip_with_sound(dir: &Path, source: &str) -> PathBuf {
 /// The arguments for a process that transcribes one piece at a time.
 pub(crate) fn speech_args() -> [&'static str; 4] {
     ["--speech-model", speech_model_dir().to_str().unwrap().to_owned().leak(), "--transcode-slots", "1"]
+}
+
+/// Gives the engine one thread. Several would wait actively for each other while other tests use the processors.
+pub(crate) fn on_one_core(program: Program) -> Program {
+    let status = std::fs::read_to_string("/proc/self/stat").unwrap();
+    // The core on which this test runs: field 39 in proc(5).
+    program.under("taskset", ["--cpu-list", status.split(' ').nth(38).unwrap()])
 }
 
 /// Waits until the transcription has ended.
