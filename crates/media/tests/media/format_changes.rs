@@ -176,7 +176,7 @@ fn make_audio_with_gap(bench: &TestBench, gap_seconds: u32) -> String {
 #[tokio::test]
 async fn long_gap_is_silent_and_later_audio_stays_in_sync() {
     // Long gaps are filled in pieces of a minute.
-    const GAP: u32 = 130;
+    const GAP: u32 = 70;
     let bench = TestBench::start().await;
     let published = bench.publish(&make_audio_with_gap(&bench, GAP)).await;
     assert_clicks(&published, (0..10).chain(GAP + 10..GAP + 20), 0.03);

@@ -15,7 +15,7 @@ use crate::{
 
 /// Makes and plans a source of one minute. After that, connections break at 60 % of the file.
 async fn plan_then_break(bench: &TestBench, name: &str, options: &str) -> Plan {
-    plan_inputs_then_break(bench, name, &[numbered("25", 1500, "320:240"), clicks(60.0)].concat(), options).await
+    plan_inputs_then_break(bench, name, &[numbered("25", 1500, "160:96"), clicks(60.0)].concat(), options).await
 }
 
 async fn plan_inputs_then_break(bench: &TestBench, name: &str, inputs: &[String], options: &str) -> Plan {
@@ -52,11 +52,11 @@ async fn missing_video_is_not_taken_for_the_end_of_the_source() {
 
 #[tokio::test]
 async fn missing_audio_is_an_error_and_the_segments_before_it_are_correct() {
-    let bench = TestBench::start().await;
     for (name, options) in [("a.m4a", "-c:a aac -movflags +faststart"), ("a.flac", "-c:a flac")] {
-        bench.server.break_at(None);
-        // Long enough that some segments are delivered before the break.
-        let plan = plan_inputs_then_break(&bench, name, &clicks(600.0), options).await;
+        let bench = TestBench::start().await;
+        let plan = plan_inputs_then_break(&bench, name, &clicks(100.0), options).await;
+        // Slow enough that some segments are delivered before the break.
+        bench.server.limit_speed(std::fs::metadata(bench.path(name)).unwrap().len() / 6);
         let (broken, partial) = encode_audio(&bench, name, &plan).await;
         assert_transient(broken);
         bench.server.break_at(None);

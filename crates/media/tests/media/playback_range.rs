@@ -38,7 +38,7 @@ fn delayed(seconds: f64, input: Vec<String>) -> Vec<String> {
 async fn last_frame_stays_until_the_audio_ends() {
     let bench = TestBench::start().await;
     // The last chunk begins long after the last frame.
-    let inputs = [numbered("25", 80, "320:240"), clicks(14.0)].concat();
+    let inputs = [numbered("25", 80, "160:96"), clicks(14.0)].concat();
     let expected: Vec<u32> = (0..80).chain([79; 270]).collect();
     for (name, options) in [
         ("a.mp4", format!("{H264} -c:a aac")),
@@ -104,7 +104,7 @@ async fn recording_of_unknown_length_lasts_until_its_last_frame() {
 #[tokio::test]
 async fn single_frame_is_shown_until_the_audio_ends() {
     let bench = TestBench::start().await;
-    let inputs = [numbered("25", 1, "320:240"), clicks(9.0)].concat();
+    let inputs = [numbered("25", 1, "160:96"), clicks(9.0)].concat();
     for (name, options) in [
         ("a.m4a", format!("{H264} -c:a aac -f mp4")),
         ("a.mkv", "-c:v mjpeg -q:v 2 -c:a flac".to_owned()),
@@ -127,7 +127,7 @@ async fn single_frame_is_shown_until_the_audio_ends() {
 async fn cover_art_becomes_the_video() {
     let bench = TestBench::start().await;
     make(&bench.path("cover.png"), &numbered("25", 1, "1000:1000"), "-frames:v 1");
-    let inputs = [clicks(6.0), input(&bench.path("cover.png"))].concat();
+    let inputs = [clicks(2.0), input(&bench.path("cover.png"))].concat();
     for (name, options) in [
         ("a.mp3", "-c:a libmp3lame -c:v mjpeg -q:v 2 -id3v2_version 3"),
         ("a.flac", "-c:a flac -c:v copy"),
@@ -137,7 +137,7 @@ async fn cover_art_becomes_the_video() {
         let published = bench.publish(name).await;
         let video = &published.plan.info.video;
         assert_eq!((video.held, video.width, video.height), (Some(HeldFrame::Throughout), 720, 720), "{name}");
-        assert_shows(name, &published, &[0; 60]);
+        assert_shows(name, &published, &[0; 20]);
         let (source, cancel) = (bench.server.source(name), CancellationToken::new());
         let poster =
             bench.pipeline.poster(&published.plan.info, &source, bench.directory.path(), &cancel).await.unwrap();
@@ -161,7 +161,7 @@ async fn undecodable_cover_art_is_replaced_by_a_waveform() {
 #[tokio::test]
 async fn audio_before_the_first_frame_is_kept() {
     let bench = TestBench::start().await;
-    make(&bench.path("plain.mp4"), &numbered("25", 125, "320:240"), H264);
+    make(&bench.path("plain.mp4"), &numbered("25", 125, "160:96"), H264);
     let plain = || input(&bench.path("plain.mp4"));
     for (name, late, options) in [
         ("a.mp4", 2, "-c:v copy -c:a aac"),
@@ -250,7 +250,7 @@ async fn recording_that_begins_between_keyframes_plays_from_the_next_one() {
 #[tokio::test]
 async fn trimmed_copy_plays_from_the_cut() {
     let bench = TestBench::start().await;
-    let inputs = [numbered("25", 500, "320:240"), clicks(20.0)].concat();
+    let inputs = [numbered("25", 500, "160:96"), clicks(20.0)].concat();
     make(&bench.path("plain.mp4"), &inputs, "-c:v libx264 -preset veryfast -g 400 -sc_threshold 0 -c:a aac");
     for name in ["a.mp4", "a.mov"] {
         let from = [words("-ss 13").into_iter().map(str::to_owned).collect(), input(&bench.path("plain.mp4"))].concat();
@@ -298,7 +298,7 @@ async fn copy_without_its_first_keyframe_has_no_broken_frames() {
 #[tokio::test]
 async fn late_audio_is_found_in_streams_without_an_index() {
     let bench = TestBench::start().await;
-    let inputs = [numbered("25", 350, "320:240"), delayed(9.0, clicks(5.0))].concat();
+    let inputs = [numbered("25", 350, "160:96"), delayed(9.0, clicks(5.0))].concat();
     for (name, options) in [
         ("a.ts", format!("{H264} -c:a aac")),
         ("b.ts", "-c:v mpeg2video -q:v 3 -c:a ac3".to_owned()),

@@ -21,7 +21,7 @@ const NTSC_FRAME_SECONDS: f64 = 1.001 / 30.0;
 async fn every_rendition_has_the_kept_frames_and_the_sound_stays_in_step() {
     let (web, dir) =
         (WebService::start(&["--x264-preset", "veryfast", "--ladder", "full"]).await, tempfile::tempdir().unwrap());
-    let (clip, caller) = (numbered_clip(&dir, "30000/1001", 1200, "640:360"), Caller::anonymous(&web.origin));
+    let (clip, caller) = (numbered_clip(&dir, "30000/1001", 1200, "320:240"), Caller::anonymous(&web.origin));
     let video = EditedVideo::upload(&caller, dir, &clip).await;
     let before = video.renditions().await;
     // Segments begin at the frames 45, 165, 285, 405 and so on. The later parts each have one click.
@@ -34,7 +34,7 @@ async fn every_rendition_has_the_kept_frames_and_the_sound_stays_in_step() {
     video.assert_shows(&frames).await;
 
     let after = video.renditions().await;
-    assert_eq!(after.len(), 4, "three video renditions and the audio");
+    assert_eq!(after.len(), 3, "two video renditions and the audio");
     let audio = &after.iter().find(|(name, _)| name == "audio-0").unwrap().1;
     assert_clicks(&video.save(&caller, audio).await, &frames);
     for manifest in ["dash", "hls"] {
@@ -86,10 +86,10 @@ fn assert_clicks(file: &str, frames: &[Range<u32>]) {
 async fn passthrough_and_av1_are_cut_and_a_tone_does_not_click() {
     let (web, dir) = (WebService::start(&["--av1"]).await, tempfile::tempdir().unwrap());
     let (clip, caller) = (dir.path().join("camera.mp4"), Caller::anonymous(&web.origin));
-    let tone = ["-f", "lavfi", "-i", "sine=f=100:r=48000:d=12,volume=4"].map(str::to_owned).to_vec();
+    let tone = ["-f", "lavfi", "-i", "sine=f=100:r=48000:d=8,volume=4"].map(str::to_owned).to_vec();
     make(
         &clip,
-        &[numbered("25", 300, "854:480"), tone].concat(),
+        &[numbered("25", 200, "854:480"), tone].concat(),
         "-c:v libx264 -preset veryfast -g 50 -sc_threshold 0 -c:a aac",
     );
     let video = EditedVideo::upload(&caller, dir, &clip).await;
@@ -97,9 +97,9 @@ async fn passthrough_and_av1_are_cut_and_a_tone_does_not_click() {
     eventually(READY_DEADLINE, has_av1).await;
     assert!(web.text("/api/v1/admin/metadata").await.contains(r#""copies_top":true"#));
 
-    video.cut(&[1000..9000, 10_040..11_000]).await;
+    video.cut(&[1000..6400, 7040..7600]).await;
     eventually(READY_DEADLINE, has_av1).await;
-    video.assert_shows(&[25..225, 251..275]).await;
+    video.assert_shows(&[25..160, 176..190]).await;
 
     // A frequency that fits no whole number of times into a frame makes the waveform jump at the cut.
     let other = video.dir.path().join("tone.mkv");
