@@ -68,6 +68,8 @@ packages() {
   need openssl openssl
   need_file /usr/share/fonts/truetype/dejavu fonts-dejavu-core
   [ "$1" = system ] || return 0
+  # Only Debian has this package. Without it, the browser tests take longer.
+  if grep -qx ID=debian /etc/os-release; then need chromium-headless-shell chromium-headless-shell; fi
   need cvlc vlc-bin
   # VLC's support for DASH and HLS is a separate package.
   compgen -G '/usr/lib/*/vlc/plugins/demux/libadaptive_plugin.so' >/dev/null || missing+=(vlc-plugin-base)

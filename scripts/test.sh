@@ -70,7 +70,10 @@ stage_integration() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGR
 
 stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS"; }
 
-stage_browser() { with_quick_ffmpeg scripts/browser.sh; }
+stage_browser() {
+  use_memory_for_files
+  with_quick_ffmpeg scripts/browser.sh
+}
 
 stage_checkers() {
   scripts/alerts.sh

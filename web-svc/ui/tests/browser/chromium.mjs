@@ -1,6 +1,10 @@
 /** The Chromium of the browser tests and the checkers. */
 
+import { existsSync } from 'node:fs';
+
 export const CHROMIUM = process.env.TRITON_CHROMIUM ?? '/usr/bin/chromium';
+/** The same engine without a browser around it needs less processor time. It has no devices and no back-forward cache. */
+export const LIGHT_CHROMIUM = existsSync(`${CHROMIUM}-headless-shell`) ? `${CHROMIUM}-headless-shell` : CHROMIUM;
 
 /** Without these, a start needs a third of the processor time. Even a headless window loads two pages for its address bar. */
 const COSTLY_FEATURES = ['WebUIOmniboxPopup', 'WebUIOmniboxAimPopup', 'SpareRendererForSitePerProcess'];

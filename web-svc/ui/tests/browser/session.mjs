@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright-core';
-import { CHROMIUM, FLAGS } from './chromium.mjs';
+import { CHROMIUM, FLAGS, LIGHT_CHROMIUM } from './chromium.mjs';
 
 /** A step of the page itself; waiting for the transcode has its own, longer deadline. */
 const STEP_MS = 20_000;
@@ -47,7 +47,7 @@ export class Session {
   static async open(base, ignoredFlags = [], flags = []) {
     const profile = await mkdtemp(path.join(tmpdir(), 'triton-browser-'));
     const context = await chromium.launchPersistentContext(profile, {
-      executablePath: CHROMIUM,
+      executablePath: ignoredFlags.length + flags.length > 0 ? CHROMIUM : LIGHT_CHROMIUM,
       args: [...FLAGS, ...flags],
       ignoreDefaultArgs: ignoredFlags,
       viewport: WIDTHS.desktop,
