@@ -17,8 +17,8 @@ readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web
 readonly UNIT_TESTS='(kind(lib) - test(crash::workloads)) | package(xtask)'
 readonly API_TESTS='binary(/^(cli|http)$/) | (binary(web) & test(/^api::/))'
 readonly SHORT_FAULT_TESTS='package(triton-faults) & kind(test)'
-# Searches through many seeds or steps, for `make test-release`. Cheaper tests of the same guarantees run in CI.
-readonly LONG_TESTS='test(/^(bit_flips|system::migration_steps)::|crash::workloads::random_/)'
+LONG_TESTS="test(/$(grep '^[a-z]' scripts/long-tests.txt | paste -s -d '|')/)"
+readonly LONG_TESTS
 readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS | ($SHORT_FAULT_TESTS) | $LONG_TESTS)"
 
 # with_quick_ffmpeg COMMAND...

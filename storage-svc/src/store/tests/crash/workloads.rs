@@ -206,6 +206,11 @@ fn acknowledged_delete_survives_a_power_failure_at_any_point() {
 
 #[test]
 fn writers_that_share_syncs_have_the_same_guarantees() {
+    assert_guarantees_hold("concurrent puts", 16, concurrent_puts);
+}
+
+#[test]
+fn writers_that_share_syncs_survive_every_state() {
     assert_guarantees_hold("concurrent puts", 1024, concurrent_puts);
 }
 
