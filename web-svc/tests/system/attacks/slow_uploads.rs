@@ -8,8 +8,12 @@ use tokio::{
     net::TcpStream,
     time::{sleep, timeout},
 };
+use triton_api::rest::video::VideoState;
 use triton_http::process_memory;
-use triton_metadata::records::PART_BYTES;
+use triton_metadata::{
+    records::PART_BYTES,
+    store::{Durability, Store},
+};
 use triton_testkit::{WebService, clips, eventually};
 
 use crate::SETTLE_DEADLINE;
@@ -49,14 +53,16 @@ async fn slow_uploads_do_not_block_others() {
     setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum }).unwrap();
     let (web, dir) = (WebService::start(&["--transcode-slots", "0"]).await, tempfile::tempdir().unwrap());
     let clip = clips::clip(dir.path(), "a.mp4", 1, "64x64");
+    let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     // All uploads together may use an eighth of the memory, but at least 16 parts.
     let mut slow = Vec::new();
-    for _ in 0..process_memory::limit_bytes() / 8 / PART_BYTES + 16 {
+    let parts = process_memory::limit_bytes() / 8 / PART_BYTES;
+    for number in 1..=parts + 16 {
         slow.push(begin_upload(&web).await);
         // Hundreds at the same moment would wait for the database of a busy machine, and not for memory.
-        if slow.len() % 32 == 0 {
-            let begun = async || web.text("/api/v1/admin/metadata").await.matches("\"receiving_process\"").count();
-            eventually(SETTLE_DEADLINE, async || begun().await >= slow.len() - 16).await;
+        if number % 32 == 0 && number <= parts {
+            let begun = async || store.videos_in_state(VideoState::Uploading, u32::MAX).await.unwrap().len();
+            eventually(SETTLE_DEADLINE, async || begun().await >= slow.len()).await;
             send_byte(&mut slow).await;
         }
     }
