@@ -54,7 +54,9 @@ async fn missing_video_is_not_taken_for_the_end_of_the_source() {
 async fn missing_audio_is_an_error_and_the_segments_before_it_are_correct() {
     for (name, options) in [("a.m4a", "-c:a aac -movflags +faststart"), ("a.flac", "-c:a flac")] {
         let bench = TestBench::start().await;
-        let plan = plan_inputs_then_break(&bench, name, &clicks(100.0), options).await;
+        // ffmpeg writes its output in large blocks, which quiet sound takes minutes to fill.
+        let noise = ["-f", "lavfi", "-i", "anoisesrc=seed=1:a=0.2:d=70"].map(str::to_owned);
+        let plan = plan_inputs_then_break(&bench, name, &noise, options).await;
         // Slow enough that some segments are delivered before the break.
         bench.server.limit_speed(std::fs::metadata(bench.path(name)).unwrap().len() / 6);
         let (broken, partial) = encode_audio(&bench, name, &plan).await;
