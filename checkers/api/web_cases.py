@@ -203,6 +203,8 @@ def send_form(case, kwargs: dict, file: bytes):
     """Sends a real file with the other fields of the form."""
     kwargs["data"] = {name: value for name, value in case.body.items() if name != "file"}
     kwargs["files"] = {"file": file}
+    # Schemathesis takes a changed body for invalid if it contains bytes.
+    case.body["file"] = "sent separately"
 
 
 def set_checksum(case):
