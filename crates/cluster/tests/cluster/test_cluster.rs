@@ -263,10 +263,14 @@ impl WebService {
     }
 
     pub(crate) async fn until(&self, condition: impl Fn(&Rebalance) -> bool) {
+        self.check_every(Duration::from_millis(20), condition).await;
+    }
+
+    async fn check_every(&self, pause: Duration, condition: impl Fn(&Rebalance) -> bool) {
         let mut last = None;
         let reached = tokio::time::timeout(DEADLINE, async {
             while !condition(last.insert(self.status().await)) {
-                tokio::time::sleep(Duration::from_millis(20)).await;
+                tokio::time::sleep(pause).await;
             }
             // The status comes from the records. The process publishes the layout a moment after they change.
             let epoch = last.as_ref().map(|status| status.epoch);
@@ -276,7 +280,8 @@ impl WebService {
     }
 
     pub(crate) async fn until_stable(&self) {
-        self.until(|status| status.phase == RebalancePhase::Stable).await;
+        // A status costs much processor time, and this phase lasts.
+        self.check_every(Duration::from_millis(200), |status| status.phase == RebalancePhase::Stable).await;
     }
 
     /// Writes blobs through the ring and waits until all their replicas have them.
