@@ -16,7 +16,7 @@ changed_paths() {
 
 # rust_tests FILTER
 rust_tests() {
-  stages+=(check build unit api integration short-faults)
+  stages+=(check build unit api integration short-faults long-tests)
   filters+=("$1")
 }
 
