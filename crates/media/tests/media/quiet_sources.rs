@@ -15,8 +15,8 @@ const QUIET: &str = "720p 360p";
 const FRAMES: u32 = 350;
 /// The keyframes are too far apart for passthrough.
 const EDITOR: &str = "-c:v libx264 -preset superfast -g 250";
-/// A screen recorder pads its frames to reach the bit rate.
-const RECORDER: &str = "-c:v libx264 -preset ultrafast -g 25 -b:v 2M -maxrate 2M -bufsize 2M -nal-hrd cbr";
+/// A screen recorder pads its frames to reach the bit rate. With several threads, each run would give other pictures.
+const RECORDER: &str = "-c:v libx264 -preset ultrafast -g 25 -b:v 2M -maxrate 2M -bufsize 2M -nal-hrd cbr -threads 1";
 const SLIDE: &str = "color=s=640x360:r=25,trim=end_frame=1,format=yuv420p,\
     geq=lum='if(lt(mod(Y,24),7)*between(X,40,500)*gt(random(0),0.6),30,235)':cb=128:cr=128,\
     scale=1280:720:flags=neighbor,loop=-1:1,setpts=N";
