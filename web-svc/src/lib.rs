@@ -7,6 +7,7 @@ pub mod config;
 pub mod http;
 pub mod jobs;
 mod leader_tasks;
+mod links;
 mod machines;
 mod packing;
 pub mod service;

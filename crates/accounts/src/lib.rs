@@ -13,7 +13,7 @@ mod audit;
 mod expired_records;
 pub mod grant;
 mod identity;
-mod link_makers;
+pub mod links;
 mod passwords;
 mod permission;
 pub mod records;

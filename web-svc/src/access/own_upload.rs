@@ -9,7 +9,7 @@ use triton_metadata::store::StoreError;
 use super::{Own, Permit};
 use crate::{
     app::App,
-    collections::hand_ins,
+    links::hand_ins,
     uploads::tus::{self, TusError},
 };
 

@@ -7,8 +7,6 @@
 
 pub(crate) mod collection_view;
 pub(crate) mod entries;
-pub(crate) mod guest_links;
-pub(crate) mod hand_ins;
 pub(crate) mod people;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
@@ -26,6 +24,7 @@ use triton_metadata::{
 use crate::{
     access::{no_collection, require_on_collection},
     app::App,
+    links::collection_link_key,
     statistics::attendance,
     uploads::UploadError,
 };
@@ -77,7 +76,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
         let Stored { value: collection, revision } = find(app, id).await?;
         require_on_collection(caller, Action::Own, &collection)?;
         let links =
-            collection.links.iter().chain(&collection.hand_in_links).map(|link| guest_links::link_key(&link.token));
+            collection.links.iter().chain(&collection.hand_in_links).map(|link| collection_link_key(&link.token));
         let change = Change::new().delete(RecordKey::collection(id), Expect::At(revision));
         let change =
             links.chain([RecordKey::entries(id)]).fold(change, |change, key| change.delete(key, Expect::Anything));
@@ -155,6 +154,6 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
     Ok(after)
 }
 
-fn noted(event: &'static str, id: CollectionId) -> NotedChange {
+pub(crate) fn noted(event: &'static str, id: CollectionId) -> NotedChange {
     NotedChange { collection: Some(id), ..NotedChange::of_access(event) }
 }

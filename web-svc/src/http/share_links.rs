@@ -18,7 +18,8 @@ use triton_metadata::records::LinkRecord;
 use crate::{
     access::{Authorized, Manage, link_maker, view_with_link},
     app::App,
-    videos::{backlog, share_links},
+    links::{Links, check_password, open_video},
+    videos::backlog,
 };
 
 #[derive(Debug, Deserialize)]
@@ -80,7 +81,7 @@ pub(super) async fn create(
     headers: HeaderMap,
     Json(new): Json<NewShareLink>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let link = share_links::create(&app, &permit, &caller, new).await?;
+    let link = Links::Video(&permit).create(&app, &caller, new).await?;
     let location = route::LINK.replace("{id}", &permit.id().to_string()).replace("{link_id}", &link.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, "s", &link))))
 }
@@ -104,7 +105,7 @@ pub(super) async fn delete(
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
-    share_links::set_ended(&app, &permit, &caller, link_id, true).await?;
+    Links::Video(&permit).set_ended(&app, &caller, link_id, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -128,7 +129,7 @@ pub(super) async fn restore(
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
 ) -> Result<Json<ShareLink>, ApiError> {
-    let link = share_links::set_ended(&app, &permit, &caller, link_id, false).await?;
+    let link = Links::Video(&permit).set_ended(&app, &caller, link_id, false).await?;
     Ok(Json(view(&app, &headers, "s", &link)))
 }
 
@@ -154,7 +155,8 @@ pub(super) async fn open(
     body: Option<Json<LinkPassword>>,
 ) -> Result<(Extension<Unaudited>, Json<SharedVideo>), ApiError> {
     let password = body.and_then(|Json(body)| body.password);
-    let (video, link) = share_links::open(&app, client, &token, password.as_deref()).await?;
+    let (video, link) = open_video(&app, &token).await?;
+    check_password(&app, client, &link, password.as_deref()).await?;
     backlog::hurry(&app, &video);
     let (video, shared_by) = (view_with_link(&app, &video, &link).await?, link_maker(&app, &link).await?);
     Ok((Extension(Unaudited), Json(SharedVideo { video, shared_by, link_expires_at: link.expires_at })))

@@ -11,10 +11,11 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use super::{check_received, edit, edits::with_trash, find, generation::delete_jobs, share_links::link_key};
+use super::{check_received, edit, edits::with_trash, find, generation::delete_jobs};
 use crate::{
     access::{Manage, ManageDeleted, Own, Permit},
     app::App,
+    links::link_key,
 };
 
 /// The time for which a deleted video or a replaced file can be restored. The page, `tritonctl`, the API and the guides name this time,

@@ -15,7 +15,6 @@ pub(crate) mod original;
 pub mod original_server;
 pub(crate) mod posters;
 pub(crate) mod presentation;
-pub(crate) mod share_links;
 pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 
@@ -27,10 +26,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use crate::{
-    access::{Manage, Permit},
-    app::App,
-};
+use crate::app::App;
 
 /// Finds a video in any state.
 pub(crate) async fn find(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
@@ -67,16 +63,6 @@ async fn find_changeable(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, 
         check_received(&video.value)?;
     }
     Ok(video)
-}
-
-/// Changes a video, also during a resumable upload. `change` gets its record and revision, and runs again if another
-/// change was faster.
-pub(crate) async fn change(
-    app: &App,
-    permit: &Permit<Manage>,
-    change: impl Fn(&mut VideoRecord, Revision) -> Result<(), ApiError>,
-) -> Result<Stored<VideoRecord>, ApiError> {
-    edit(app, permit.id(), change).await
 }
 
 /// Edits the record of a video and returns the new state. `edit` runs again if another change was faster.

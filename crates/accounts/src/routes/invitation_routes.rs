@@ -36,8 +36,8 @@ use super::{
 use crate::{
     Accounts, AuditDetail, Identity, Person, Unaudited,
     identity::Admin,
+    links,
     records::{InvitationRecord, UserRecord},
-    secrets,
 };
 
 /// The time for which an invitation is valid by default.
@@ -48,8 +48,6 @@ const VALID_FOR_MAX: SignedDuration = SignedDuration::from_hours(90 * 24);
 pub(super) const INVITATIONS_MAX: u32 = 1_000;
 /// The number of conflicts that an acceptance survives, in addition to one for each use of the invitation.
 const OTHER_CONFLICTS_MAX: u32 = 8;
-/// The length of the id at the beginning of a token.
-const ID_CHARS: usize = 22;
 
 fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> Invitation {
     Invitation {
@@ -127,7 +125,7 @@ pub(super) async fn create_invitation(
     let record = InvitationRecord {
         v: 1,
         id: InvitationId::generate(),
-        secret: secrets::generate().chars().take(32).collect(),
+        secret: links::new_secret(),
         role: new.role,
         groups: checked_groups(&new.groups)?,
         uses_max: new.uses_max,
@@ -140,11 +138,8 @@ pub(super) async fn create_invitation(
     let open = accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
     let mut change = Change::new().put(RecordKey::invitation(record.id), Expect::Absent, &record)?;
     let expired: Vec<_> = open.iter().filter(|(_, record)| record.value.expires_at <= now).collect();
-    if open.len() >= INVITATIONS_MAX as usize && expired.is_empty() {
-        let detail =
-            format!("There are {INVITATIONS_MAX} open invitations, which is the maximum. Withdraw some first.");
-        return Err(ApiError::new(ProblemType::Conflict, detail));
-    }
+    let max = INVITATIONS_MAX as usize;
+    links::check_limit(open.len(), max, !expired.is_empty(), "open invitations", "Withdraw some first.")?;
     for (key, _) in expired.into_iter().take(100) {
         change = change.delete(key.clone(), Expect::Anything);
     }
@@ -342,12 +337,10 @@ pub(super) async fn delete_invitation(
 
 /// Finds the open invitation of a token: its id, followed by its secret.
 pub(super) async fn find(accounts: &Accounts, token: &str) -> Result<Stored<InvitationRecord>, ApiError> {
-    let (id, secret) = token.split_at_checked(ID_CHARS).ok_or_else(absent)?;
-    let key = RecordKey::invitation(id.parse().map_err(|_| absent())?);
-    let invitation = accounts.store().get::<InvitationRecord>(&key).await?.ok_or_else(absent)?;
-    let is_right = secrets::matches(secret, &secrets::hash(&invitation.value.secret));
-    let is_authorized = users::may_admit(accounts, invitation.value.created_by).await?;
-    let is_open = is_right && is_authorized && invitation.value.expires_at > clock::now();
+    let (id, given) = links::split_token(token).ok_or_else(absent)?;
+    let invitation = accounts.store().get::<InvitationRecord>(&RecordKey::invitation(id)).await?.ok_or_else(absent)?;
+    let InvitationRecord { secret, created_by, expires_at, .. } = &invitation.value;
+    let is_open = accounts.link_admits(*created_by, *expires_at).await? && links::is_same_secret(given, secret);
     if is_open { Ok(invitation) } else { Err(absent()) }
 }
 

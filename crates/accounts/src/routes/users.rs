@@ -141,13 +141,6 @@ pub(super) fn with_new_person(change: Change, user: &UserRecord) -> Result<Chang
     change.put(name_key(&user.name), Expect::Absent, &NameRecord { v: 1, user_id: user.id })
 }
 
-/// Returns true if the invitations and password links of this creator still work. People who are no longer
-/// administrators cannot let anybody in, not even themselves.
-pub(super) async fn may_admit(accounts: &Accounts, creator: Option<UserId>) -> Result<bool, StoreError> {
-    let Some(id) = creator else { return Ok(true) };
-    Ok(accounts.user(id).await?.is_some_and(|user| user.is_active_admin()))
-}
-
 fn name_taken(name: &str) -> ApiError {
     conflict(format!("The user name {name} is taken. Choose another one."))
 }

@@ -7,7 +7,7 @@ use triton_api::{
     CollectionId, LinkId, Page, Problem, clock,
     rest::{
         collection::{GuestRequest, SharedCollection, route},
-        share::{LINKS_MAX, NewShareLink, ShareLink},
+        share::{NewShareLink, ShareLink},
     },
 };
 use triton_http::{
@@ -20,12 +20,12 @@ use super::entry_routes::{LIMIT_DEFAULT, page};
 use crate::{
     access::{AuthorizedCollection, Manage, link_maker},
     app::App,
-    collections::{collection_view::Visit, entries, guest_links::LinkKind},
+    collections::{collection_view::Visit, entries},
     http::{
         share_links::{LinkPath, view},
         video_list::language,
     },
-    videos::share_links::{check_password, make_room, new_link},
+    links::{Links, check_password, open_collection},
 };
 
 /// The folder of the page that opens a guest link.
@@ -66,14 +66,11 @@ pub(super) async fn list(
 )]
 pub(super) async fn create(
     State(app): State<App>,
-    AuthorizedCollection { mut collection, caller, .. }: AuthorizedCollection<Manage>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
     Json(new): Json<NewShareLink>,
 ) -> Result<impl IntoResponse, ApiError> {
-    // Hashing the password takes long, so first check that there is room for the link.
-    make_room(&mut collection.links, LINKS_MAX)?;
-    let link = new_link(&app, &caller, new).await?;
-    LinkKind::Guest.add(&app, &caller, collection.id, &link).await?;
+    let link = Links::Collection(collection.id).create(&app, &caller, new).await?;
     let location = route::LINK.replace("{id}", &collection.id.to_string()).replace("{link_id}", &link.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, PAGE, &link))))
 }
@@ -93,7 +90,7 @@ pub(super) async fn delete(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
-    LinkKind::Guest.set_ended(&app, &caller, collection.id, link_id, true).await?;
+    Links::Collection(collection.id).set_ended(&app, &caller, link_id, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -111,7 +108,7 @@ pub(super) async fn restore(
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
 ) -> Result<Json<ShareLink>, ApiError> {
-    let link = LinkKind::Guest.set_ended(&app, &caller, collection.id, link_id, false).await?;
+    let link = Links::Collection(collection.id).set_ended(&app, &caller, link_id, false).await?;
     Ok(Json(view(&app, &headers, PAGE, &link)))
 }
 
@@ -139,7 +136,7 @@ pub(super) async fn open(
     body: Option<Json<GuestRequest>>,
 ) -> Result<(Extension<Unaudited>, Json<SharedCollection>), ApiError> {
     let GuestRequest { password, cursor } = body.map(|Json(body)| body).unwrap_or_default();
-    let (collection, link) = LinkKind::Guest.open(&app, &token).await?;
+    let (collection, link) = open_collection(&app, &token, |collection| &collection.links).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
     let filter = EntryListing { language: language(&headers), ..EntryListing::default() };
     let videos = entries::listed(&app, &caller, &collection, filter).await?;

@@ -17,8 +17,8 @@ use triton_metadata::records::LinkRecord;
 use crate::{
     access::{AuthorizedCollection, Manage},
     app::App,
-    collections::{guest_links::LinkKind, hand_ins},
     http::share_links::LinkPath,
+    links::{Links, hand_ins},
 };
 
 async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
@@ -98,7 +98,7 @@ pub(super) async fn delete(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
-    LinkKind::HandIn.set_ended(&app, &caller, collection.id, link_id, true).await?;
+    Links::HandIn(collection.id).set_ended(&app, &caller, link_id, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -31,7 +31,8 @@ use super::{
 use crate::{
     access::hand_in_token,
     app::App,
-    collections::{entries, hand_ins},
+    collections::entries,
+    links::hand_ins,
     uploads::{
         Uploader, shared_body,
         tus::{self, Chunk, NewUpload, TusError},

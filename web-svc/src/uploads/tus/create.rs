@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     app::App,
-    collections::hand_ins::OpenLink,
+    links::hand_ins::OpenLink,
     uploads::{UploadError, Uploader},
 };
 

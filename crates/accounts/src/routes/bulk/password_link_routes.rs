@@ -10,7 +10,7 @@ use axum::{
 };
 use http::{HeaderMap, StatusCode};
 use triton_api::{
-    Problem, ProblemType, UserId, clock,
+    Problem, ProblemType, UserId,
     rest::{
         account::SessionInfo,
         people::{ChosenPassword, OpenPasswordLink, PasswordLink, route},
@@ -28,19 +28,14 @@ use triton_metadata::{
 use crate::{
     Accounts, Identity, NotedChange, Unaudited,
     identity::Admin,
-    passwords,
+    links, passwords,
     records::{PasswordLinkRecord, UserRecord},
     routes::{
         end_access::{end_sessions, with_end_of_sessions},
         session_routes::signed_in,
         users,
     },
-    secrets,
 };
-
-/// The length of the person's id at the beginning of a token.
-const ID_CHARS: usize = 22;
-const SECRET_CHARS: usize = 32;
 
 /// Create a link with which a person chooses a password.
 ///
@@ -151,21 +146,21 @@ pub(super) async fn view(
 /// Returns true if a person has a link that has not ended.
 pub(super) async fn works(accounts: &Accounts, user: &UserRecord) -> Result<bool, ApiError> {
     let Some(link) = &user.password_link else { return Ok(false) };
-    Ok(!user.disabled && link.expires_at > clock::now() && users::may_admit(accounts, link.created_by).await?)
+    Ok(!user.disabled && accounts.link_admits(link.created_by, link.expires_at).await?)
 }
 
 async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecord) -> Result<String, ApiError> {
     let facts = format!("{}\n{}\n{}", user.id, link.salt, user.password_hash.as_deref().unwrap_or_default());
     let hash = blake3::keyed_hash(accounts.password_link_key().await?, facts.as_bytes());
-    Ok(hash.to_hex().chars().take(SECRET_CHARS).collect())
+    Ok(hash.to_hex().chars().take(links::SECRET_CHARS).collect())
 }
 
 /// Finds the person of a token: their id, followed by the secret.
 async fn find(accounts: &Accounts, token: &str) -> Result<Stored<UserRecord>, ApiError> {
     let absent = || ApiError::not_found("This link has expired, or somebody has used it. Ask for a new one.");
-    let (id, given) = token.split_at_checked(ID_CHARS).ok_or_else(absent)?;
-    let user = users::find(accounts, id.parse().map_err(|_| absent())?).await?.ok_or_else(absent)?;
+    let (id, given) = links::split_token(token).ok_or_else(absent)?;
+    let user = users::find(accounts, id).await?.ok_or_else(absent)?;
     let link = user.value.password_link.as_ref().ok_or_else(absent)?;
-    let is_right = secrets::matches(given, &secrets::hash(&secret(accounts, &user.value, link).await?));
+    let is_right = links::is_same_secret(given, &secret(accounts, &user.value, link).await?);
     if is_right && works(accounts, &user.value).await? { Ok(user) } else { Err(absent()) }
 }

@@ -1,8 +1,11 @@
-//! Ends links when the person who made them loses the right to do so.
+//! The rules that guest links, hand-in links, invitations and password links share.
+//!
+//! The token of a link contains a secret. The link works until it expires, or until its maker loses the right to make it.
 
-use std::sync::Arc;
+use std::{str::FromStr, sync::Arc};
 
-use triton_api::{CollectionId, UserId, VideoId, clock, rest::account::Scope};
+use jiff::Timestamp;
+use triton_api::{CollectionId, ProblemType, UserId, VideoId, clock, rest::account::Scope};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -10,12 +13,44 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use crate::{Accounts, Action, Identity, Person, may, may_collection, records::UserRecord};
+use crate::{Accounts, Action, Identity, Person, may, may_collection, records::UserRecord, secrets};
+
+const ID_CHARS: usize = 22;
+pub(crate) const SECRET_CHARS: usize = 32;
+
+pub fn new_secret() -> String {
+    secrets::generate().chars().take(SECRET_CHARS).collect()
+}
+
+/// Compares in constant time.
+pub fn is_same_secret(given: &str, secret: &str) -> bool {
+    secrets::matches(given, &secrets::hash(secret))
+}
+
+/// Splits the token of an invitation or a password link into the id of its record and the secret.
+pub(crate) fn split_token<Id: FromStr>(token: &str) -> Option<(Id, &str)> {
+    let (id, secret) = token.split_at_checked(ID_CHARS)?;
+    Some((id.parse().ok()?, secret))
+}
+
+/// Refuses a new link if there are `max` links, unless it can replace one that has ended.
+pub fn check_limit(count: usize, max: usize, can_replace: bool, noun: &str, advice: &str) -> Result<(), ApiError> {
+    let detail = format!("There are {max} {noun}, which is the maximum. {advice}");
+    if count < max || can_replace { Ok(()) } else { Err(ApiError::new(ProblemType::Conflict, detail)) }
+}
 
 impl Accounts {
     /// A person with their current role and groups; `None` if they were removed or disabled.
     pub async fn identity_of(&self, id: UserId) -> Result<Option<Identity>, StoreError> {
         Ok(self.user(id).await?.filter(|user| !user.disabled).map(identity))
+    }
+
+    /// Returns true if an invitation or a password link still works. People who are no longer administrators cannot let
+    /// anybody in, not even themselves.
+    pub(crate) async fn link_admits(&self, maker: Option<UserId>, expires_at: Timestamp) -> Result<bool, StoreError> {
+        let is_live = expires_at > clock::now();
+        let Some(maker) = maker else { return Ok(is_live) };
+        Ok(is_live && self.user(maker).await?.is_some_and(|maker| maker.is_active_admin()))
     }
 
     /// Returns true if the maker of a link has an account here, and `has_right` is false for it. Links from an import

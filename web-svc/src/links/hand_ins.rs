@@ -13,8 +13,8 @@ use triton_metadata::{
     store::StoreError,
 };
 
-use super::guest_links::{LinkKind, link_key};
-use crate::{app::App, uploads::UploadError, videos::share_links::new_link};
+use super::{Links, collection_link_key, new_link, open_collection};
+use crate::{app::App, uploads::UploadError};
 
 const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
 const QUOTA_BYTES_DEFAULT: u64 = 20_000_000_000;
@@ -39,12 +39,11 @@ pub(crate) async fn create(
     let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
     let link = LinkRecord { quota_bytes: Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT)), ..link };
-    LinkKind::HandIn.add(app, caller, id, &link).await?;
-    Ok(link)
+    Links::HandIn(id).add(app, caller, link).await
 }
 
 pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
-    let (collection, link) = LinkKind::HandIn.open(app, token).await?;
+    let (collection, link) = open_collection(app, token, |collection| &collection.hand_in_links).await?;
     Ok(OpenLink { collection, link })
 }
 
@@ -63,7 +62,7 @@ impl OpenLink {
     /// Makes a change conflict with every other upload that the link begins from now on. So two web services never give
     /// away the same bytes of its quota.
     pub(crate) async fn with_reservation(&self, app: &App, change: Change) -> Result<Change, UploadError> {
-        let key = link_key(&self.link.token);
+        let key = collection_link_key(&self.link.token);
         let ended = || UploadError::Refused(ProblemType::NotFound, "This link has ended.".to_owned());
         let target = app.store.get::<CollectionLinkTarget>(&key).await?.ok_or_else(ended)?;
         Ok(change.put(key, Expect::At(target.revision), &target.value)?)
