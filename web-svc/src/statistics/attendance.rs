@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, ProblemType, UnknownFields, UserId, VideoId,
+    CollectionId, Page, ProblemType, RecordKind, UnknownFields, UserId, VideoId,
     rest::statistics::{AttendedVideo, Attendee, FINISHED_PERCENT, PlayReport},
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
     records::{CollectionRecord, VideoRecord},
-    store::{StoreError, Stored},
+    store::{Changed, StoreError, Stored},
 };
 
 use super::{Played, middle_ms, today};
@@ -27,6 +27,8 @@ pub(crate) const VIDEOS_MAX: usize = 500;
 const PARTS: usize = 50;
 /// The number of records that one change deletes.
 const RECORDS_PER_CHANGE: usize = 100;
+/// The number of partly read lists that stay in memory.
+const REMAINDERS_MAX: usize = 8;
 
 /// The parts of a collection's videos that one person has played.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,6 +109,51 @@ pub(crate) fn record(
     let record = AttendanceRecord { v: 1, since, last_date: today(), parts, rest: UnknownFields::new() };
     app.reports.pending.add_attendance(collection, person, record);
     Ok(())
+}
+
+/// The unread part of a list. No index has the order of the names, so each page would otherwise read all people.
+#[derive(Debug)]
+pub(super) struct Remainder {
+    /// The collection, its `attendance_since`, its videos, and the cursor of the next page.
+    request: (CollectionId, Option<Timestamp>, Vec<VideoId>, Option<String>),
+    people: std::vec::IntoIter<(UserId, Attendee)>,
+    changes: tokio::sync::broadcast::Receiver<Changed>,
+}
+
+/// One page of [`attendees`]. The cursor is the id of the last person on the previous page.
+pub(crate) async fn page(
+    app: &App,
+    collection: &CollectionRecord,
+    videos: Vec<VideoId>,
+    cursor: Option<String>,
+    limit: usize,
+) -> Result<Page<Attendee>, ApiError> {
+    let request = (collection.id, collection.attendance_since, videos, cursor);
+    let prefix = RecordKey::attendance_prefix(collection.id);
+    let is_other = |key: &RecordKey| key.kind() != RecordKind::User && !key.as_str().starts_with(&prefix);
+    let kept = app.reports.remainders.lock().await.extract_if(.., |kept| kept.request == request).next();
+    let mut rest = if let Some(mut rest) = kept
+        && (0..rest.changes.len()).all(|_| rest.changes.try_recv().is_ok_and(|new| new.keys.iter().all(is_other)))
+    {
+        rest
+    } else {
+        let ((.., videos, cursor), changes) = (&request, app.store.subscribe());
+        let mut people = attendees(app, collection, videos).await?.into_iter();
+        if let Some(cursor) = cursor {
+            let invalid = "The cursor is invalid for this list. Start again without a cursor.";
+            people.find(|(id, _)| id.to_string() == *cursor).ok_or_else(|| ApiError::bad_request(invalid))?;
+        }
+        Remainder { request, people, changes }
+    };
+    let (ids, items): (Vec<_>, Vec<_>) = rest.people.by_ref().take(limit).unzip();
+    let next_cursor = ids.last().filter(|_| !rest.people.as_slice().is_empty()).map(UserId::to_string);
+    if next_cursor.is_some() {
+        rest.request.3.clone_from(&next_cursor);
+        let mut remainders = app.reports.remainders.lock().await;
+        remainders.insert(0, rest);
+        remainders.truncate(REMAINDERS_MAX);
+    }
+    Ok(Page { items, next_cursor })
 }
 
 /// The people who have begun any of these videos of a collection, sorted by name.

@@ -16,7 +16,7 @@ mod periods;
 pub(crate) mod summary;
 mod sweeper;
 
-use std::ops::Range;
+use std::{ops::Range, sync::Arc};
 
 use jiff::{civil::Date, tz::TimeZone};
 use triton_api::{
@@ -34,6 +34,7 @@ pub(crate) use self::{allowance::Reporter, committer::commit_until, counters::Co
 pub(crate) struct Reports {
     pending: Pending,
     allowances: Allowances,
+    remainders: Arc<tokio::sync::Mutex<Vec<attendance::Remainder>>>,
 }
 
 impl Reports {

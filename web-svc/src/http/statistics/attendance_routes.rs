@@ -67,15 +67,7 @@ pub(super) async fn list(
 ) -> Result<Json<Page<Attendee>>, ApiError> {
     let limit = page_limit(query.limit)? as usize;
     let videos = videos_of(&app, &caller, &collection).await?;
-    let mut attendees = attendance::attendees(&app, &collection, &videos).await?;
-    if let Some(cursor) = &query.cursor {
-        let invalid = || ApiError::bad_request("The cursor is invalid for this list. Start again without a cursor.");
-        let last = attendees.iter().position(|(id, _)| id.to_string() == *cursor).ok_or_else(invalid)?;
-        attendees.drain(..=last);
-    }
-    let next_cursor = attendees.get(limit - 1).filter(|_| attendees.len() > limit).map(|(id, _)| id.to_string());
-    let items = attendees.into_iter().take(limit).map(|(_, attendee)| attendee).collect();
-    Ok(Json(Page { items, next_cursor }))
+    Ok(Json(attendance::page(&app, &collection, videos, query.cursor, limit).await?))
 }
 
 /// Download the people who have watched the videos of a collection.

@@ -74,3 +74,31 @@ async fn attendance_begins_with_its_switch_and_ends_with_the_switch_the_person_o
     assert_eq!(owner.status(Method::DELETE, &course.collection).await, 204);
     assert_eq!(course.attendance_records().await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn later_pages_read_the_people_again_only_after_a_change() {
+    let mut course = Course::on(TestApp::start(&[]).await, "public").await;
+    course.take_attendance(true).await;
+    for person in [&course.people.admin, &course.people.creator, &course.people.viewer] {
+        course.attend(person, &[[0, 1000]], 204).await;
+    }
+    course.restart().await;
+    let viewer = text(&course.people.viewer.json("/api/v1/session").await["user"]["id"]);
+    let after = |page: &Value| format!("limit=1&cursor={}", text(&page["next_cursor"]));
+    let first = course.attendance("limit=1").await;
+
+    // This edit bypasses the journal, so only a page that reads the records again can show it.
+    let catalog = format!("sqlite://{}", course.web.data_dir().join("catalog.db").display());
+    let pool = sqlx::SqlitePool::connect(&catalog).await.unwrap();
+    let edit = "UPDATE records SET value = json_set(value, '$.last_date', '2001-01-01') WHERE key LIKE 'attendance/%'";
+    assert_eq!(sqlx::query(edit).execute(&pool).await.unwrap().rows_affected(), 3);
+    let second = course.attendance(&after(&first)).await;
+    assert_eq!(second["items"][0]["name"], "creator");
+    assert_ne!(second["items"][0]["last_date"], "2001-01-01");
+
+    let path = format!("/api/v1/users/{viewer}");
+    course.people.admin.send(Method::PATCH, &path, json!({"display_name": "Zoe"}), 200).await;
+    let third = course.attendance(&after(&second)).await;
+    assert_eq!(third["items"][0]["display_name"], "Zoe");
+    assert!(third["next_cursor"].is_null());
+}
