@@ -20,7 +20,7 @@ use triton_api::{
     },
 };
 
-use super::{StepError, Transfer, history::Step};
+use super::{StepError, Transfer, history::Step, if_found};
 use crate::{
     failure::Failure,
     import::{
@@ -85,6 +85,10 @@ impl Transfer<'_> {
                 self.report.remarks.note(file, "Its video was deleted after an earlier import, and can be restored.");
                 return Ok(None);
             }
+            None if self.is_replaced(earlier, file.len_bytes, start).await? => {
+                self.report.remarks.note(file, "Its video has another file now. Upload it yourself if you need both.");
+                return Ok(None);
+            }
             None if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
             None => (Outcome::New, self.upload(planned, start).await?),
         };
@@ -146,6 +150,15 @@ impl Transfer<'_> {
         Ok(self.trash.as_ref().is_some_and(|trash| trash.contains(&id)))
     }
 
+    /// The history confuses files with the same size and first part, so the video's file must differ in one of them.
+    async fn is_replaced(&self, id: Option<VideoId>, len_bytes: u64, start: BlobHash) -> Result<bool, StepError> {
+        let Some(id) = id else { return Ok(false) };
+        let identity = FileIdentity { len_bytes, part_hashes: vec![start] };
+        let alike = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
+        let video = self.patiently(async || if_found(self.session.client.video(id).await)).await?;
+        Ok(video.is_some_and(|video| video.original_bytes != len_bytes || (video.can_manage && alike.is_empty())))
+    }
+
     async fn upload(&self, planned: &PlannedVideo, start: BlobHash) -> Result<Video, StepError> {
         let details = UploadDetails {
             title: Some(planned.title.clone()),
@@ -182,6 +195,10 @@ impl Transfer<'_> {
         let mut uploaded = video.captions.iter().filter(|own| own.origin == CaptionOrigin::Uploaded && !own.automatic);
         let is_there = uploaded.any(|own| own.language == *language);
         if !is_there && !self.history.has(step) {
+            if video.cuts.is_some() || video.files.as_ref().is_some_and(|files| files.replacement.is_some()) {
+                self.report.remarks.note(file, "Its video is cut or is getting another file. Add captions that fit.");
+                return Ok(());
+            }
             let content = Bytes::from(file.content(CAPTION_BYTES_MAX)?);
             let put = async || self.session.client.put_captions(video.id, language, query, content.clone()).await;
             for warning in self.patiently(put).await?.warnings {

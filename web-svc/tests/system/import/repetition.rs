@@ -5,7 +5,7 @@ use serde_json::json;
 use triton_testkit::{clips, eventually};
 
 use super::shell::{SRT, Shell, assert_remark, id, languages, new_videos, texts};
-use crate::READY_DEADLINE;
+use crate::{READY_DEADLINE, support::test_app::TestApp};
 
 #[tokio::test]
 async fn second_run_completes_captions_and_playlists_and_keeps_later_edits() {
@@ -77,4 +77,25 @@ async fn import_waits_while_the_queue_is_full_and_continues_after_it_was_killed(
     shell.run(&["video", "delete", id(&first), "--now"], 0);
     import.wait(READY_DEADLINE);
     assert_eq!(texts(&shell.videos().await, "title"), ["2"], "{}", import.log());
+}
+
+#[tokio::test]
+async fn second_run_brings_back_nothing_that_was_cut_or_replaced() {
+    let shell = Shell::of(TestApp::start(&[]).await);
+    let video = shell.json(&["video", "upload", &shell.write("in/talk.mp4", shell.clip(2))], 0);
+    let video = id(&video);
+    let assert_left_out = |source: &str, reason: &str| {
+        let report = shell.json(&["import", &shell.path("in"), "--visibility", "public"], 0);
+        assert_eq!(new_videos(&report), 0);
+        assert_remark(&report, source, reason);
+        assert!(languages(&shell.json(&["video", "show", video], 0)).is_empty());
+    };
+    shell.write("in/talk.en.srt", SRT);
+    shell.run(&["video", "cut", video, "--keep", "1-end"], 0);
+    assert_left_out("talk.en.srt", "is cut");
+
+    // The new file has the same size, and only the history remembers the former one.
+    let replaced = shell.json(&["video", "replace", video, &shell.write("new.mp4", shell.clip(2))], 0);
+    shell.run(&["video", "files", video, "--delete", id(&replaced["files"]["former"][0])], 0);
+    assert_left_out("talk.mp4", "has another file");
 }
