@@ -2,9 +2,11 @@
 
 use std::ffi::{OsStr, OsString};
 use std::io::{self, Write as _};
-use std::os::unix::process::CommandExt as _;
+use std::os::unix::process::{CommandExt as _, parent_id};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
+
+use rustix::process::{Signal, set_parent_process_death_signal};
 
 use super::{
     CONFINED, Policy, SandboxMode, TRIAL, file_access,
@@ -25,6 +27,8 @@ enum LaunchError {
     Policy(#[from] serde_json::Error),
     #[error("no program is named")]
     NoProgram,
+    #[error("the service has ended")]
+    NoService,
     #[error("the limits cannot be set: {0}")]
     Limits(#[source] io::Error),
     #[error("privileges cannot be dropped: {0}")]
@@ -61,6 +65,11 @@ pub fn run_if_launcher(mut arguments: impl Iterator<Item = OsString>) -> Option<
 }
 
 fn become_program(mut arguments: impl Iterator<Item = OsString>) -> Result<(), LaunchError> {
+    set_parent_process_death_signal(Some(Signal::KILL)).map_err(|error| LaunchError::Limits(error.into()))?;
+    // The signal never comes if the service has died before this point.
+    if arguments.next() != Some(OsString::from(parent_id().to_string())) {
+        return Err(LaunchError::NoService);
+    }
     let policy = Policy::from_argument(&arguments.next().unwrap_or_default())?;
     let program = find(&arguments.next().ok_or(LaunchError::NoProgram)?);
     // Files opened by this service close on exec, but files that it inherited do not.

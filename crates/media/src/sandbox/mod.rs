@@ -32,7 +32,7 @@ pub use policy::Policy;
 pub use resource_limits::ProcessLimits;
 pub use trial::Escape;
 
-/// The first argument of a launcher. A policy and the program to run under it follow.
+/// The first argument of a launcher. The service's process id, a policy and the program to run under it follow.
 pub const CONFINED: &str = "confined";
 /// The first argument of a launcher for a [`trial`]. A policy and the trial follow.
 const TRIAL: &str = "confined-trial";
@@ -83,11 +83,12 @@ impl Sandbox {
     }
 
     /// The program and arguments that run `program` under a policy. The policy's mode is replaced by that of this
-    /// sandbox.
+    /// sandbox. The program dies with the *thread* that starts it, so its runtime must not use `block_in_place`.
     pub fn command(&self, program: &Path, policy: Policy, arguments: Vec<OsString>) -> (PathBuf, Vec<OsString>) {
         let Some(launcher) = &self.launcher else { return (program.to_owned(), arguments) };
         let policy = Policy { mode: self.mode, ..policy };
-        let mut all = vec![CONFINED.into(), policy.to_argument(), program.into()];
+        let mut all =
+            vec![CONFINED.into(), std::process::id().to_string().into(), policy.to_argument(), program.into()];
         all.extend(arguments);
         (launcher.clone(), all)
     }

@@ -1,5 +1,6 @@
 //! Programs that try to escape from the sandbox. Without confinement, each of them succeeds.
 
+use std::io::Read as _;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -216,6 +217,32 @@ async fn cancelled_run_leaves_no_process() {
     let outcome = bench.pipeline.encode_chunk(&plan, 0, &source, bench.directory.path(), progress, &cancel).await;
     assert!(outcome.is_err());
     assert_eq!((seen.into_inner(), processes_with(source.url().as_str())), (1, 0));
+}
+
+#[tokio::test]
+async fn program_does_not_outlive_a_killed_service() {
+    for mode in [SandboxMode::Off, SandboxMode::Auto, SandboxMode::Required] {
+        let script = vec!["-c".into(), "echo; read -r line; echo survived".into()];
+        let (launcher, arguments) = sandbox(mode).await.command(Path::new("/bin/bash"), policy(), script);
+        let own = tempfile::tempdir().unwrap();
+        let start = |script: &str| {
+            let mut shell = Command::new("/bin/bash");
+            shell.args(["-c", script]).arg(&launcher).args(&arguments).current_dir(own.path());
+            shell.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()
+        };
+        // The shell acts as the service, so it passes its own process id.
+        let mut service = start(r#""$0" "$1" $$ "${@:3}"; exit"#).unwrap();
+        let (input, mut output) = (service.stdin.take().unwrap(), service.stdout.take().unwrap());
+        output.read_exact(&mut [0]).unwrap();
+        service.kill().unwrap();
+        service.wait().unwrap();
+        drop(input);
+        assert_eq!(std::io::read_to_string(output).unwrap(), "", "{mode:?}");
+
+        // A launcher whose service dies early finds another parent.
+        let adopted = start(r#""$0" "$@"; exit"#).unwrap().wait_with_output().unwrap();
+        assert_eq!(adopted.status.code(), Some(126), "{mode:?}");
+    }
 }
 
 /// A launcher for which some system calls fail, as on a kernel that does not support them.
