@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use triton_api::{
     client::ClientError,
     rest::{
@@ -15,6 +15,7 @@ use crate::{
     commands::rebalance_command::two_nodes_note,
     connection::Session,
     failure::Failure,
+    progress_bar,
     quantities::{bytes, remaining},
     retry_budget::RetryBudget,
 };
@@ -77,21 +78,21 @@ fn outcome(plan: &RebalancePlan, nodes: &[Node]) -> Result<(), Failure> {
 
 /// Follows the rebalance until it has finished.
 pub(crate) async fn follow(session: &Session) -> Result<Rebalance, Failure> {
-    let bar = RebalanceBar::new();
+    let bar = progress_bar::status(None);
     let mut retries = RetryBudget::default();
     loop {
         match session.client.rebalance().await {
             Ok(state) if state.phase == RebalancePhase::Stable => {
-                bar.0.finish_and_clear();
+                bar.finish_and_clear();
                 session.output.note(&format!("The rebalance has finished; epoch {} is in force.", state.epoch));
                 return Ok(state);
             }
             Ok(state) => {
                 retries.reset();
-                bar.show(&state);
+                show(&bar, &state);
             }
             Err(error) => {
-                bar.0.set_message(error.to_string());
+                bar.set_message(error.to_string());
                 retries.spend(error)?;
             }
         }
@@ -99,26 +100,15 @@ pub(crate) async fn follow(session: &Session) -> Result<Rebalance, Failure> {
     }
 }
 
-struct RebalanceBar(ProgressBar);
-
-impl RebalanceBar {
-    /// Draws to standard error, and only if that is a terminal.
-    fn new() -> Self {
-        let bar = ProgressBar::no_length();
-        let style = ProgressStyle::with_template("{spinner} [{bar:24}] {msg}");
-        Self(bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()).progress_chars("=> ")))
-    }
-
-    fn show(&self, state: &Rebalance) {
-        // A cluster without content has partitions to move, but no bytes.
-        let (done, total) = match state.bytes_total {
-            0 => (u64::from(state.partitions_done), u64::from(state.partitions_total)),
-            total => (state.bytes_done, total),
-        };
-        self.0.set_length(total.max(done));
-        self.0.set_position(done);
-        self.0.set_message(line(state));
-    }
+fn show(bar: &ProgressBar, state: &Rebalance) {
+    // A cluster without content has partitions to move, but no bytes.
+    let (done, total) = match state.bytes_total {
+        0 => (u64::from(state.partitions_done), u64::from(state.partitions_total)),
+        total => (state.bytes_done, total),
+    };
+    bar.set_length(total.max(done));
+    bar.set_position(done);
+    bar.set_message(line(state));
 }
 
 /// The state of a rebalance in one line.

@@ -12,6 +12,7 @@ mod node_ref;
 mod output;
 mod password_input;
 mod processing;
+mod progress_bar;
 mod quantities;
 mod retry_budget;
 mod saved_tokens;

@@ -2,13 +2,16 @@
 
 use std::time::Duration;
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use triton_api::{
     client::ClientError,
     rest::video::{Video, VideoEvent, VideoState},
 };
 
-use crate::{connection::Session, failure::Failure, quantities::percent, retry_budget::RetryBudget, table::enum_name};
+use crate::{
+    connection::Session, failure::Failure, progress_bar, quantities::percent, retry_budget::RetryBudget,
+    table::enum_name,
+};
 
 /// The pause before reconnecting to the events.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(500);
@@ -66,11 +69,8 @@ fn is_finished(video: &Video) -> bool {
     matches!(video.state, VideoState::Ready | VideoState::Failed)
 }
 
-/// Draws to standard error, and only if that is a terminal.
 pub(crate) fn bar() -> ProgressBar {
-    let bar = ProgressBar::new(1000);
-    let style = ProgressStyle::with_template("{spinner} [{bar:24}] {msg}");
-    bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()).progress_chars("=> "))
+    progress_bar::status(Some(1000))
 }
 
 /// Shows a progress from 0 to 1 with a message.

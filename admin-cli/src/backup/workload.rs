@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use indicatif::{ProgressBar, ProgressFinish};
 use serde::Serialize;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use triton_api::{VideoId, rest::backup::BackupFile};
 
-use crate::table;
+use crate::{progress_bar, table};
 
 /// The number of videos that are examined at once.
 pub(super) const VIDEOS_AT_ONCE: usize = 8;
@@ -34,9 +34,7 @@ pub(super) struct FileWork<'a> {
 impl Workload {
     /// The bar is drawn to standard error, and only if that is a terminal.
     pub(super) fn new(activity: &str, bytes: u64) -> Self {
-        let template = "{msg} [{bar:24}] {binary_bytes} of {binary_total_bytes}, {binary_bytes_per_sec}, {eta} left";
-        let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
-        let bar = ProgressBar::new(bytes).with_style(style.progress_chars("=> ")).with_message(activity.to_owned());
+        let bar = progress_bar::transfer(bytes, activity);
         Self { memory_mib: Semaphore::new(MEMORY_MIB as usize), bar: bar.with_finish(ProgressFinish::AndClear) }
     }
 
@@ -70,9 +68,7 @@ impl Drop for FileWork<'_> {
 
 /// Shows that work of an unknown length goes on, until it is dropped.
 pub(super) fn spinner(activity: &str) -> ProgressBar {
-    let style =
-        ProgressStyle::with_template("{msg} {spinner} {elapsed}").unwrap_or_else(|_| ProgressStyle::default_spinner());
-    let spinner = ProgressBar::new_spinner().with_style(style).with_message(activity.to_owned());
+    let spinner = progress_bar::styled(None, "{msg} {spinner} {elapsed}").with_message(activity.to_owned());
     spinner.enable_steady_tick(Duration::from_millis(200));
     spinner.with_finish(ProgressFinish::AndClear)
 }

@@ -11,8 +11,7 @@ use clap::Args;
 use serde_json::json;
 use triton_api::{VideoId, client::Download, rest::library::DOWNLOAD_SELECTION_MAX};
 
-use super::upload_command::bar;
-use crate::{connection::Session, failure::Failure, quantities, table::plain};
+use crate::{connection::Session, failure::Failure, progress_bar, quantities, table::plain};
 
 /// Maximum number of files with the same name in one folder.
 const NAMESAKES_MAX: u32 = 10_000;
@@ -101,7 +100,8 @@ async fn copy(
     to: &mut impl Write,
     failure: impl Fn(io::Error) -> Failure,
 ) -> Result<u64, Failure> {
-    let bar = bar(download.len_bytes().unwrap_or_default(), &download.file_name().unwrap_or_default());
+    let bar =
+        progress_bar::transfer(download.len_bytes().unwrap_or_default(), &download.file_name().unwrap_or_default());
     while let Some(chunk) = download.chunk().await? {
         to.write_all(&chunk).map_err(&failure)?;
         bar.inc(chunk.len() as u64);

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use jiff::Timestamp;
 use reqwest::{Body, multipart::Part};
 use tokio::fs::File;
@@ -15,7 +15,7 @@ use triton_api::{
 };
 
 use super::video_command::{self, VisibilityName};
-use crate::{connection::Session, failure::Failure, processing, quantities, table::plain};
+use crate::{connection::Session, failure::Failure, processing, progress_bar, quantities};
 
 /// Number of bytes that are read and sent at a time.
 const CHUNK_BYTES: usize = 256 * 1024;
@@ -128,15 +128,7 @@ pub(crate) async fn file_part(path: &Path) -> Result<(Part, ProgressBar), Failur
         return Err(Failure::Failed(format!("{} is not a file.", path.display())));
     }
     let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-    let bar = bar(metadata.len(), &name);
+    let bar = progress_bar::transfer(metadata.len(), &name);
     let content = Body::wrap_stream(ReaderStream::with_capacity(bar.wrap_async_read(file), CHUNK_BYTES));
     Ok((Part::stream_with_length(content, metadata.len()).file_name(name), bar))
-}
-
-/// Draws to standard error, and only if that is a terminal.
-pub(crate) fn bar(bytes: u64, name: &str) -> ProgressBar {
-    let bar = ProgressBar::new(bytes);
-    let template = "{msg} [{bar:24}] {binary_bytes} of {binary_total_bytes}, {binary_bytes_per_sec}, {eta} left";
-    let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
-    bar.with_style(style.progress_chars("=> ")).with_message(plain(name))
 }

@@ -6,7 +6,6 @@ use std::{
     path::Path,
 };
 
-use indicatif::{ProgressBar, ProgressStyle};
 use reqwest::Body;
 use tokio::{
     fs::File,
@@ -18,7 +17,7 @@ use triton_api::{
     metadata::{ImportQuery, MetadataImport, Reader},
 };
 
-use crate::{connection::Session, failure::Failure};
+use crate::{connection::Session, failure::Failure, progress_bar};
 
 /// Number of bytes that are read and sent at a time.
 const CHUNK_BYTES: usize = 256 * 1024;
@@ -33,7 +32,8 @@ pub(crate) async fn run(session: &Session, path: &Path, query: &ImportQuery) -> 
     let hash = check(&mut file).await.map_err(|reason| Failure::Failed(format!("{}: {reason}", path.display())))?;
     file.seek(SeekFrom::Start(0)).await.map_err(unreadable)?;
     let bytes = file.metadata().await.map_err(unreadable)?.len();
-    let bar = bar(bytes);
+    let bar =
+        progress_bar::styled(Some(bytes), "Importing [{bar:24}] {binary_bytes} of {binary_total_bytes}, {elapsed}");
     let content = ReaderStream::with_capacity(bar.wrap_async_read(file), CHUNK_BYTES);
     let sent = session.client.import_metadata(query, Body::wrap_stream(content), hash).await;
     bar.finish_and_clear();
@@ -64,12 +64,6 @@ async fn check(file: &mut File) -> Result<BlobHash, triton_api::metadata::Metada
     bar.finish_and_clear();
     drop(reader);
     Ok(hasher.finalize().into())
-}
-
-fn bar(bytes: u64) -> ProgressBar {
-    let template = "Importing [{bar:24}] {binary_bytes} of {binary_total_bytes}, {elapsed}";
-    let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
-    ProgressBar::new(bytes).with_style(style.progress_chars("=> "))
 }
 
 fn render(report: &MetadataImport) -> String {

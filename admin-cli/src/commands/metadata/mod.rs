@@ -6,10 +6,10 @@ mod import_command;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use triton_api::{NodeUrl, metadata::ImportQuery};
 
-use crate::{connection::Session, failure::Failure, quantities};
+use crate::{connection::Session, failure::Failure, progress_bar, quantities};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum MetadataCommand {
@@ -51,9 +51,6 @@ fn is_standard_stream(file: &Path) -> bool {
     file == Path::new("-")
 }
 
-/// Draws to standard error, and only if that is a terminal.
 fn spinner(text: &str) -> ProgressBar {
-    let bar = ProgressBar::new_spinner();
-    let style = ProgressStyle::with_template("{msg}: {human_pos} records, {elapsed}");
-    bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())).with_message(text.to_owned())
+    progress_bar::styled(None, "{msg}: {human_pos} records, {elapsed}").with_message(text.to_owned())
 }

@@ -14,7 +14,7 @@ use super::{
     plan::Plan,
     report::{Outcome, Report},
 };
-use crate::{commands::upload_command, connection::Session, failure::Failure, retry_budget::RetryBudget, table::plain};
+use crate::{connection::Session, failure::Failure, progress_bar, retry_budget::RetryBudget, table::plain};
 
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(15);
@@ -34,7 +34,7 @@ pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> 
     let caller = session.client.session().await?;
     let user = caller.user.filter(|_| !caller.open);
     let history = History::open(session, user.as_ref(), report.dry_run);
-    let bar = upload_command::bar(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
+    let bar = progress_bar::transfer(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
     let mut transfer = Transfer { session, user, history, trash: None, report, bar };
     let result = transfer.run(plan).await;
     transfer.bar.finish_and_clear();
