@@ -16,14 +16,13 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
-    jobs::GrowingVideos,
+    playback::{growing_video::GrowingVideos, original_server::Sources},
     speech::Speech,
     statistics::Reports,
     uploads::Uploads,
     videos::{
-        backlog::Beginning,
         job_summary::{JobSummaries, JobSummary},
-        original_server::Sources,
+        lifecycle::backlog::Beginning,
     },
 };
 

@@ -12,9 +12,9 @@ use crate::{
     app::App,
     jobs::reaper::Reaper,
     machines::HealthRecorder,
-    packing::Packer,
     statistics::Sweeper,
-    videos::{backlog::Backlog, janitor::Janitor},
+    upkeep::{janitor::Janitor, packing::Packer},
+    videos::lifecycle::backlog::Backlog,
 };
 
 /// Leads whenever this process is elected, until `app.shutdown`.

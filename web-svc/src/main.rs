@@ -12,7 +12,7 @@ use triton_http::{
 use triton_media::sandbox;
 use web_svc::{
     config::{Config, Role},
-    service,
+    service, transfer,
 };
 
 #[cfg(feature = "jemalloc")]
@@ -49,8 +49,8 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     telemetry::init(&config.log)?;
     metrics::init();
     let report = match &config.role {
-        Some(Role::Recover) => Some(service::recover::recover(config).await?),
-        Some(Role::MoveStorage(args)) => Some(Box::pin(service::move_storage::move_storage(config, args)).await?),
+        Some(Role::Recover) => Some(transfer::recover::recover(config).await?),
+        Some(Role::MoveStorage(args)) => Some(Box::pin(transfer::move_storage::move_storage(config, args)).await?),
         Some(Role::TakeOver { empty_metadata }) => Some(service::take_over(config, *empty_metadata).await?),
         Some(Role::Worker) | None => None,
     };

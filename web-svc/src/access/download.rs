@@ -12,7 +12,7 @@ use triton_http::ApiError;
 use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord, api_view};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
-use crate::{app::App, videos::download_file::DownloadFile};
+use crate::{app::App, playback::download_file::DownloadFile};
 
 /// Returns true if the caller, or the grant in the path of the request, permits the download.
 pub(super) async fn is_permitted(

@@ -17,7 +17,8 @@ use super::{
 use crate::{
     access::{Authorized, Download},
     app::App,
-    videos::{check_received, download_file::DownloadFile},
+    playback::download_file::DownloadFile,
+    videos::check_received,
 };
 
 /// Download the original file.

@@ -32,7 +32,8 @@ use super::{
 use crate::{
     access::{Freshness, Playable},
     app::App,
-    videos::{self, find},
+    playback,
+    videos::{find, lifecycle::backlog},
 };
 
 /// Get the MPEG-DASH manifest.
@@ -254,10 +255,10 @@ pub(super) async fn serve_cached(
 pub(super) async fn presentation(app: &App, playable: &Playable) -> Result<(Presentation, Published), ApiError> {
     let id = playable.id();
     let video = find(app, id).await?.value;
-    videos::backlog::hurry(app, &video);
+    backlog::hurry(app, &video);
     let captions = AvailableCaption::of(&video).into_iter().map(|available| text_rendition(available.record)).collect();
     let published = video.published.ok_or_else(not_playable)?;
-    let presentation = videos::presentation::read(app, id, &published).await?.ok_or_else(not_playable)?;
+    let presentation = playback::presentation::read(app, id, &published).await?.ok_or_else(not_playable)?;
     Ok((presentation.with_captions(captions), published))
 }
 

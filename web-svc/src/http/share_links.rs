@@ -19,7 +19,7 @@ use crate::{
     access::{Authorized, Manage, link_maker, view_with_link},
     app::App,
     links::{Links, check_password, open_video},
-    videos::backlog,
+    videos::lifecycle::backlog,
 };
 
 #[derive(Debug, Deserialize)]

@@ -29,10 +29,11 @@ use crate::{
     collections::entries,
     uploads::{Uploader, check_queue, multipart::Form, shared_body, upload_form},
     videos::{
-        self, backlog, deletion,
+        self,
+        details::Edit,
         duplicates::{self, File},
-        editing::Edit,
-        generation, not_found, watch_positions,
+        lifecycle::{backlog, deletion, generation},
+        not_found, watch_positions,
     },
 };
 

@@ -15,7 +15,7 @@ use super::{
     lease::Leased,
     stills_job::{POSTER, is_stored, put},
 };
-use crate::{app::App, videos::presentation};
+use crate::{app::App, playback::presentation};
 
 /// The places that are tried for the poster, in percent of the duration.
 const POSTER_PERCENTS: [u64; 3] = [10, 30, 50];

@@ -23,7 +23,7 @@ use triton_metadata::{
 use super::{WorkError, lease::Leased, speech_job};
 use crate::{
     app::App,
-    videos::{
+    videos::lifecycle::{
         deletion::{end_of_grace, trash_of_generation},
         generation::{delete_jobs, discard, prepare},
     },

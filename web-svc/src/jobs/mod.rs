@@ -3,8 +3,6 @@
 mod cut_job;
 mod embedded_captions;
 mod encode_job;
-mod generation_output;
-mod growing_video;
 mod job_failure;
 mod lease;
 mod publish;
@@ -19,9 +17,6 @@ use triton_media::PipelineError;
 use triton_metadata::{journal::JournalError, store::StoreError};
 use triton_ring::RingError;
 
-use generation_output::GenerationOutput;
-
-pub use growing_video::GrowingVideos;
 pub use worker::Worker;
 
 /// Reasons for a job to fail.

@@ -12,11 +12,12 @@ use triton_metadata::{
     records::{Published, SourceNote, TrackRecord, VideoRecord},
 };
 
-use super::{WorkError, cut_job, generation_output::GenerationOutput, lease::Leased, stills_job};
+use super::{WorkError, cut_job, lease::Leased, stills_job};
 use crate::{
     app::App,
+    playback::generation_output::GenerationOutput,
     videos::{
-        edits::{self, complete_captions::move_captions},
+        lifecycle::{self, complete_captions::move_captions},
         transcription,
     },
 };
@@ -96,8 +97,8 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
             .await?;
     }
     let mut record = with_generation(app, video.value.clone(), plan, published).await?;
-    leased.finish(app, edits::change_of(app, &video, &mut record).await?, None).await?;
-    edits::follow_up(app, &video.value, &record).await;
+    leased.finish(app, lifecycle::change_of(app, &video, &mut record).await?, None).await?;
+    lifecycle::follow_up(app, &video.value, &record).await;
     Ok(())
 }
 
@@ -121,7 +122,7 @@ async fn with_generation(
     } else if let Some(cuts) = &mut video.cuts {
         // The video was restored or recovered, and its cuts come next.
         cuts.uncut = Some(published);
-        edits::continue_work(&mut video);
+        lifecycle::continue_work(&mut video);
         return Ok(video);
     }
     Ok(VideoRecord { state: VideoState::Ready, reason: None, cause: None, published: Some(published), ..video })

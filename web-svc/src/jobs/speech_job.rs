@@ -32,7 +32,8 @@ use triton_metadata::{
 use super::{WorkError, lease::Leased};
 use crate::{
     app::App,
-    videos::{captions, presentation, transcription::delete_old_jobs},
+    playback::presentation,
+    videos::{captions, transcription::delete_old_jobs},
 };
 
 /// The number of attempts to change the video's record while the jobs of other pieces do the same.

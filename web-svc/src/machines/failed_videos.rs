@@ -11,7 +11,7 @@ use triton_http::ApiError;
 use crate::{
     access::{Manage, Permit},
     app::App,
-    videos::generation,
+    videos::lifecycle::generation,
 };
 
 /// The number of videos that one request retries.

@@ -62,13 +62,13 @@ fn try_keep_private(data_dir: &Path) -> io::Result<()> {
 }
 
 /// Refuses a command of another user, such as root, because the service could not use the files that it creates.
-pub(super) fn check_user(data_dir: &Path) -> Result<(), StartError> {
+pub(crate) fn check_user(data_dir: &Path) -> Result<(), StartError> {
     let is_other = data_dir.metadata().is_ok_and(|dir| dir.uid() != rustix::process::geteuid().as_raw());
     if is_other { Err(StartError::OtherUser(data_dir.display().to_string())) } else { Ok(()) }
 }
 
 /// Locks the directory against other processes until the returned file is dropped.
-pub(super) fn lock(data_dir: &Path) -> Result<File, StartError> {
+pub(crate) fn lock(data_dir: &Path) -> Result<File, StartError> {
     let path = data_dir.display().to_string();
     let unusable = |source| StartError::NotWritable { path: path.clone(), source };
     let file = File::create(data_dir.join("lock")).map_err(unusable)?;
@@ -79,6 +79,6 @@ pub(super) fn lock(data_dir: &Path) -> Result<File, StartError> {
     }
 }
 
-pub(super) fn make_dir(dir: &Path) -> Result<(), StartError> {
+pub(crate) fn make_dir(dir: &Path) -> Result<(), StartError> {
     std::fs::create_dir_all(dir).map_err(|source| StartError::Directory { path: dir.display().to_string(), source })
 }

@@ -1,11 +1,9 @@
 //! Starts and stops the service: the order in which its parts open, and the owner of each task.
 
-mod dirs;
+pub(crate) mod dirs;
 mod error;
-pub mod move_storage;
-mod open_metadata;
-mod open_storage;
-pub mod recover;
+pub(crate) mod open_metadata;
+pub(crate) mod open_storage;
 
 use std::{
     fs::File,
@@ -44,14 +42,13 @@ use crate::{
     app::App,
     config::{Config, Role},
     http,
-    jobs::{GrowingVideos, Worker},
+    jobs::Worker,
     leader_tasks,
+    playback::{growing_video::GrowingVideos, original_server::Sources},
     speech::{ModelChoice, Preparer, Speech},
     statistics::{self, Reports},
     uploads::{UploadCleaner, Uploads},
-    videos::{
-        backlog::Beginning, caption_indexer::CaptionIndexer, job_summary::JobSummaries, original_server::Sources,
-    },
+    videos::{caption_indexer::CaptionIndexer, job_summary::JobSummaries, lifecycle::backlog::Beginning},
 };
 
 pub use self::{error::StartError, open_storage::take_over};
@@ -217,7 +214,7 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
 }
 
 /// The description of this process for the other members of the cluster.
-fn description(config: &Config, process: Uuid) -> cluster::Worker {
+pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
     let (slots, _) = config.slots_and_threads();
     let slots = u32::try_from(slots).unwrap_or(u32::MAX);
     cluster::Worker {

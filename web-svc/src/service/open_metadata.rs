@@ -14,18 +14,18 @@ use super::StartError;
 use crate::config::{self, Config, Role};
 
 /// The parts of this process that need open metadata.
-pub(super) struct Metadata {
-    pub(super) store: Store,
-    pub(super) journal: Arc<dyn Journal>,
-    pub(super) membership: Membership,
+pub(crate) struct Metadata {
+    pub(crate) store: Store,
+    pub(crate) journal: Arc<dyn Journal>,
+    pub(crate) membership: Membership,
     /// The copies of the catalog. With etcd, there is no catalog.
-    pub(super) copies: Option<CatalogCopies>,
+    pub(crate) copies: Option<CatalogCopies>,
     etcd: Option<Etcd>,
 }
 
 impl Metadata {
     /// Opens the metadata that `--metadata` names.
-    pub(super) async fn open(config: &Config, process: Uuid, own: Worker) -> Result<Self, StartError> {
+    pub(crate) async fn open(config: &Config, process: Uuid, own: Worker) -> Result<Self, StartError> {
         let is_worker = config.role == Some(Role::Worker);
         match config.metadata() {
             config::Metadata::Sqlite(_) if is_worker => Err(StartError::WorkerWithoutEtcd),
@@ -53,7 +53,7 @@ impl Metadata {
     }
 
     /// Leaves the cluster and closes the store.
-    pub(super) async fn close(self) {
+    pub(crate) async fn close(self) {
         if let Some(etcd) = self.etcd {
             etcd.leave().await;
         }

@@ -25,13 +25,13 @@ use crate::config::{Config, Role, Storage};
 const RECORD_PAUSE: Duration = Duration::from_millis(100);
 
 /// The embedded storage node.
-pub(super) struct Node {
+pub(crate) struct Node {
     running: storage_svc::Running,
     stop: CancellationToken,
 }
 
 impl Node {
-    pub(super) async fn stop(self) {
+    pub(crate) async fn stop(self) {
         self.stop.cancel();
         self.running.stopped().await;
     }
@@ -95,12 +95,12 @@ pub(super) async fn moved_to_bucket(store: &Store) -> StartError {
     }
 }
 
-pub(super) async fn open_bucket(config: &Config, address: &S3Address) -> Result<Bucket, StartError> {
+pub(crate) async fn open_bucket(config: &Config, address: &S3Address) -> Result<Bucket, StartError> {
     Ok(Box::pin(Bucket::open(config.s3.settings(), address)).await?)
 }
 
 /// Returns the addresses of the nodes in `storage`, and starts the embedded one if it is meant.
-pub(super) async fn start_node(
+pub(crate) async fn start_node(
     config: &Config,
     storage: &Storage,
     secret: Option<ClusterSecret>,

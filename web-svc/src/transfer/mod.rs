@@ -1,6 +1,7 @@
 //! Export and import of metadata: writes all records of an installation to a file, and reads such a file into another
 //! installation. The two may use different journals. The file contains no blobs; instead, the storage nodes join the
 //! other installation (`cluster::adopt`). Backups and restores use the same form of file, and copy the blobs.
+//! `recover` and `move_storage` are commands that run without the service.
 
 mod backup;
 mod batch;
@@ -9,7 +10,9 @@ mod export;
 mod export_file;
 mod import;
 mod import_progress;
+pub mod move_storage;
 mod record_limits;
+pub mod recover;
 mod spool;
 
 use std::sync::Arc;

@@ -17,7 +17,7 @@ use crate::{
     app::App,
     collections::entries,
     site,
-    videos::{editing::checked_time, edits::replacement},
+    videos::{details::checked_time, lifecycle::replacement},
 };
 
 /// The names of the details.

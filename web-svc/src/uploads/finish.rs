@@ -12,9 +12,9 @@ use triton_metadata::{
 use super::{UploadError, details::Details};
 use crate::{
     app::App,
-    videos::{
-        edits::replacement,
+    videos::lifecycle::{
         generation::{self, delete_jobs},
+        replacement,
     },
 };
 

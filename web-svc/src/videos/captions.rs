@@ -16,7 +16,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{deletion::end_of_grace, find_received, transcription::delete_old_jobs};
+use super::{find_received, lifecycle::deletion::end_of_grace, transcription::delete_old_jobs};
 use crate::{
     access::{Manage, Permit},
     app::App,

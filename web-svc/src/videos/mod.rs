@@ -1,20 +1,12 @@
 //! Videos as a whole: finding, editing and deleting them, and the generations that their jobs encode.
 
-pub mod backlog;
 pub(crate) mod caption_indexer;
 pub(crate) mod captions;
-pub(crate) mod deletion;
-pub(crate) mod download_file;
+pub(crate) mod details;
 pub(crate) mod duplicates;
-pub(crate) mod editing;
-pub(crate) mod edits;
-pub(crate) mod generation;
-pub mod janitor;
 pub mod job_summary;
-pub(crate) mod original;
-pub mod original_server;
+pub(crate) mod lifecycle;
 pub(crate) mod posters;
-pub(crate) mod presentation;
 pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 

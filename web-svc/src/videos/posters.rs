@@ -16,10 +16,11 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{deletion::end_of_grace, find, find_received, presentation};
+use super::{find, find_received, lifecycle::deletion::end_of_grace};
 use crate::{
     access::{Manage, Permit},
     app::App,
+    playback::presentation,
 };
 
 /// The longest time for making one poster, including the wait for others.

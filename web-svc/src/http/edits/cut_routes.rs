@@ -16,7 +16,7 @@ use crate::{
     app::App,
     http::{etag::Tagged, videos::tagged},
     uploads::check_queue,
-    videos::edits::cuts,
+    videos::lifecycle::cuts,
 };
 
 /// Cut a video.

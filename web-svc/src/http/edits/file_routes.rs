@@ -25,7 +25,7 @@ use crate::{
         etag::Tagged,
         videos::{receive_form, tagged},
     },
-    videos::edits::replacement,
+    videos::lifecycle::replacement,
 };
 
 #[derive(Debug, Deserialize)]

@@ -27,10 +27,8 @@ use crate::{
         relay::relay,
     },
     jobs::stills_job::{CUES, SPRITE},
-    videos::{
-        edits::{complete_captions, cuts::uncut_of},
-        presentation,
-    },
+    playback::presentation,
+    videos::lifecycle::{complete_captions, cuts::uncut_of},
 };
 
 const DASH: &str = "manifest.mpd";

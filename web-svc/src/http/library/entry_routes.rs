@@ -27,7 +27,7 @@ use crate::{
     app::App,
     collections::{collection_view::Visit, entries},
     http::video_list::{language, page_limit},
-    videos::editing::checked_selection,
+    videos::details::checked_selection,
 };
 
 /// Entries per page if the request sets no limit. Most collections then need one request.

@@ -19,7 +19,7 @@ use crate::{
     access::{AuthorizedCollection, Watch, visible_video},
     app::App,
     collections::entries,
-    videos::download_file::DownloadFile,
+    playback::download_file::DownloadFile,
 };
 
 /// The number of videos in a feed.

@@ -17,8 +17,8 @@ use crate::{
     app::App,
     videos::{
         check_received,
+        details::{Edit, checked_selection},
         duplicates::{self, File},
-        editing::{Edit, checked_selection},
     },
 };
 

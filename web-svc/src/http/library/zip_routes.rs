@@ -27,7 +27,7 @@ use crate::{
     app::App,
     collections::entries,
     http::{attachment::attachment, video_list::language},
-    videos::{check_received, editing::checked_selection},
+    videos::{check_received, details::checked_selection},
 };
 
 /// Download a collection.

@@ -20,7 +20,7 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-use crate::{access::Downloader, app::App, videos::download_file::DownloadFile};
+use crate::{access::Downloader, app::App, playback::download_file::DownloadFile};
 
 /// The maximum length of a name without its number and extension, in bytes. File systems allow 255.
 const NAME_BYTES_MAX: usize = 200;

@@ -24,7 +24,7 @@ use crate::{
         delete_cancelled_form,
         tus::{self, TusError},
     },
-    videos::deletion,
+    videos::lifecycle::deletion,
 };
 
 /// The longest wait for the check of a complete file. Some proxies give up after five seconds.

@@ -24,7 +24,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
-    videos::{backlog, deletion, edits},
+    videos::lifecycle::{self, backlog, deletion},
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
@@ -130,7 +130,7 @@ impl RestoredFiles {
         if has_lost || matches!(video.state, VideoState::Queued | VideoState::Processing) {
             video.withhold_uncut();
             if video.was_edited() {
-                edits::continue_work(&mut video);
+                lifecycle::continue_work(&mut video);
             } else {
                 backlog::add(&mut video);
             }

@@ -23,7 +23,7 @@ use super::{
 use crate::{
     app::App,
     uploads::{UploadError, finish::queue},
-    videos::generation::delete_jobs,
+    videos::lifecycle::generation::delete_jobs,
 };
 
 /// The time for which the record of a finished upload is kept, so that clients can still ask for its offset.

@@ -17,7 +17,7 @@ use super::{
     end::end,
     end_if_refused,
 };
-use crate::{app::App, uploads::UploadError, videos::original};
+use crate::{app::App, playback::original, uploads::UploadError};
 
 /// Copies the partial uploads in order into the final one and queues its video, then deletes the partial ones.
 /// Continues where an earlier attempt stopped. The work continues if the caller is dropped.

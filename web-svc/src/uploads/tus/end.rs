@@ -9,7 +9,7 @@ use triton_metadata::{
 };
 
 use super::{TusError, error::Refusal, sweep::clean_up};
-use crate::{app::App, uploads::receive_body::PARTS_IN_FLIGHT, videos::generation::delete_jobs};
+use crate::{app::App, uploads::receive_body::PARTS_IN_FLIGHT, videos::lifecycle::generation::delete_jobs};
 
 /// The time for which clients can ask why an upload was refused.
 const REASON_TTL: SignedDuration = SignedDuration::from_mins(10);

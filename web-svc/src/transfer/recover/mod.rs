@@ -32,12 +32,14 @@ use self::{
     found_files::Inventory,
     report::{Origin, Report},
 };
-use super::{
-    StartError, description, dirs,
-    open_metadata::Metadata,
-    open_storage::{open_bucket, start_node},
+use crate::{
+    config::{self, Config, Storage},
+    service::{
+        StartError, description, dirs,
+        open_metadata::Metadata,
+        open_storage::{open_bucket, start_node},
+    },
 };
-use crate::config::{self, Config, Storage};
 
 /// The reasons why a recovery fails. Each message is a sentence for the operator.
 #[derive(Debug, Error)]

@@ -40,7 +40,7 @@ use triton_ring::{Ring, RingError};
 use uuid::Uuid;
 
 use self::own_user::OwnUser;
-use crate::videos::original;
+use super::original;
 
 /// The longest wait for the next bytes of an original. It is shorter than ffmpeg's own timeout, after which ffmpeg
 /// would treat the received bytes as the whole file.

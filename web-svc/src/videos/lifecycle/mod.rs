@@ -4,8 +4,11 @@
 //! an undo, and only the routes for managers serve it. If it is missing, as after a restore, it is encoded first and
 //! not published. Once a video was edited, `/media` serves only the generation that plays.
 
+pub(crate) mod backlog;
 pub(crate) mod complete_captions;
 pub(crate) mod cuts;
+pub(crate) mod deletion;
+pub(crate) mod generation;
 pub(crate) mod replacement;
 
 use triton_api::{VideoId, rest::video::VideoState};
@@ -16,12 +19,11 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{
-    backlog,
+use self::{
     deletion::{end_of_grace, trash_of_generation},
-    find, find_received,
     generation::delete_jobs,
 };
+use super::{find, find_received};
 use crate::app::App;
 
 /// Begins the cuts or the replacement of a failed video again.

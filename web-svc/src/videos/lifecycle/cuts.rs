@@ -15,7 +15,7 @@ use super::{complete_captions::move_captions, continue_work, edit_files};
 use crate::{
     access::{Manage, Permit},
     app::App,
-    videos::presentation,
+    playback::presentation,
 };
 
 /// Queues a generation with only these parts. Viewers get the present one until it is complete.

@@ -23,8 +23,8 @@ use triton_metadata::{
     records::{JobRecord, VideoRecord},
 };
 
-use super::{edit, edits::cuts, generation};
-use crate::{app::App, uploads::UploadError};
+use super::{cuts, generation};
+use crate::{app::App, uploads::UploadError, videos::edit};
 
 /// The time between two checks while there is a backlog, and while there is none.
 const BUSY_INTERVAL: Duration = Duration::from_millis(250);
@@ -188,6 +188,6 @@ async fn write_jobs(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), A
         Ok(_) | Err(JournalError::Conflict { .. }) => {}
         Err(error) => return Err(error.into()),
     }
-    let stored = app.store.plan(video.id, next).await?.ok_or_else(|| super::not_found(video.id))?;
+    let stored = app.store.plan(video.id, next).await?.ok_or_else(|| crate::videos::not_found(video.id))?;
     Ok(generation::prepare(app, video.id, next, &stored).await?)
 }

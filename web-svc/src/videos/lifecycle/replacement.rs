@@ -17,12 +17,11 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use super::{change_of, continue_work, edit_files, follow_up};
+use super::{change_of, continue_work, deletion::RESTORABLE_FOR, edit_files, follow_up};
 use crate::{
     access::{Manage, Own, Permit},
     app::App,
     uploads::{UploadError, tus::FINISHED_RECORD_TTL},
-    videos::deletion::RESTORABLE_FOR,
 };
 
 /// Returns the record of the video if the caller may replace its file now.

@@ -11,11 +11,12 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use super::{check_received, edit, edits::with_trash, find, generation::delete_jobs};
+use super::{generation::delete_jobs, with_trash};
 use crate::{
     access::{Manage, ManageDeleted, Own, Permit},
     app::App,
     links::link_key,
+    videos::{check_received, edit, find},
 };
 
 /// The time for which a deleted video or a replaced file can be restored. The page, `tritonctl`, the API and the guides name this time,

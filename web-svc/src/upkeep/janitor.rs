@@ -20,7 +20,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     uploads::{AbandonedUploads, tus},
-    videos::{deletion, edits::replacement, generation::delete_jobs},
+    videos::lifecycle::{deletion, generation::delete_jobs, replacement},
 };
 
 /// The longest pause between two rounds. A timer is needed because trash becomes due as time passes, which takes less

@@ -29,7 +29,7 @@ use super::{
     later_edits::{self, Found},
     report::{Origin, Report},
 };
-use crate::videos::{backlog, deletion};
+use crate::videos::lifecycle::{backlog, deletion};
 
 /// The number of records that one change deletes.
 const DELETES_AT_ONCE: u32 = 100;

@@ -6,7 +6,7 @@ use triton_api::VideoId;
 use triton_metadata::records::{CompleteCaption, Original, SourceNote, VideoRecord};
 
 use super::found_files::FoundFiles;
-use crate::videos::edits::continue_work;
+use crate::videos::lifecycle::continue_work;
 
 /// The blobs of all videos, and of all replacements.
 pub(super) type Found = HashMap<VideoId, FoundFiles>;

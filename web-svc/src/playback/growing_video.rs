@@ -9,7 +9,7 @@ use triton_api::{Generation, VideoId, clock};
 use triton_media::Presentation;
 use triton_metadata::store::StoreError;
 
-use super::GenerationOutput;
+use super::generation_output::GenerationOutput;
 use crate::app::App;
 
 /// The maximum age of a description. Players reload after twice this time.

@@ -10,11 +10,11 @@ use triton_metadata::{
     store::{JobRow, Stored},
 };
 
-use super::{edits, find};
 use crate::{
     access::{Manage, Permit},
     app::App,
     uploads::UploadError,
+    videos::find,
 };
 
 /// Creates the next generation of a video: its plan, its jobs, and the video's state `queued`. `before` is the record
@@ -96,7 +96,7 @@ async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
     if record.cuts.is_some() || record.replacement.is_some() {
-        return Ok(edits::retry(&app, id).await?.value);
+        return Ok(super::retry(&app, id).await?.value);
     }
     let source = app.sources.open(record.file_id(), record.original.len_bytes);
     let info = app.pipeline.probe(source.source(), &app.shutdown).await.map_err(UploadError::from)?;

@@ -23,19 +23,22 @@ use triton_metadata::{
 use triton_ring::bucket::Bucket;
 use uuid::Uuid;
 
-pub use self::move_error::MoveError;
 use self::{
     move_note::{Kind, MoveNote},
     move_report::MoveReport,
     node_side::NodeSide,
     passes::{Passes, Side},
 };
-use super::{
-    StartError, description, dirs,
-    open_metadata::Metadata,
-    open_storage::{open_bucket, start_node},
+use crate::{
+    config::{Config, MoveArgs, Storage},
+    service::{
+        StartError, description, dirs,
+        open_metadata::Metadata,
+        open_storage::{open_bucket, start_node},
+    },
 };
-use crate::config::{Config, MoveArgs, Storage};
+
+pub use self::move_error::MoveError;
 
 /// The time between two looks for other processes during the last pass.
 const PROCESSES_INTERVAL: Duration = Duration::from_millis(200);
