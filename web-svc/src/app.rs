@@ -3,7 +3,8 @@
 use std::{path::PathBuf, sync::Arc};
 
 use jiff::SignedDuration;
-use tokio_util::sync::CancellationToken;
+use tokio::sync::Semaphore;
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::Accounts;
 use triton_http::{ApiError, PublicUrl};
 use triton_media::Pipeline;
@@ -55,6 +56,10 @@ pub struct App {
     pub sources: Sources,
     /// The uploads that this process is receiving.
     pub uploads: Uploads,
+    /// Work that continues when its client disconnects, such as storing received bytes and examining files.
+    pub(crate) tasks: TaskTracker,
+    /// The permit to check a file against its owner's quota.
+    pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
     pub(crate) reports: Reports,
     /// The live processes of the cluster, and their leader.

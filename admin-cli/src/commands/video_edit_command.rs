@@ -64,7 +64,7 @@ pub(crate) struct EditCommand {
     /// Keep the videos from their audience until this time, or `none`
     #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::start_time))]
     available_from: Option<NewTime>,
-    /// Release handed-in videos to their audience
+    /// Release handed-in or recovered videos to their audience
     #[arg(long)]
     release: bool,
     /// Take the release of handed-in videos back

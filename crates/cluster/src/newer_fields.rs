@@ -114,12 +114,12 @@ fn unknown_fields_stay_with_unchanged_parts_and_go_with_replaced_ones() {
     let written = serde_json::to_value(&job).unwrap();
     assert_eq!((&written["lease"], &written["failures"]), (&Value::Null, &json!(3)));
     assert!(written["kind"].get("future").is_some() && written.get("future").is_some());
-    let mut video: VideoRecord = assert_keeps_fields(&video());
-    let mut published = video.published.take().unwrap();
+    let video: VideoRecord = assert_keeps_fields(&video());
+    let mut video = triton_testkit::patched(&video, json!({"state": "processing"}));
+    let mut published = video.published.clone().unwrap();
     published.renditions.pop();
-    published.rest = UnknownFields::new();
-    video.published = Some(published);
-    video.original.len_bytes = 7;
+    (published.generation, published.rest) = (video.generation, UnknownFields::new());
+    video.apply(triton_metadata::records::Event::Encoded(published, Vec::new(), Vec::new())).unwrap();
     let written = serde_json::to_value(&video).unwrap();
     assert!(written["original"].get("future").is_some());
     assert_eq!(written["published"].get("future"), None, "the next generation inherits nothing");

@@ -13,7 +13,7 @@ use triton_api::{BlobKey, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::RecordKey,
-    records::VideoRecord,
+    records::BlobSet,
     store::{MediaAudience, MediaState, Publication},
 };
 
@@ -58,7 +58,7 @@ impl Playable {
 
     /// The key of the poster that somebody chose.
     pub(crate) fn chosen_poster(&self) -> Option<BlobKey> {
-        self.state.chosen_poster.as_deref().and_then(|name| VideoRecord::chosen_poster_blob(self.id, name))
+        self.state.chosen_poster.as_deref().and_then(|name| BlobSet::Poster(name.to_owned()).key(self.id))
     }
 
     /// The value of `Cache-Control`. Only the media of public videos may be stored in shared caches, which forget them

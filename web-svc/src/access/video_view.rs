@@ -7,7 +7,12 @@ use triton_accounts::{
 };
 use triton_api::{
     CollectionId, clock,
-    rest::{collection::VideoHome, hand_in::HandedIn, video::Video},
+    rest::{
+        collection::VideoHome,
+        file_notice::{FileNotice, kind},
+        hand_in::HandedIn,
+        video::Video,
+    },
 };
 use triton_http::ApiError;
 use triton_metadata::{
@@ -40,6 +45,10 @@ pub(crate) async fn view_through(
     if video.can_manage {
         (video.cuts, video.files) = (record.cuts_view(true), Some(api_view::files(record)));
         video.notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
+        let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \
+                       preview image. Then release it.";
+        let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
+        video.notices.extend(record.needs_review.then(notice));
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
             from: hand_in.from.clone(),

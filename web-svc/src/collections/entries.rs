@@ -13,11 +13,11 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, EntriesRecord},
+    records::{CollectionRecord, EntriesRecord, Refusal},
     store::{EntryListing, ListedVideo, StoreError},
 };
 
-use crate::{app::App, uploads::UploadError};
+use crate::app::App;
 
 /// The videos that a caller finds in a collection that they may watch, in its order.
 pub(crate) async fn listed(
@@ -38,8 +38,12 @@ pub(crate) async fn saved_by(app: &App, person: UserId) -> Result<EntriesRecord,
 }
 
 /// Checks that more videos fit into a collection.
-pub(crate) async fn check_room(app: &App, collection: &CollectionRecord, more: usize) -> Result<(), UploadError> {
-    if more == 0 { Ok(()) } else { check_count(current(app, collection).await?.0.order.len() + more) }
+pub(crate) async fn check_room(
+    app: &App,
+    collection: &CollectionRecord,
+    more: usize,
+) -> Result<Result<(), Refusal>, StoreError> {
+    Ok(if more == 0 { Ok(()) } else { check_count(current(app, collection).await?.0.order.len() + more) })
 }
 
 /// Adds to a change that videos have come home to the end of a collection.
@@ -111,9 +115,9 @@ pub(crate) async fn set_pins(
     .await
 }
 
-fn check_count(videos: usize) -> Result<(), UploadError> {
+fn check_count(videos: usize) -> Result<(), Refusal> {
     let detail = format!("A collection has room for {COLLECTION_VIDEOS_MAX} videos. Use another one.");
-    if videos > COLLECTION_VIDEOS_MAX { Err(UploadError::Refused(ProblemType::Conflict, detail)) } else { Ok(()) }
+    if videos > COLLECTION_VIDEOS_MAX { Err(Refusal::new(ProblemType::Conflict, detail)) } else { Ok(()) }
 }
 
 async fn change(

@@ -17,7 +17,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, People, Title},
+    records::{CollectionRecord, People, Refusal, Title},
     store::Stored,
 };
 
@@ -26,7 +26,6 @@ use crate::{
     app::App,
     links::collection_link_key,
     statistics::attendance,
-    uploads::UploadError,
 };
 
 pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
@@ -140,13 +139,13 @@ async fn patched(
     Ok((after, changes))
 }
 
-fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<CollectionRecord, UploadError> {
+fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<CollectionRecord, Refusal> {
     let mut after = before.clone();
     if let Some(title) = &patch.title {
-        after.title = Title::parse(title)?.into_string();
+        after.title = Title::parse(title).map_err(Refusal::invalid)?.into_string();
     }
     if let Some(description) = &patch.description {
-        Title::check_description(description)?;
+        Title::check_description(description).map_err(Refusal::invalid)?;
         after.description.clone_from(description);
     }
     after.order = patch.order.unwrap_or(after.order);

@@ -18,7 +18,6 @@ use crate::{
     access::{Authorized, Download},
     app::App,
     playback::download_file::DownloadFile,
-    videos::check_received,
 };
 
 /// Download the original file.
@@ -43,7 +42,7 @@ pub(super) async fn download(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (id, video) = (permit.id(), video.value);
-    check_received(&video)?;
+    video.check_received()?;
     let file = if !query.cut && may(&caller, Action::Manage, &video, home.as_ref()) {
         DownloadFile::original(&video)
     } else {

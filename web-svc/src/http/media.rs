@@ -20,7 +20,7 @@ use triton_http::{
 };
 use triton_media::{Presentation, RenditionName, TextRendition, small_poster};
 use triton_metadata::{
-    records::{AvailableCaption, CaptionRecord, Published, VideoRecord},
+    records::{CaptionRecord, Published, VideoRecord},
     store::Publication,
 };
 
@@ -256,8 +256,8 @@ pub(super) async fn presentation(app: &App, playable: &Playable) -> Result<(Pres
     let id = playable.id();
     let video = find(app, id).await?.value;
     backlog::hurry(app, &video);
-    let captions = AvailableCaption::of(&video).into_iter().map(|available| text_rendition(available.record)).collect();
-    let published = video.published.ok_or_else(not_playable)?;
+    let captions = video.shown_captions().into_iter().map(|available| text_rendition(available.record)).collect();
+    let published = video.published.clone().ok_or_else(not_playable)?;
     let presentation = playback::presentation::read(app, id, &published).await?.ok_or_else(not_playable)?;
     Ok((presentation.with_captions(captions), published))
 }

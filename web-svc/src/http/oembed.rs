@@ -97,7 +97,9 @@ pub(super) async fn oembed(
     let absent = || ApiError::not_found("This is not the address of a video that everybody may watch.");
     let subject = Subject::of(&app, page_path(&query.url).ok_or_else(absent)?).await?;
     let (embed, poster, published, title) = match subject.ok_or_else(absent)? {
-        Subject::Video(video, _) => (format!("/embed/{}", video.id), video.poster_path(), video.published, video.title),
+        Subject::Video(video, _) => {
+            (format!("/embed/{}", video.id), video.poster_path(), video.published.clone(), video.title)
+        }
         Subject::Collection(collection) => (format!("/embed/c/{}", collection.id), None, None, collection.title),
     };
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);

@@ -17,13 +17,17 @@ use triton_http::{
     ApiError,
     request::{extract::Json, unread_body},
 };
+use triton_metadata::records::Event;
 
 use super::{etag::Tagged, videos::tagged};
 use crate::{
     access::{Authorized, Manage},
     app::App,
     uploads::{fair_permits::FairPermits, shared_body},
-    videos::posters::{self, Choice},
+    videos::{
+        lifecycle,
+        posters::{self, Choice},
+    },
 };
 
 /// The longest time for a picture to arrive. Without it, a sender that never pauses could keep the memory for ever.
@@ -84,7 +88,7 @@ pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {
-    let video = posters::reset(&app, &permit).await?;
+    let video = lifecycle::apply(&app, &permit, Event::PosterReset).await?;
     tagged(&app, &caller, &video).await
 }
 

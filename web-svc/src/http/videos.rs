@@ -17,7 +17,10 @@ use triton_http::{
         unread_body,
     },
 };
-use triton_metadata::{records::VideoRecord, store::Stored};
+use triton_metadata::{
+    records::{Event, VideoRecord},
+    store::Stored,
+};
 
 use super::{
     cross_origin,
@@ -27,12 +30,12 @@ use crate::{
     access::{Authorized, Manage, ManageDeleted, Permit, Watch, view, view_through},
     app::App,
     collections::entries,
-    uploads::{Uploader, check_queue, multipart::Form, shared_body, upload_form},
+    uploads::{self, SizeLimit, Uploader, check_queue, multipart::Form, shared_body, upload_form},
     videos::{
         self,
         details::Edit,
         duplicates::{self, File},
-        lifecycle::{backlog, deletion, generation},
+        lifecycle::{self, backlog, deletion},
         not_found, watch_positions,
     },
 };
@@ -87,7 +90,7 @@ pub(super) async fn receive_form(
             return Err(refusal);
         }
     };
-    let (mut form, rest) = open_form(&uploader, request).await?;
+    let (mut form, rest) = open_form(SizeLimit::of(app, uploader.owner, None, replaces).await?, request).await?;
     let uploaded = upload_form(app, caller, &uploader, &query, replaces, &mut form).await;
     if uploaded.is_err() {
         drop(form);
@@ -97,10 +100,10 @@ pub(super) async fn receive_form(
 }
 
 /// Opens the form of a request. The second value can read the rest of the body if the form is abandoned halfway.
-async fn open_form(uploader: &Uploader, request: Request) -> Result<(Form, shared_body::SharedBody), ApiError> {
+async fn open_form(limit: SizeLimit, request: Request) -> Result<(Form, shared_body::SharedBody), ApiError> {
     let declared = request.headers().get(header::CONTENT_LENGTH).and_then(|len| len.to_str().ok()?.parse::<u64>().ok());
     // Allow for the form's other fields and boundaries.
-    if let Err(refusal) = uploader.size_limit.check(declared.unwrap_or_default().saturating_sub(1 << 20)) {
+    if let Err(refusal) = limit.check(declared.unwrap_or_default().saturating_sub(1 << 20)) {
         unread_body::drain_request(request).await;
         return Err(refusal.into());
     }
@@ -207,7 +210,7 @@ pub(super) async fn delete(
 ) -> Result<StatusCode, ApiError> {
     if query.now {
         let check = |video: &Stored<VideoRecord>| {
-            videos::check_received(&video.value)?;
+            video.value.check_received()?;
             precondition.check(video.revision)
         };
         deletion::delete_permanently(&app, &Permit::of_owner(&caller, &video.value)?, check).await?;
@@ -234,7 +237,7 @@ pub(super) async fn restore(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &deletion::restore(&app, &permit).await?).await
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage(), Event::Undeleted).await?).await
 }
 
 /// Process a failed video again.
@@ -254,6 +257,6 @@ pub(super) async fn retry(
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<(StatusCode, Json<Video>), ApiError> {
     check_queue(&app, &caller).await?;
-    let record = generation::retry(&app, &permit).await?;
+    let record = uploads::retry(&app, &permit).await?;
     Ok((StatusCode::ACCEPTED, Json(view(&app, &caller, &record).await?)))
 }

@@ -16,17 +16,14 @@ use triton_api::{
 use triton_http::{background::jittered, error_chain};
 use triton_media::PipelineError;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{JobKind, JobRecord, TrashRecord, VideoRecord},
+    journal::{Change, JournalError},
+    records::{Event, JobKind, JobRecord},
 };
 
 use super::{WorkError, lease::Leased, speech_job};
 use crate::{
     app::App,
-    videos::lifecycle::{
-        deletion::{end_of_grace, trash_of_generation},
-        generation::{delete_jobs, discard, prepare},
-    },
+    videos::lifecycle::{Commit, generation},
 };
 
 /// The pause after the first attempt. It doubles with each further one.
@@ -106,19 +103,10 @@ async fn skip(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkEr
 /// Marks the video as failed, deletes all its jobs and schedules their output for deletion.
 async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
     let (cause, reason) = explain(error);
-    let (id, generation) = (leased.job.video_id, leased.job.generation);
-    let video = app.store.video(id).await?.ok_or(WorkError::Gone)?;
-    let mut change = Change::new();
-    if video.value.generation == generation {
-        // If this generation was already playing, unpublish it.
-        let published = video.value.published_other_than(generation).cloned();
-        let (state, reason) = (VideoState::Failed, Some(reason.clone()));
-        let record = VideoRecord { state, reason, cause: Some(cause), published, ..video.value };
-        change = change.put(RecordKey::video(id), Expect::At(video.revision), &record)?;
-    }
-    if let Some(trash) = trash_of_generation(app, id, generation).await? {
-        change = change.put(RecordKey::trash(id, generation), Expect::Anything, &trash)?;
-    }
+    let video = app.store.video(leased.job.video_id).await?.ok_or(WorkError::Gone)?;
+    let mut failed = video.value.clone();
+    failed.apply(Event::Failed(leased.job.generation, cause, reason.clone()))?;
+    let (commit, change) = Commit::prepare::<WorkError>(app, video, failed).await?;
     // If a crash prevents the deletion of the jobs, no worker leases this one again.
     leased
         .write(app, change, |job| {
@@ -128,45 +116,22 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
             job.last_error = Some(reason);
         })
         .await?;
-    Ok(delete_jobs(app, id, generation).await?)
+    commit.follow_up().await;
+    Ok(())
 }
 
 /// Starts a new generation that encodes every rendition instead of copying the source's video track or uncut segments, and
-/// drops this one.
-///
-/// The plan and jobs of the next generation are written first. A single change then switches the video to it and drops
-/// this generation. If anything fails before that, this job still exists and is retried.
+/// drops this one. If anything fails before that, this job still exists and is retried.
 async fn encode_all(app: &App, leased: &Leased) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let plan = app.store.plan(id, generation).await?.ok_or(WorkError::Gone)?;
-    let trash = TrashRecord::of_plan(id, generation, &plan, end_of_grace());
-    let plan = plan.without_passthrough();
-    let next = generation.next();
-    prepare(app, id, next, &plan).await?;
-    let video = app.store.video(id).await?;
-    let is_in_progress = |of: &VideoRecord| {
-        of.generation == generation && matches!(of.state, VideoState::Queued | VideoState::Processing)
-    };
-    let Some(video) = video.as_ref().filter(|video| is_in_progress(&video.value)) else {
-        // The video was deleted or has failed, or another of its jobs got here first.
-        let is_replaced = video.is_some_and(|video| video.value.generation == next);
-        return if is_replaced { Ok(()) } else { Ok(discard(app, id, next).await?) };
-    };
-    let published = video.value.published_other_than(generation).cloned();
-    let record = VideoRecord { generation: next, state: VideoState::Queued, published, ..video.value.clone() };
-    let change = Change::new().put(RecordKey::video(id), Expect::At(video.revision), &record)?.put(
-        RecordKey::trash(id, generation),
-        Expect::Anything,
-        &trash,
-    )?;
-    leased
-        .write(app, change, |job| {
-            job.state = JobState::Failed;
-            job.lease = None;
-        })
-        .await?;
+    let video = app.store.video(id).await?.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
+    if video.value.state == VideoState::Ready {
+        return skip(app, leased, "the frames cannot be copied").await;
+    }
+    generation::begin::<WorkError>(app, &video.value, &plan.without_passthrough(), |_| Ok(())).await?;
     tracing::info!("the frames cannot be copied: all renditions are encoded");
-    Ok(delete_jobs(app, id, generation).await?)
+    Ok(())
 }
 
 /// Describes the failure to the person who uploaded the video. Only faults of the source are described in detail: the

@@ -14,7 +14,7 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{Ability, JobRecord, JobResult, Lease},
+    records::{Ability, Event, JobRecord, JobResult, Lease},
 };
 
 use super::WorkError;
@@ -58,7 +58,7 @@ pub(super) async fn lease_next(
         let Some(video) = app.store.video(job.video_id).await? else { continue };
         if video.value.state == VideoState::Queued {
             let mut record = video.value;
-            record.state = VideoState::Processing;
+            record.apply(Event::Leased(job.generation))?;
             change = change.put(RecordKey::video(job.video_id), Expect::At(video.revision), &record)?;
         }
         match app.journal.commit(change).await {

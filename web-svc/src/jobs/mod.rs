@@ -14,7 +14,7 @@ mod worker;
 
 use thiserror::Error;
 use triton_media::PipelineError;
-use triton_metadata::{journal::JournalError, store::StoreError};
+use triton_metadata::{journal::JournalError, records::Refusal, store::StoreError};
 use triton_ring::RingError;
 
 pub use worker::Worker;
@@ -43,6 +43,9 @@ pub enum WorkError {
     /// The plan or a result is missing because the video was deleted.
     #[error("the video was deleted")]
     Gone,
+    /// The video has no use for the result any more.
+    #[error(transparent)]
+    Late(#[from] Refusal),
     /// Another worker has the job, or it was deleted.
     #[error("the lease on the job was lost")]
     LeaseLost,
@@ -84,6 +87,6 @@ impl WorkError {
 
     /// Returns true if the attempt was cancelled on purpose.
     fn is_cancelled(&self) -> bool {
-        matches!(self, Self::Pipeline(PipelineError::Cancelled) | Self::Gone | Self::LeaseLost)
+        matches!(self, Self::Pipeline(PipelineError::Cancelled) | Self::Gone | Self::Late(_) | Self::LeaseLost)
     }
 }

@@ -5,11 +5,12 @@
 //! generation in one commit, and copies the chapters and notices of the plan into the video's record. A trash record
 //! lists the blobs of the replaced generation for the janitor.
 
-use triton_api::{clock, rest::video::VideoState};
+use triton_api::clock;
 use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{Published, SourceNote, TrackRecord, VideoRecord},
+    journal::{Change, Expect, RecordKey},
+    records::{Event, Published, SourceNote, TrackRecord},
+    store::Stored,
 };
 
 use super::{WorkError, cut_job, lease::Leased, stills_job};
@@ -17,7 +18,7 @@ use crate::{
     app::App,
     playback::generation_output::GenerationOutput,
     videos::{
-        lifecycle::{self, complete_captions::move_captions},
+        lifecycle::{self, Commit, complete_captions::move_captions},
         transcription,
     },
 };
@@ -28,43 +29,31 @@ use crate::{
 /// call sees the results of both. If a crash prevents a call, the next job publishes the beginning.
 pub(super) async fn publish_beginning(app: &App, leased: &Leased) {
     // The job's result is already recorded, so an error here does not fail the job.
-    if let Err(error) = try_publish_beginning(app, leased).await {
+    if let Err(error) = try_publish_beginning(app, leased).await
+        && !error.is_cancelled()
+    {
         tracing::warn!(%error, "cannot publish the beginning of a video; the next job tries again");
     }
 }
 
 async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
-    decide(&*app.journal, || async {
-        let Some(video) = app.store.video(id).await? else { return Ok(((), None)) };
-        let since = match &video.value.published {
-            None => clock::now(),
-            // The poster comes with all other files, so nothing more changes. A long video has a thousand jobs to read.
-            Some(Published { poster: true, .. }) => return Ok(((), None)),
-            Some(Published { generation: growing, growing_since: Some(since), .. }) if *growing == generation => *since,
-            // An earlier generation keeps playing until this one is complete.
-            Some(_) => return Ok(((), None)),
-        };
-        // The generation without cuts is not for viewers, and the others take over in one step.
-        let is_edit = video.value.cuts.is_some() || video.value.replacement.is_some();
-        if is_edit || video.value.generation != generation || video.value.state != VideoState::Processing {
-            return Ok(((), None));
-        }
-        let Some(output) = GenerationOutput::of(app, id, generation).await?.filter(GenerationOutput::can_begin) else {
-            return Ok(((), None));
-        };
-        let published = Some(output.growing(since)).filter(|published| !published.renditions.is_empty());
-        let is_unchanged = |before: &Published| {
+    let grown = lifecycle::edit(app, id, async |Stored { value: mut video, .. }| {
+        // The poster comes with all other files, so nothing more changes. A long video has a thousand jobs to read.
+        if video.may_grow(generation)
+            && video.published.as_ref().is_none_or(|published| !published.poster)
+            && let Some(output) = GenerationOutput::of(app, id, generation).await?.filter(GenerationOutput::can_begin)
+        {
+            let before = video.published.as_ref();
+            let now = output.growing(before.and_then(|before| before.growing_since).unwrap_or_else(clock::now));
             let other_files = |of: &Published| (of.poster, of.storyboard, of.captions.clone(), of.notices.clone());
-            published.as_ref().is_none_or(|now| other_files(before) == other_files(now))
-        };
-        if published.is_none() || video.value.published.as_ref().is_some_and(is_unchanged) {
-            return Ok(((), None));
+            if !now.renditions.is_empty() && before.map(other_files) != Some(other_files(&now)) {
+                video.apply(Event::Grown(now))?;
+            }
         }
-        let record = VideoRecord { published, ..video.value };
-        Ok::<_, WorkError>(((), Some(Change::new().put(RecordKey::video(id), Expect::At(video.revision), &record)?)))
-    })
-    .await
+        Ok(video)
+    });
+    grown.await.map(drop)
 }
 
 /// Publishes the complete ladder of the generation. The generation that played before goes to the trash. The extra
@@ -89,43 +78,22 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
         app.journal.commit(Change::new().put(key, Expect::Anything, track)?).await?;
     }
     // Read the record as late as possible: an edit in the meantime would conflict, and all this work would be repeated.
-    let video =
-        app.store.video(id).await?.filter(|video| video.value.generation == generation).ok_or(WorkError::Gone)?;
-    if video.value.was_edited() {
-        let note = SourceNote { original: video.value.file_in_work().clone(), keep: plan.kept_times() };
-        stills_job::put(app, leased, SourceNote::FILE, serde_json::to_vec(&note).map_err(std::io::Error::from)?.into())
-            .await?;
+    let video = app.store.video(id).await?.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
+    let (mut after, keep) = (video.value.clone(), plan.kept_times());
+    let captions = if keep.is_empty() { Vec::new() } else { move_captions(app, &after, &keep).await? };
+    after.apply(Event::Encoded(published, keep, captions))?;
+    if after.file_id() != video.value.file_id() {
+        transcription::queue_for_upload(app, &mut after, plan)?;
     }
-    let mut record = with_generation(app, video.value.clone(), plan, published).await?;
-    leased.finish(app, lifecycle::change_of(app, &video, &mut record).await?, None).await?;
-    lifecycle::follow_up(app, &video.value, &record).await;
+    if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {
+        let note = SourceNote { original: after.original.clone(), keep: after.timeline().0.to_vec(), is_noted: true };
+        let json = serde_json::to_vec(&note).map_err(std::io::Error::from)?;
+        stills_job::put(app, leased, SourceNote::FILE, json.into()).await?;
+    }
+    let (commit, change) = Commit::prepare::<WorkError>(app, video, after).await?;
+    leased.finish(app, change, None).await?;
+    commit.follow_up().await;
     Ok(())
-}
-
-/// The record of a video whose current generation is complete.
-async fn with_generation(
-    app: &App,
-    mut video: VideoRecord,
-    plan: &Plan,
-    published: Published,
-) -> Result<VideoRecord, WorkError> {
-    if let Some(replacement) = video.replacement.take() {
-        video.switch_file(replacement);
-        transcription::queue_for_upload(app, &mut video, plan);
-    }
-    if plan.cut.is_some() {
-        let (keep, uncut) = (plan.kept_times(), video.uncut().cloned());
-        move_captions(app, &mut video, &keep).await?;
-        video.apply_cuts(keep);
-        let cuts = video.cuts.get_or_insert_default();
-        (cuts.uncut, cuts.is_pending) = (uncut, false);
-    } else if let Some(cuts) = &mut video.cuts {
-        // The video was restored or recovered, and its cuts come next.
-        cuts.uncut = Some(published);
-        lifecycle::continue_work(&mut video);
-        return Ok(video);
-    }
-    Ok(VideoRecord { state: VideoState::Ready, reason: None, cause: None, published: Some(published), ..video })
 }
 
 /// Adds the extra renditions that are complete to the published ones.
@@ -133,21 +101,17 @@ pub(super) async fn publish_extra(app: &App, leased: &Leased) -> Result<(), Work
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);
-    let video = app.store.video(id).await?.ok_or(WorkError::Gone)?;
-    let is_complete = |published: &Published| published.generation == generation && published.growing_since.is_none();
+    let Stored { value: mut video, revision } = app.store.video(id).await?.ok_or(WorkError::Gone)?;
     let mut change = Change::new();
-    if let Some(published) = video.value.published.clone().filter(is_complete)
-        && presentation.has_extra()
-    {
+    if video.needs(&leased.job) && presentation.has_extra() {
         // The other tracks have their records already. Writing all of them could exceed one change for videos of many
         // hours.
         for (position, rendition) in video_tracks(&presentation).filter(|(_, rendition)| rendition.is_extra()) {
             let track = TrackRecord::video(position, rendition);
             change = change.put(RecordKey::track(id, generation, position), Expect::Anything, &track)?;
         }
-        let published = Published { renditions: presentation.renditions(), ..published };
-        let record = VideoRecord { published: Some(published), ..video.value };
-        change = change.put(RecordKey::video(id), Expect::At(video.revision), &record)?;
+        video.apply(Event::Extended(generation, presentation.renditions()))?;
+        change = change.put(RecordKey::video(id), Expect::At(revision), &video)?;
     }
     leased.finish(app, change, None).await
 }

@@ -7,7 +7,7 @@
 //! speech, and skips a piece that has none. Automatic captions are stored like uploaded ones, so the search, backups
 //! and older releases need nothing new. Only their name marks them.
 
-use std::{ops::Range, time::Duration};
+use std::{future::Future, ops::Range, time::Duration};
 
 use bytes::Bytes;
 use triton_api::{
@@ -25,7 +25,7 @@ use triton_media::{
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::{CaptionRecord, JobKind, JobRecord, Piece, TranscriptionRecord, VideoRecord},
+    records::{CaptionRecord, Event, JobKind, JobRecord, Piece, TranscriptionRecord, VideoRecord},
     store::Stored,
 };
 
@@ -33,7 +33,7 @@ use super::{WorkError, lease::Leased};
 use crate::{
     app::App,
     playback::presentation,
-    videos::{captions, transcription::delete_old_jobs},
+    videos::{captions, lifecycle::Commit},
 };
 
 /// The number of attempts to change the video's record while the jobs of other pieces do the same.
@@ -100,7 +100,7 @@ impl SpeechJob<'_> {
     /// Returns `None` if the transcription has ended, or was started again.
     async fn open(self) -> Result<Option<Open>, WorkError> {
         let video = self.app.store.video(self.leased.job.video_id).await?.ok_or(WorkError::Gone)?;
-        let transcription = video.value.open_transcription().filter(|one| one.run == self.piece.run).cloned();
+        let transcription = video.value.open_transcription().filter(|_| video.value.needs(&self.leased.job)).cloned();
         let duration_ms = video.value.published.as_ref().map_or(0, |published| published.duration_ms);
         Ok(transcription.map(|transcription| Open { video, transcription, duration_ms }))
     }
@@ -136,7 +136,9 @@ impl SpeechJob<'_> {
         }
         let running = TranscriptionRecord { state: TranscriptionState::Running, language, ..transcription.clone() };
         if running != transcription {
-            change = with_transcription(change, video, running)?;
+            let Stored { mut value, revision } = video;
+            value.apply(Event::Transcribed(job.generation, running, None))?;
+            change = change.put(RecordKey::video(value.id), Expect::At(revision), &value)?;
         }
         let piece = Piece { end_ms: Some(end_ms), ..self.piece };
         self.leased.write(self.app, change, |job| job.kind = JobKind::Speech(piece)).await
@@ -145,34 +147,23 @@ impl SpeechJob<'_> {
     /// Finishes the job. `words` is `None` if the piece is left out.
     async fn add_words(self, piece_ms: Range<u64>, words: Option<&[Word]>) -> Result<(), WorkError> {
         let Self { app, leased, .. } = self;
-        let Some(Open { mut video, mut transcription, duration_ms }) = self.open().await? else {
+        let Some(Open { video, mut transcription, duration_ms }) = self.open().await? else {
             return leased.delete(app, Change::new()).await;
         };
         transcription.cause = transcription.cause.or(words.is_none().then_some(TranscriptionCause::Server));
         let words = words.unwrap_or_default();
         transcription.add_piece(piece_ms.end.saturating_sub(piece_ms.start), !words.is_empty(), duration_ms);
-        let (id, mut change, mut stored) = (video.value.id, Change::new(), None);
+        let mut captions = None;
         if let Some(language) = &transcription.language {
             let own = video.value.captions.iter().filter(|caption| !caption.is_automatic()).count();
             if video.value.has_own_captions(language) || own >= CAPTIONS_MAX {
                 return self.end_with(TranscriptionCause::CaptionsExist).await;
             }
-            // Automatic captions in another language come from a run with the wrong one.
-            let former: Vec<_> = video.value.captions.extract_if(.., |caption| caption.is_automatic()).collect();
-            let grown =
-                self.grow(former.iter().find(|one| one.language == *language), language, &piece_ms, words).await?;
-            for dropped in former.iter().filter(|former| Some(*former) != grown.as_ref()) {
-                change = captions::with_trash(change, id, Some(&dropped.file))?;
-            }
-            stored = grown.clone().filter(|grown| !former.contains(grown));
-            video.value.captions.extend(grown);
+            // Automatic captions in another language come from a run with the wrong one, so they go.
+            let former = video.value.captions.iter().find(|one| one.language == *language);
+            captions = Some(Vec::from_iter(self.grow(former, language, &piece_ms, words).await?));
         }
-        let added = leased.delete(app, with_transcription(change, video, transcription)?).await;
-        // After any other error, the record may refer to the text.
-        if let (Err(WorkError::Journal(JournalError::Conflict { .. })), Some(unused)) = (&added, stored) {
-            captions::discard(app, id, &unused.file).await;
-        }
-        added
+        self.finish(video, Event::Transcribed(leased.job.generation, transcription, captions)).await
     }
 
     /// Stores the captions with the words of this piece. Returns `None` if they have no cue.
@@ -200,13 +191,20 @@ impl SpeechJob<'_> {
     }
 
     async fn end_with(self, cause: TranscriptionCause) -> Result<(), WorkError> {
-        let mut change = Change::new();
-        if let Some(Open { video, mut transcription, .. }) = self.open().await? {
-            transcription.fail(cause);
-            change = with_transcription(change, video, transcription)?;
-        }
+        let Some(Open { video, mut transcription, .. }) = self.open().await? else {
+            return self.leased.delete(self.app, Change::new()).await;
+        };
+        transcription.fail(cause);
+        self.finish(video, Event::Transcribed(self.leased.job.generation, transcription, None)).await
+    }
+
+    /// Commits the result, and deletes the job with it.
+    async fn finish(self, video: Stored<VideoRecord>, result: Event<'_>) -> Result<(), WorkError> {
+        let mut after = video.value.clone();
+        after.apply(result)?;
+        let (commit, change) = Box::pin(Commit::prepare::<WorkError>(self.app, video, after)).await?;
         self.leased.delete(self.app, change).await?;
-        delete_old_jobs(self.app, self.leased.job.video_id, self.leased.job.generation).await;
+        commit.follow_up().await;
         Ok(())
     }
 
@@ -225,13 +223,4 @@ impl SpeechJob<'_> {
         }
         step().await
     }
-}
-
-fn with_transcription(
-    change: Change,
-    video: Stored<VideoRecord>,
-    transcription: TranscriptionRecord,
-) -> Result<Change, JournalError> {
-    let record = VideoRecord { transcription: Some(transcription), ..video.value };
-    change.put(RecordKey::video(record.id), Expect::At(video.revision), &record)
 }

@@ -9,12 +9,12 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord},
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, Refusal},
     store::StoreError,
 };
 
 use super::{Links, collection_link_key, new_link, open_collection};
-use crate::{app::App, uploads::UploadError};
+use crate::{app::App, videos::lifecycle::CommitError};
 
 const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
 const QUOTA_BYTES_DEFAULT: u64 = 20_000_000_000;
@@ -61,9 +61,9 @@ impl OpenLink {
 
     /// Makes a change conflict with every other upload that the link begins from now on. So two web services never give
     /// away the same bytes of its quota.
-    pub(crate) async fn with_reservation(&self, app: &App, change: Change) -> Result<Change, UploadError> {
+    pub(crate) async fn with_reservation<E: CommitError>(&self, app: &App, change: Change) -> Result<Change, E> {
         let key = collection_link_key(&self.link.token);
-        let ended = || UploadError::Refused(ProblemType::NotFound, "This link has ended.".to_owned());
+        let ended = || Refusal::new(ProblemType::NotFound, "This link has ended.");
         let target = app.store.get::<CollectionLinkTarget>(&key).await?.ok_or_else(ended)?;
         Ok(change.put(key, Expect::At(target.revision), &target.value)?)
     }

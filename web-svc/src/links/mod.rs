@@ -120,11 +120,7 @@ impl Links<'_> {
     ) -> Result<(T, Option<Change>), ApiError> {
         match self {
             Self::Video(permit) => {
-                let Stored { mut value, revision } = videos::find(app, permit.id()).await?;
-                // The upload of a form ends by rewriting the record, which would remove the link.
-                if value.receiving_process.is_some() {
-                    videos::check_received(&value)?;
-                }
+                let Stored { mut value, revision } = videos::find_changeable(app, permit.id()).await?;
                 let (answer, change) = edit(&mut value.links)?;
                 Ok((answer, Some(change.put(RecordKey::video(permit.id()), Expect::At(revision), &value)?)))
             }

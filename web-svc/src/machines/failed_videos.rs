@@ -11,7 +11,7 @@ use triton_http::ApiError;
 use crate::{
     access::{Manage, Permit},
     app::App,
-    videos::lifecycle::generation,
+    uploads,
 };
 
 /// The number of videos that one request retries.
@@ -38,14 +38,14 @@ impl Retries {
             let _running = running;
             work.await;
         };
-        app.uploads.tasks.spawn(locked.in_current_span());
+        app.tasks.spawn(locked.in_current_span());
         Ok(count)
     }
 }
 
 async fn retry_each(app: App, permits: Vec<Permit<Manage>>) {
     for permit in permits.iter().take_while(|_| !app.shutdown.is_cancelled()) {
-        if let Err(error) = generation::retry(&app, permit).await {
+        if let Err(error) = uploads::retry(&app, permit).await {
             tracing::warn!(video.id = %permit.id(), ?error, "a failed video could not be queued again");
         }
     }

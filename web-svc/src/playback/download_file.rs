@@ -12,7 +12,7 @@ use triton_media::{
     download::{HEAD_FILE, PARTS_FILE, Part},
     segment_file,
 };
-use triton_metadata::records::VideoRecord;
+use triton_metadata::records::{Download, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 use super::original;
@@ -41,11 +41,10 @@ impl DownloadFile {
 
     /// The file that viewers may have. `None` while the cuts are applied again, such as after a restore.
     pub(crate) fn for_viewers(video: &VideoRecord) -> Option<Self> {
-        let Some(published) = &video.published else { return video.cuts.is_none().then(|| Self::original(video)) };
-        let Some(len_bytes) = published.download_bytes else { return Some(Self::original(video)) };
+        let Download::Cut(generation, len_bytes) = video.shown_download()? else { return Some(Self::original(video)) };
         let name = &video.original.file_name;
         let name = format!("{}.mp4", name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem));
-        Some(Self { name, len_bytes, id: video.id, cut: Some(published.generation) })
+        Some(Self { name, len_bytes, id: video.id, cut: Some(generation) })
     }
 
     /// A text that differs for each content.

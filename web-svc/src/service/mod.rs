@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 
-use tokio::net::TcpListener;
+use tokio::{net::TcpListener, sync::Semaphore};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::{Accounts, AccountsConfig};
 use triton_api::{
@@ -154,6 +154,8 @@ async fn build_app(
         speech: Speech::default(),
         sources,
         uploads: Uploads::new(config.upload_expiry_hours),
+        tasks: TaskTracker::new(),
+        quota_checks: Arc::new(Semaphore::new(1)),
         reports: Reports::default(),
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
@@ -199,11 +201,12 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
         tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }));
         tasks.spawn(leader_tasks::run(app.clone(), cluster));
         tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
-        let (uploads, cleaner) = (app.uploads.clone(), UploadCleaner(app.clone()));
+        let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
         let stop = app.shutdown.clone();
         tasks.spawn(async move {
             background::run(cleaner, stop).await;
-            uploads.wait_for_tasks().await;
+            detached.close();
+            detached.wait().await;
         });
     }
     if let Some(preparer) = config.speech_model().and_then(|choice| Preparer::new(&app, choice, &config.data_dir)) {

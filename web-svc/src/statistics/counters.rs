@@ -75,6 +75,7 @@ mod tests {
     use serde_json::json;
     use triton_api::rest::editing::TimeRange;
     use triton_metadata::records::{CutsRecord, Deflated};
+    use triton_testkit::patched;
 
     use super::*;
 
@@ -84,8 +85,7 @@ mod tests {
     fn video() -> VideoRecord {
         let published = json!({"generation": 1, "duration_ms": 200_000, "width": 640, "height": 360, "renditions": [],
             "poster": true, "storyboard": true});
-        let published = serde_json::from_value(published).unwrap();
-        VideoRecord { published, ..VideoRecord::uploading(VideoId::generate(), None, "a.mp4") }
+        patched(&VideoRecord::uploading(VideoId::generate(), None, "a.mp4"), json!({"published": published}))
     }
 
     fn view(video: &VideoRecord, start_ms: u64, end_ms: u64, today: Date) -> Counters {
@@ -98,7 +98,7 @@ mod tests {
         let uncut = video();
         let applied = [(10_000, 12_000), (50_000, 52_000)].map(|(start_ms, end_ms)| TimeRange { start_ms, end_ms });
         let cuts = CutsRecord { applied: applied.into(), uncut: uncut.published.clone(), ..CutsRecord::default() };
-        let cut = VideoRecord { cuts: Some(cuts), ..uncut.clone() };
+        let cut = patched(&uncut, json!({"cuts": cuts}));
         let mut counters = view(&uncut, 0, 11_000, TODAY);
         counters.add(view(&cut, 0, 3_000, TODAY));
 
@@ -110,8 +110,8 @@ mod tests {
 
     #[test]
     fn new_file_begins_a_new_curve_and_keeps_the_views() {
-        let (old, mut new) = (video(), video());
-        (new.id, new.original.upload) = (old.id, Some(VideoId::generate()));
+        let old = video();
+        let new = patched(&old, json!({"original": {"upload": VideoId::generate()}}));
         let mut counters = view(&old, 0, 200_000, TODAY).up_to_date(new.file_id(), TODAY);
         assert_eq!(counters.curve, None);
         counters.add(view(&new, 0, 1_000, TODAY));

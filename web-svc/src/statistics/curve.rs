@@ -29,7 +29,7 @@ impl Curve {
         let timeline = video.timeline();
         // After a restore, a cut video may lack its uncut generation.
         let last_kept_ms = || timeline.to_original(played.duration_ms).max(played.duration_ms);
-        let duration_ms = video.uncut().map_or_else(last_kept_ms, |uncut| uncut.duration_ms);
+        let duration_ms = video.uncut().ok().map_or_else(last_kept_ms, |uncut| uncut.duration_ms);
         let times_ms: Vec<u64> = (0..MOMENTS).map(|moment| middle_ms(moment, MOMENTS, duration_ms)).collect();
         let mut plays = vec![0; MOMENTS];
         for range in played.ranges_ms.iter().flat_map(|range| timeline.original_ranges(range.clone())) {

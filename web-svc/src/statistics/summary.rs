@@ -9,7 +9,7 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::RecordKey,
-    records::{Deflated, VideoRecord, api_view},
+    records::{Deflated, VideoRecord},
     store::{Store, StoreError},
 };
 
@@ -19,7 +19,7 @@ use super::{Counters, periods::Periods, today};
 pub(crate) async fn of_video(store: &Store, video: &VideoRecord) -> Result<Statistics, StoreError> {
     let mut summary = Summary::default();
     summary.add(store, video, 1).await?;
-    Ok(Statistics { chapters: api_view::chapters_of(video), ..summary.finish() })
+    Ok(Statistics { chapters: video.shown_chapters(), ..summary.finish() })
 }
 
 /// The statistics of several videos, in this order.

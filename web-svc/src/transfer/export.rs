@@ -3,7 +3,7 @@
 //! An export omits sessions, API tokens, and the records about nodes and processes. It contains people and their watch
 //! positions only on request.
 
-use std::{io, time::Duration};
+use std::{collections::BTreeMap, io, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, StreamExt, TryStreamExt};
@@ -24,7 +24,7 @@ use triton_metadata::{
     store::{Snapshot, StoreError},
 };
 
-use super::{backup::video_files, error::ExportError};
+use super::error::ExportError;
 use crate::app::App;
 
 /// The size of one chunk, in bytes.
@@ -169,7 +169,16 @@ impl Exporter {
             let Some((last, _)) = videos.last() else { return Ok(()) };
             after = last.to_string();
             for (_, video) in &videos {
-                for (key, file) in video_files::of(snapshot, video, query).await? {
+                let mut files = BTreeMap::new();
+                for set in video.blobs().into_iter().filter(|set| video.backs_up(set, query.renditions)) {
+                    let tracks = match set.generation() {
+                        Some(generation) => snapshot.tracks(video.id, generation).await?,
+                        None => Vec::new(),
+                    };
+                    files.extend(video.files_of(&set, &tracks).into_iter().map(|file| (file.path.clone(), file)));
+                }
+                for (path, file) in files {
+                    let key = RecordKey::from_stored(format!("{}/{path}", RecordKind::BackupFile.name()));
                     self.write(key, serde_json::to_string(&file)).await?;
                 }
             }

@@ -112,7 +112,10 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
-    if video.was_edited() || video.replaces.is_some() {
+    if video.needs_review {
+        return Some(Feature::Reviews);
+    }
+    if video.is_edited() || video.replaces.is_some() {
         return Some(Feature::EditedVideos);
     }
     if video.withheld_until().is_some() {

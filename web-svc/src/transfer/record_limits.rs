@@ -12,7 +12,6 @@ use triton_api::{
         upload::CONCAT_UPLOADS_MAX,
     },
 };
-
 use triton_media::Plan;
 use triton_metadata::{
     journal::RecordKey,
@@ -30,8 +29,10 @@ const PARTS_MAX: u64 = 1_000_000;
 /// The maximum number of blobs that one record can delete. Ten million frames in all renditions have about two million
 /// segments.
 const BLOBS_MAX: u64 = 4_000_000;
-/// The maximum number of transcodes of one video.
-const GENERATIONS_MAX: u32 = 100_000;
+/// The highest number of a generation. A restore skips many numbers, and later ones must not overflow.
+const GENERATIONS_MAX: u32 = 3_000_000_000;
+/// The same for an unfinished upload, whose end visits all its generations.
+const UPLOAD_GENERATIONS_MAX: u32 = 100_001;
 /// The maximum number of attempts to send the end of one upload. The blobs of all attempts are deleted.
 const TAILS_MAX: usize = 100_000;
 
@@ -100,12 +101,8 @@ pub(super) async fn deletes_visible_content(store: &Store, key: &RecordKey, json
     let Some(video) = store.video(trash.video_id).await?.map(|video| video.value) else {
         return Ok(trash.parts > 0 && store.keeps_replacement(trash.video_id).await?);
     };
-    let plays = video.kept_publications().any(|published| published.generation == trash.generation);
-    let has_caption = |file: &String| video.kept_captions().any(|caption| caption.file == *file);
-    let has_original = trash.parts > 0 && video.kept_originals().any(|original| original.upload.is_none());
-    let is_uploaded = trash.generation.get() == 0 && (has_original || trash.captions.iter().any(has_caption));
-    let is_poster = video.kept_posters().any(|name| trash.chosen_poster.as_ref() == Some(name));
-    Ok(plays || is_uploaded || is_poster)
+    let owned = video.blobs();
+    Ok(trash.sets().any(|set| owned.contains(&set)))
 }
 
 const KEY_MISMATCH: &str = "its content does not match its key";
@@ -134,7 +131,10 @@ fn check_video(key: &RecordKey, video: &VideoRecord) -> Result<(), &'static str>
     check_key(key, &RecordKey::video(video.id))?;
     check_generation(video.generation)?;
     video.last_generation.map_or(Ok(()), check_generation)?;
-    video.kept_originals().try_for_each(|original| at_most(original.parts(), PARTS_MAX))
+    if video.check_received().is_err() {
+        at_most(video.next_generation().get(), UPLOAD_GENERATIONS_MAX)?;
+    }
+    video.files().try_for_each(|original| at_most(original.parts(), PARTS_MAX))
 }
 
 /// Also checks the trash record that a deletion of the video would create from the plan.

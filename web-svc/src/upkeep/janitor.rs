@@ -20,7 +20,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     uploads::{AbandonedUploads, tus},
-    videos::lifecycle::{deletion, generation::delete_jobs, replacement},
+    videos::lifecycle::{deletion, generation::delete_jobs},
 };
 
 /// The longest pause between two rounds. A timer is needed because trash becomes due as time passes, which takes less
@@ -76,7 +76,7 @@ impl BackgroundWork for Janitor {
         }
         if self.former_files_due <= Instant::now() {
             self.former_files_due = Instant::now() + FORMER_FILES_INTERVAL;
-            if let Err(error) = replacement::delete_expired(&self.app).await {
+            if let Err(error) = deletion::tidy_edited_videos(&self.app).await {
                 tracing::warn!(%error, "cannot look for expired former files; a later round tries again");
             }
         }

@@ -17,15 +17,17 @@ pub(super) async fn begin(
     app: &App,
     id: VideoId,
     owner: Option<UserId>,
+    replaces: Option<VideoId>,
     file_name: &str,
 ) -> Result<VideoRecord, UploadError> {
-    let visibility = if app.accounts.is_protected().await? {
+    let visibility = if replaces.is_some() || app.accounts.is_protected().await? {
         Visibility::Private
     } else {
         site::default_visibility(&app.store).await?
     };
-    let receiving_process = Some(app.process_id.to_string());
-    let record = VideoRecord { receiving_process, visibility, ..VideoRecord::uploading(id, owner, file_name) };
+    let mut record = VideoRecord::uploading(id, owner, file_name);
+    (record.visibility, record.replaces) = (visibility, replaces);
+    record.receiving_process = Some(app.process_id.to_string());
     let change = Change::new().put(RecordKey::video(id), Expect::Absent, &record)?;
     app.journal.commit(change).await?;
     Ok(record)

@@ -9,16 +9,10 @@ use triton_api::{
         video::{UploadQuery, Visibility},
     },
 };
-use triton_metadata::records::{Title, TitleError, VideoRecord, checked_tags};
+use triton_metadata::records::{Event, Refusal, Title, TitleError, VideoRecord, checked_tags};
 
-use super::UploadError;
-use crate::{
-    access::find_collection,
-    app::App,
-    collections::entries,
-    site,
-    videos::{details::checked_time, lifecycle::replacement},
-};
+use super::{UploadError, replacement};
+use crate::{access::find_collection, app::App, collections::entries, site, videos::details::checked_time};
 
 /// The names of the details.
 pub(super) const NAMES: [&str; 7] =
@@ -46,7 +40,7 @@ impl Details {
         let time = || {
             let time =
                 filled.map(str::parse).transpose().map_err(|_| invalid("a time such as 2026-07-12T14:30:00Z"))?;
-            time.map(|time| checked_time(name, time)).transpose()
+            Ok::<_, UploadError>(time.map(|time| checked_time(name, time)).transpose()?)
         };
         match name {
             "title" => {
@@ -98,7 +92,7 @@ impl Details {
         }
         let Some(id) = self.collection else { return Ok(()) };
         match find_collection(app, id).await?.map(|found| found.value) {
-            Some(home) if may_upload_into(caller, &home) => entries::check_room(app, &home, 1).await,
+            Some(home) if may_upload_into(caller, &home) => Ok(entries::check_room(app, &home, 1).await??),
             Some(home) if may_collection(caller, Action::Watch, &home) => {
                 let detail = "Only the owner of the collection, its editors and administrators may upload into it.";
                 Err(UploadError::Refused(ProblemType::Forbidden, detail.to_owned()))
@@ -128,16 +122,16 @@ impl Details {
     }
 
     /// Copies the details into the video's record.
-    pub(super) fn apply(&self, record: &mut VideoRecord) {
+    pub(super) fn apply(&self, record: &mut VideoRecord) -> Result<(), Refusal> {
         if let Some(title) = self.title.clone() {
             record.title = title.into_string();
         }
-        record.description = self.description.clone().unwrap_or_default();
         record.visibility = self.visibility.unwrap_or_default();
         record.collection = self.collection;
         record.tags.clone_from(&self.tags);
         record.recorded_at = self.recorded_at;
         record.available_from = self.available_from;
         record.replaces = self.replaces;
+        record.apply(Event::Described(self.description.clone().unwrap_or_default()))
     }
 }

@@ -1,21 +1,17 @@
 //! Finishes an upload: probes the file and queues its transcode. Also removes failed uploads.
 
-use tokio::sync::SemaphorePermit;
 use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_media::recording_time_in_name;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{TrashRecord, VideoRecord},
+    records::{Event, TrashRecord, VideoRecord},
 };
 
-use super::{UploadError, details::Details};
+use super::{UploadError, details::Details, replacement};
 use crate::{
     app::App,
-    videos::lifecycle::{
-        generation::{self, delete_jobs},
-        replacement,
-    },
+    videos::lifecycle::generation::{self, delete_jobs},
 };
 
 /// The number of attempts to remove a failed upload. After that, `UploadCleaner` removes it.
@@ -35,42 +31,20 @@ pub(super) async fn queue(
     // Boxed because these futures are large and would be part of every request that may end an upload.
     let info = Box::pin(app.pipeline.probe(source.source(), &cancel)).await?;
     if let Some(id) = details.map_or(video.replaces, |details| details.replaces) {
-        let _reserved = reserve_space(app, video, len_bytes).await?;
         return Box::pin(replacement::take_upload(app, video, len_bytes, id)).await;
     }
     let recorded_at = info.recorded_at.or_else(|| recording_time_in_name(&video.original.file_name));
     let plan = Box::pin(app.pipeline.plan(info, source.source(), &cancel)).await?;
-    let _reserved = reserve_space(app, video, len_bytes).await?;
     let complete = |record: &mut VideoRecord| {
-        record.original.len_bytes = len_bytes;
+        record.apply(Event::Received(len_bytes))?;
+        record.receiving_process = None;
         if let Some(details) = details {
-            details.apply(record);
+            details.apply(record)?;
         }
         record.recorded_at = record.recorded_at.or(recorded_at);
-        crate::videos::transcription::queue_for_upload(app, record, &plan);
+        crate::videos::transcription::queue_for_upload(app, record, &plan)
     };
-    Box::pin(generation::create(app, video, complete, &plan)).await.map_err(UploadError::Journal)
-}
-
-/// Checks that a complete file still fits into its owner's quota: several uploads may have begun while there was space
-/// for only one of them. The file counts against the quota once its video is queued. Until the permit is dropped, no
-/// other file is checked.
-async fn reserve_space<'a>(
-    app: &'a App,
-    video: &VideoRecord,
-    len_bytes: u64,
-) -> Result<Option<SemaphorePermit<'a>>, UploadError> {
-    let Some(owner) = video.access.owner else { return Ok(None) };
-    if app.accounts.quota_left(owner).await?.is_none() {
-        return Ok(None);
-    }
-    let permit = app.uploads.quota_checks.acquire().await.ok();
-    let Some(bytes_left) = app.accounts.quota_left(owner).await? else { return Ok(permit) };
-    // The quota may already include this file, after a crash or because another request is finishing the same upload.
-    // Read the counted size after the quota. Otherwise, a file that begins to count in between would be refused.
-    let counted_bytes = app.store.video(video.id).await?.map_or(0, |stored| stored.value.original.len_bytes);
-    let added_bytes = len_bytes.saturating_sub(counted_bytes);
-    if added_bytes > bytes_left { Err(UploadError::OverQuota { bytes_left }) } else { Ok(permit) }
+    Box::pin(generation::begin(app, video, &plan, complete)).await
 }
 
 /// Removes a video whose upload failed or was cancelled, and everything it left behind. If this fails, `UploadCleaner`
@@ -84,7 +58,7 @@ pub(super) async fn discard(app: &App, id: VideoId, parts: u64) {
     }
 }
 
-async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Result<(), UploadError> {
+pub(super) async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Result<(), UploadError> {
     let mut change = Change::new().delete(RecordKey::plan(id, Generation::new(1)), Expect::Anything);
     let mut expected_trash = Expect::Anything;
     match app.store.video(id).await? {

@@ -89,7 +89,7 @@ impl AbandonedUploads {
 /// client disconnects or the process dies.
 pub(crate) fn delete_cancelled_form(app: &App, id: VideoId) {
     let worker = app.clone();
-    app.uploads.tasks.spawn(async move { delete_interrupted_upload(&worker, id, 0).await });
+    app.tasks.spawn(async move { delete_interrupted_upload(&worker, id, 0).await });
 }
 
 /// Deletes an upload that will not be completed. The number of its parts is not recorded, so this looks for them on the

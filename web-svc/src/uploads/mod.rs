@@ -12,6 +12,8 @@ mod interrupted;
 pub mod multipart;
 mod part_memory;
 mod receive_body;
+pub(crate) mod replacement;
+mod retry;
 pub mod shared_body;
 pub mod tus;
 mod upload_form;
@@ -25,22 +27,23 @@ use std::{
 use jiff::SignedDuration;
 use thiserror::Error;
 use tokio::sync::{Notify, OwnedMutexGuard, Semaphore};
-use tokio_util::task::TaskTracker;
 use triton_api::{ProblemType, UserId, VideoId};
 use triton_http::{ApiError, process_memory};
-use triton_metadata::membership::OlderServiceError;
-
-pub(crate) use interrupted::{AbandonedUploads, UploadCleaner, delete_cancelled_form};
-pub use upload_form::upload_form;
-pub use uploader::{Uploader, check_queue};
-
 use triton_media::PipelineError;
 use triton_metadata::{
     journal::JournalError,
-    records::{TagError, TitleError},
+    membership::OlderServiceError,
+    records::{Refusal, TagError, TitleError},
     store::StoreError,
 };
 use triton_ring::RingError;
+
+use crate::videos::over_quota;
+
+pub(crate) use interrupted::{AbandonedUploads, UploadCleaner, delete_cancelled_form};
+pub(crate) use retry::retry;
+pub use upload_form::upload_form;
+pub use uploader::{SizeLimit, Uploader, check_queue};
 
 /// Resumable uploads that may be created at the same time.
 const CREATIONS_MAX: usize = 32;
@@ -73,10 +76,7 @@ pub enum UploadError {
     #[error("The file is larger than this installation allows ({bytes_max} bytes).")]
     TooLarge { bytes_max: u64 },
     /// The file does not fit into the person's quota.
-    #[error(
-        "The file does not fit into your space: you have {bytes_left} bytes left. Deleted \
-         videos count until they are removed permanently. An administrator can give you more."
-    )]
+    #[error("{}", over_quota(*bytes_left))]
     OverQuota {
         /// The number of bytes that the person may still upload.
         bytes_left: u64,
@@ -111,6 +111,12 @@ pub enum UploadError {
     /// The metadata could not be read.
     #[error(transparent)]
     Store(#[from] StoreError),
+}
+
+impl From<Refusal> for UploadError {
+    fn from(refusal: Refusal) -> Self {
+        Self::Refused(refusal.kind, refusal.reason)
+    }
 }
 
 impl From<UploadError> for ApiError {
@@ -173,10 +179,6 @@ pub struct Uploads {
     hand_ins: Arc<Semaphore>,
     /// Prevents concurrent checks of the same file.
     check_locks: Arc<Mutex<CheckLocks>>,
-    /// The permit to check a complete file against its owner's quota.
-    quota_checks: Arc<Semaphore>,
-    /// Work that continues when the client disconnects: storing received bytes and examining complete files.
-    pub(crate) tasks: TaskTracker,
 }
 
 impl Uploads {
@@ -190,15 +192,7 @@ impl Uploads {
             creations: Arc::new(Semaphore::new(CREATIONS_MAX)),
             hand_ins: Arc::new(Semaphore::new(1)),
             check_locks: Arc::default(),
-            quota_checks: Arc::new(Semaphore::new(1)),
-            tasks: TaskTracker::new(),
         }
-    }
-
-    /// Waits for the work on uploads that does not depend on a client. Call this after the last request has ended.
-    pub async fn wait_for_tasks(&self) {
-        self.tasks.close();
-        self.tasks.wait().await;
     }
 
     /// Waits until no other request to this process checks the file of this video. Hold the guard during the check.

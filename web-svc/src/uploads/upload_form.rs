@@ -9,7 +9,7 @@ use triton_api::{
 use triton_metadata::records::VideoRecord;
 
 use super::{
-    ActiveUpload, UploadError, Uploader,
+    ActiveUpload, SizeLimit, UploadError, Uploader,
     begin::begin,
     details::{self, Details},
     finish::{discard, queue},
@@ -49,7 +49,7 @@ pub async fn upload_form(
     let received = read_form(app, caller, &active, uploader, details, form, &mut parts).await;
     // The check can take longer than the client or a proxy waits, so it continues without them.
     let work = Box::pin(finish_form(app.clone(), active, received, parts));
-    app.uploads.tasks.spawn(work.in_current_span()).await.map_err(UploadError::Panicked)?
+    app.tasks.spawn(work.in_current_span()).await.map_err(UploadError::Panicked)?
 }
 
 /// Queues the video of a completely received form. After an error, removes everything received so far.
@@ -98,7 +98,7 @@ async fn read_form(
             "file" if received.is_some() => {
                 return Err(UploadError::Form("The form has two fields `file`. Send one video per request.".into()));
             }
-            "file" => received = Some(receive_file(app, active, uploader, field, parts).await?),
+            "file" => received = Some(receive_file(app, active, uploader, details.replaces, field, parts).await?),
             other => {
                 let other: String = other.chars().take(40).collect();
                 return Err(UploadError::Form(format!(
@@ -118,12 +118,14 @@ async fn receive_file(
     app: &App,
     active: &ActiveUpload,
     uploader: &Uploader,
+    replaces: Option<VideoId>,
     mut field: FormField<'_>,
     parts: &mut u64,
 ) -> Result<Received, UploadError> {
     let file_name = field.file_name();
-    let (id, owner, mut size_limit) = (active.id, uploader.owner, uploader.size_limit);
-    let record = begin(app, id, owner, &file_name).await?;
+    let (id, owner) = (active.id, uploader.owner);
+    let mut size_limit = SizeLimit::of(app, owner, Some(id), replaces).await?;
+    let record = begin(app, id, owner, replaces, &file_name).await?;
     let memory = app.uploads.part_memory.for_client(uploader.client);
     let mut receiver = Receiver::new(app.ring.clone(), memory, id);
     while let Some(chunk) = field.chunk().await? {

@@ -1,5 +1,6 @@
 //! The sender of an upload, and how much they may send.
 
+use futures_util::future::OptionFuture;
 use triton_accounts::Identity;
 use triton_api::{ProblemType, UserId, VideoId};
 use triton_http::{ApiError, ClientAddress};
@@ -18,22 +19,14 @@ pub struct Uploader {
     pub client: ClientAddress,
     /// The person. Without one, the video belongs to the administrators.
     pub owner: Option<UserId>,
-    /// The maximum size of the file.
-    pub size_limit: SizeLimit,
 }
 
 impl Uploader {
-    /// Checks that the caller may upload videos, and how much.
+    /// Checks that the caller may upload videos.
     pub async fn of(app: &App, caller: &Identity, client: ClientAddress) -> Result<Self, ApiError> {
         caller.require_upload()?;
         check_queue(app, caller).await?;
-        let owner = caller.user_id();
-        Ok(Self { client, owner, size_limit: SizeLimit::of(app, owner, None).await? })
-    }
-
-    /// Somebody with a hand-in link, whose file will belong to `owner`.
-    pub(crate) async fn handing_in(app: &App, owner: Option<UserId>, client: ClientAddress) -> Result<Self, ApiError> {
-        Ok(Self { client, owner, size_limit: SizeLimit::of(app, owner, None).await? })
+        Ok(Self { client, owner: caller.user_id() })
     }
 }
 
@@ -45,19 +38,32 @@ pub struct SizeLimit {
     is_quota: bool,
     /// The size of the upload at which the limit is determined again.
     valid_until_bytes: u64,
+    /// The video that gets the file.
+    replaces: Option<VideoId>,
 }
 
 impl SizeLimit {
-    /// The limit for an upload of this person: for `upload`, or for a new one.
-    pub(super) async fn of(app: &App, owner: Option<UserId>, upload: Option<VideoId>) -> Result<Self, StoreError> {
+    /// The limit for an upload of this person: for `upload`, or for a new one. A replacement can use the space of the present file, and
+    /// also has to fit into the quota of the video's owner.
+    pub(crate) async fn of(
+        app: &App,
+        sender: Option<UserId>,
+        upload: Option<VideoId>,
+        replaces: Option<VideoId>,
+    ) -> Result<Self, StoreError> {
+        let replaced = OptionFuture::from(replaces.map(|id| app.store.video(id))).await.transpose()?.flatten();
+        let (owner, freed_bytes) =
+            replaced.map_or((None, 0), |video| (video.value.access.owner, video.value.quota_bytes()));
         let mut left = u64::MAX;
-        if let Some(owner) = owner
-            && let Some(bytes_left) = app.accounts.quota_left_for_upload(owner, upload).await?
-        {
-            left = bytes_left.saturating_sub(app.uploads.form_bytes_of(owner, upload));
+        for person in [sender, owner].into_iter().flatten() {
+            if let Some(bytes_left) = app.accounts.quota_left(person).await? {
+                let arriving =
+                    app.store.uploading_bytes_of(person, upload).await? + app.uploads.form_bytes_of(person, upload);
+                left = left.min(bytes_left.saturating_add(freed_bytes).saturating_sub(arriving));
+            }
         }
         let is_quota = left < app.upload_bytes_max;
-        Ok(Self { bytes_max: left.min(app.upload_bytes_max), is_quota, valid_until_bytes: 0 })
+        Ok(Self { bytes_max: left.min(app.upload_bytes_max), is_quota, valid_until_bytes: 0, replaces })
     }
 
     /// Refuses a file of this size if it is too large.
@@ -80,7 +86,7 @@ impl SizeLimit {
         received_bytes: u64,
     ) -> Result<(), UploadError> {
         if received_bytes > self.valid_until_bytes.min(self.bytes_max) {
-            *self = Self::of(app, owner, Some(upload)).await?;
+            *self = Self::of(app, owner, Some(upload), self.replaces).await?;
             self.valid_until_bytes = received_bytes + PART_BYTES;
         }
         self.check(received_bytes)

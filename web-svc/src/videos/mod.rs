@@ -10,13 +10,14 @@ pub(crate) mod posters;
 pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 
-use triton_api::{ProblemType, VideoId, rest::video::VideoState};
+use bytes::Bytes;
+use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, Revision, decide},
-    records::VideoRecord,
+    records::{BlobSet, Refusal, VideoRecord},
     store::Stored,
 };
+use triton_ring::RingError;
 
 use crate::app::App;
 
@@ -30,45 +31,28 @@ pub(crate) fn not_found(id: VideoId) -> ApiError {
     ApiError::not_found(format!("There is no video {id}."))
 }
 
-/// Finds a video that is completely uploaded.
-pub(crate) async fn find_received(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
-    let video = find(app, id).await?;
-    check_received(&video.value)?;
-    Ok(video)
-}
-
-/// Checks that a video is completely uploaded.
-pub(crate) fn check_received(video: &VideoRecord) -> Result<(), ApiError> {
-    if video.state == VideoState::Uploading {
-        let detail = "The video is still being uploaded. Wait until it has arrived, or cancel the upload.";
-        return Err(ApiError::new(ProblemType::Conflict, detail));
-    }
-    Ok(())
-}
-
 /// Finds a video whose record may be changed. The upload of a form ends by writing its own details into the record,
 /// which would replace earlier changes.
-async fn find_changeable(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
+pub(crate) async fn find_changeable(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
     let video = find(app, id).await?;
     // Only the upload of a form has a receiving process.
     if video.value.receiving_process.is_some() {
-        check_received(&video.value)?;
+        video.value.check_received()?;
     }
     Ok(video)
 }
 
-/// Edits the record of a video and returns the new state. `edit` runs again if another change was faster.
-async fn edit(
-    app: &App,
-    id: VideoId,
-    edit: impl Fn(&mut VideoRecord, Revision) -> Result<(), ApiError>,
-) -> Result<Stored<VideoRecord>, ApiError> {
-    decide(&*app.journal, || async {
-        let Stored { mut value, revision } = find_changeable(app, id).await?;
-        edit(&mut value, revision)?;
-        let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
-        Ok::<_, ApiError>(((), Some(change)))
-    })
-    .await?;
-    find(app, id).await
+/// The refusal of a file that is larger than the space that is left.
+pub(crate) fn over_quota(bytes_left: u64) -> Refusal {
+    let reason = format!(
+        "The file does not fit into the owner's space, which has {bytes_left} bytes left. Deleted videos count until they \
+         are removed permanently. An administrator can give more."
+    );
+    Refusal::new(ProblemType::InsufficientStorage, reason)
+}
+
+/// Stores captions, a poster or a note before a record refers to it. After a crash, the search for orphans finds the blob.
+pub(crate) async fn store_blob(app: &App, id: VideoId, set: BlobSet, content: Bytes) -> Result<(), RingError> {
+    let key = set.key(id).expect("new names consist of language tags, numbers and ids, which fit the grammar of keys");
+    app.ring.put(&key, content).await.map(drop)
 }

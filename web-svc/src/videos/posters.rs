@@ -11,12 +11,11 @@ use triton_api::{BlobKey, ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_media::{INIT_FILE, PipelineError, poster_size, segment_file};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{Published, TrashRecord, VideoRecord},
+    records::{BlobSet, Event, Published, VideoRecord},
     store::Stored,
 };
 
-use super::{find, find_received, lifecycle::deletion::end_of_grace};
+use super::{find, lifecycle, store_blob};
 use crate::{
     access::{Manage, Permit},
     app::App,
@@ -42,54 +41,23 @@ pub(crate) fn check_playable(video: &VideoRecord) -> Result<&Published, ApiError
 }
 
 /// Replaces the poster of a video.
-///
-/// The picture becomes durable before the record refers to it. If the process dies in between, the search for orphans
-/// finds the picture.
 pub(crate) async fn choose(
     app: &App,
     permit: &Permit<Manage>,
     choice: Choice,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     let id = permit.id();
-    let video = find_received(app, id).await?.value;
-    let name = VideoRecord::new_poster_name(match choice {
+    let video = find(app, id).await?.value;
+    let frame_ms = match choice {
         Choice::File(_) => None,
         Choice::Frame(time_ms) => Some(video.timeline().to_original(time_ms)),
-    });
+    };
     let poster = timeout(TIME_MAX, make(app, id, check_playable(&video)?, choice)).await.map_err(|_| busy())??;
-    let key = VideoRecord::chosen_poster_blob(id, &name);
-    let key = key.ok_or_else(|| ApiError::internal("the name of a poster does not fit into a key"))?;
-    app.ring.put(&key, poster).await?;
-    let changed = replace(app, permit, Some(&name)).await;
-    // After any other error, the record may refer to the picture.
-    let is_unused = |error: &ApiError| matches!(error.kind(), ProblemType::Conflict | ProblemType::NotFound);
-    if changed.as_ref().is_err_and(is_unused)
-        && let Err(error) = app.ring.delete(&key).await
-    {
-        tracing::warn!(%key, %error, "an unused poster stays until the next search for orphans");
-    }
-    changed
-}
-
-/// Shows the poster of the generation again.
-pub(crate) async fn reset(app: &App, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
-    replace(app, permit, None).await
-}
-
-async fn replace(app: &App, permit: &Permit<Manage>, name: Option<&str>) -> Result<Stored<VideoRecord>, ApiError> {
-    let id = permit.id();
-    decide(&*app.journal, || async {
-        let Stored { mut value, revision } = find_received(app, id).await?;
-        if value.chosen_poster.as_deref() == name {
-            return Ok(((), None));
-        }
-        let former = std::mem::replace(&mut value.chosen_poster, name.map(str::to_owned));
-        let mut change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
-        if let Some(former) = former {
-            let key = RecordKey::file_trash(id, &former);
-            change = change.put(key, Expect::Anything, &TrashRecord::of_poster(id, former, end_of_grace()))?;
-        }
-        Ok::<_, ApiError>(((), Some(change)))
+    lifecycle::edit(app, id, async |Stored { mut value, .. }| {
+        let name = VideoRecord::new_poster_name(frame_ms);
+        value.apply(Event::PosterChosen(video.file_id(), name.clone()))?;
+        store_blob(app, id, BlobSet::Poster(name), poster.clone()).await?;
+        Ok::<_, ApiError>(value)
     })
     .await?;
     find(app, id).await

@@ -1,7 +1,7 @@
-//! Starts and cancels the transcription of a video.
+//! Starts the transcription of a video.
 
 use triton_api::{
-    Generation, Language, ProblemType, VideoId,
+    Language, ProblemType, clock,
     rest::{
         feature::Feature,
         transcription::{NewTranscription, SPOKEN_LANGUAGES, Transcription},
@@ -11,23 +11,23 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey, decide},
-    records::{JobKind, Occasion, TranscriptionRecord, VideoRecord},
+    records::{Event, Occasion, Refusal, TranscriptionRecord, VideoRecord},
     store::Stored,
 };
 
-use super::{edit, find_received};
+use super::lifecycle;
 use crate::{
     access::{Manage, Permit},
     app::App,
 };
 
 /// Queues the transcription of a new upload. It begins when the video is ready, unless it has captions by then.
-pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, plan: &Plan) {
+pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(), Refusal> {
     let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
     if is_possible && !plan.audio.is_empty() && video.captions.is_empty() {
-        video.transcription = Some(TranscriptionRecord::queued(Occasion::Upload, None));
+        video.apply(Event::TranscriptionRequested(Occasion::Upload, None))?;
     }
+    Ok(())
 }
 
 /// Starts a transcription, and ends an earlier one. If the video is not ready, it begins when it is.
@@ -38,53 +38,12 @@ pub(crate) async fn start(
 ) -> Result<Transcription, ApiError> {
     let (id, language) = (permit.id(), request.language.as_deref().map(spoken_language).transpose()?);
     let occasion = if request.background { Occasion::Background } else { Occasion::Request };
-    let (generation, started) = decide(&*app.journal, || async {
-        let Stored { mut value, revision } = find_received(app, id).await?;
-        check(app, &value, language.as_ref()).await?;
-        let transcription = TranscriptionRecord::queued(occasion, language.clone());
-        let started = transcription.view(0);
-        value.transcription = Some(transcription);
-        let mut change = Change::new();
-        if let Some(job) = value.begin_transcription() {
-            change = change.put(job.key(), Expect::Anything, &job)?;
-        }
-        let change = change.put(RecordKey::video(id), Expect::At(revision), &value)?;
-        Ok::<_, ApiError>(((value.generation, started), Some(change)))
+    lifecycle::edit(app, id, async |Stored { mut value, .. }| {
+        value.apply(Event::TranscriptionRequested(occasion, language.clone()))?;
+        check(app, &value, language.as_ref()).await.map(|()| value)
     })
     .await?;
-    delete_old_jobs(app, id, generation).await;
-    Ok(started)
-}
-
-/// Cancels a transcription that has not ended. The captions so far stay.
-pub(crate) async fn cancel(app: &App, permit: &Permit<Manage>) -> Result<(), ApiError> {
-    let video = edit(app, permit.id(), |video, _| {
-        video.transcription.take_if(|transcription| transcription.state.is_open());
-        Ok(())
-    });
-    delete_old_jobs(app, permit.id(), video.await?.value.generation).await;
-    Ok(())
-}
-
-/// Deletes the jobs of transcriptions that have ended. If this fails, each job deletes itself when it is leased.
-pub(crate) async fn delete_old_jobs(app: &App, id: VideoId, generation: Generation) {
-    let delete = async {
-        // The video is read last, so it knows the run of every job here.
-        let jobs = app.store.jobs_of(id, generation).await.map_err(JournalError::Unavailable)?;
-        let video = app.store.video(id).await.map_err(JournalError::Unavailable)?;
-        let run = video.and_then(|video| Some(video.value.open_transcription()?.run));
-        let is_old = |kind| matches!(kind, JobKind::Speech(piece) if Some(piece.run) != run);
-        let old: Vec<RecordKey> =
-            jobs.into_iter().filter(|(_, job)| is_old(job.value.kind)).map(|(key, _)| key).collect();
-        for keys in old.chunks(CHANGE_OPS_MAX) {
-            let change = keys.iter().fold(Change::new(), |change, key| change.delete(key.clone(), Expect::Anything));
-            app.journal.commit(change).await?;
-        }
-        Ok::<_, JournalError>(())
-    };
-    if let Err(error) = delete.await {
-        tracing::warn!(video.id = %id, %error, "cannot delete the jobs of an ended transcription yet");
-    }
+    Ok(TranscriptionRecord::queued(occasion, language, clock::now()).view(0))
 }
 
 fn spoken_language(tag: &str) -> Result<Language, ApiError> {

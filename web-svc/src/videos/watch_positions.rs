@@ -147,13 +147,7 @@ pub(crate) async fn find(app: &App, person: UserId, video: &VideoRecord) -> Resu
     let unpacked = readable(app.store.get::<PositionRecord>(&RecordKey::position(person, video.id)).await)?;
     let packed = history(&app.store, person).await?.positions.into_iter().find(|(id, _)| *id == video.id);
     let both = packed.map(|(_, position)| position).into_iter().chain(unpacked.map(|position| position.value));
-    Ok(both.max_by_key(|position| position.watched_at).map(|position| shown(position, video).position_ms))
-}
-
-/// A stored position in the time that viewers see. A new file may be shorter.
-fn shown(position: PositionRecord, video: &VideoRecord) -> PositionRecord {
-    let end_ms = video.published.as_ref().map_or(u64::MAX, |published| published.duration_ms);
-    PositionRecord { position_ms: video.timeline().to_cut(position.position_ms).min(end_ms), ..position }
+    Ok(both.max_by_key(|position| position.watched_at).map(|position| video.shown_position(position).position_ms))
 }
 
 async fn history(store: &Store, person: UserId) -> Result<HistoryRecord, StoreError> {
@@ -192,7 +186,7 @@ pub(crate) async fn watched(
             Ok(None) | Err(StoreError::Decode { .. }) => continue,
             Err(error) => return Err(error),
         };
-        let watched = Some(Watched { position: shown(position, &video), video });
+        let watched = Some(Watched { position: video.shown_position(position), video });
         found.extend(watched.filter(filter));
     }
     Ok(found)

@@ -16,11 +16,15 @@ pub(crate) struct SlowUpload {
 
 impl SlowUpload {
     pub(crate) async fn begin(web: &Site, content: &[u8]) -> Self {
+        Self::begin_request(web, "POST /api/v1/videos", content).await
+    }
+
+    pub(crate) async fn begin_request(web: &Site, request: &str, content: &[u8]) -> Self {
         let address = web.origin.strip_prefix("http://").unwrap().to_owned();
         let part = "--b\r\ncontent-disposition: form-data; name=\"file\"; filename=\"x.mp4\"\r\n\r\n";
         let body = [part.as_bytes(), content, b"\r\n--b--\r\n"].concat();
         let head = format!(
-            "POST /api/v1/videos HTTP/1.1\r\nhost: {address}\r\nconnection: close\r\n\
+            "{request} HTTP/1.1\r\nhost: {address}\r\nconnection: close\r\n\
              content-type: multipart/form-data; boundary=b\r\ncontent-length: {}\r\n\r\n",
             body.len()
         );

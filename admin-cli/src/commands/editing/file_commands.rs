@@ -21,7 +21,7 @@ pub(crate) struct ReplaceCommand {
     /// The new file
     #[arg(required_unless_present = "cancel")]
     file: Option<PathBuf>,
-    /// Discard a new file that is still being processed, or that has failed
+    /// Discard a new file that is still being uploaded or processed, or that has failed
     #[arg(long, conflicts_with = "file")]
     cancel: bool,
     /// Return as soon as the upload is complete

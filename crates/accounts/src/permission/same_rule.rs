@@ -101,7 +101,8 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&C
         return is_offered(&ANONYMOUS, all, video, home);
     }
     // Only the owner, the editors and the administrators may watch a withheld video.
-    let withheld = VideoRecord { available_from: Some(Timestamp::MAX), ..video.clone() };
+    let mut withheld = video.clone();
+    withheld.available_from = Some(Timestamp::MAX);
     let is_in_charge = may(caller, Action::Watch, &withheld, home);
     if all && is_in_charge {
         return true;
@@ -111,7 +112,8 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&C
         Identity::Operator { .. } => person(UserId::LOCAL, Role::Viewer, Vec::new(), Scope::ALL.to_vec()),
         Identity::Person(known) => person(known.id, Role::Viewer, known.groups.clone(), known.scopes.clone()),
     };
-    let mut plain = VideoRecord { available_from: None, hand_in: None, ..video.clone() };
+    let mut plain = video.clone();
+    (plain.available_from, plain.hand_in) = (None, None);
     let mut listed_home = home.filter(|home| home.visibility != Visibility::Unlisted).cloned();
     plain.access.owner = None;
     if let Some(home) = &mut listed_home {
@@ -149,17 +151,19 @@ impl Random {
         let owner = self.rng.random_bool(0.8).then(|| self.one_of(&ids));
         let mut video = VideoRecord::uploading(VideoId::generate(), owner, "a.mp4");
         video.visibility = self.one_of(&[Public, Unlisted, Internal, Private, Private]);
-        video.state = self.one_of(&[Uploading, Queued, Processing, Ready, Failed]);
+        let state = self.one_of(&[Uploading, Queued, Processing, Ready, Failed]);
         video.access.users = self.some_of(&ids, 0.2);
         video.access.groups = self.groups();
-        video.deleted_at = self.rng.random_bool(0.1).then(Timestamp::now);
+        let deleted_at = self.rng.random_bool(0.1).then(Timestamp::now);
         let collections = self.collections;
         video.collection = self.rng.random_bool(0.7).then(|| self.one_of(&collections));
         video.available_from = self.one_of(&[None, None, None, Some(Timestamp::UNIX_EPOCH), Some(Timestamp::MAX)]);
         let is_released = self.rng.random_bool(0.5);
         let hand_in = HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender: None, is_released };
         video.hand_in = self.rng.random_bool(0.2).then_some(hand_in);
-        video
+        let mut json = serde_json::json!(video);
+        (json["state"], json["deleted_at"]) = (serde_json::json!(state), serde_json::json!(deleted_at));
+        serde_json::from_value(json).unwrap()
     }
 
     fn collection(&mut self, id: CollectionId) -> CollectionRecord {

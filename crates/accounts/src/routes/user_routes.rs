@@ -76,7 +76,7 @@ pub(super) async fn list_users(
         let found = found.iter().filter(|user| !user.disabled).take(FOUND_MAX);
         return Ok(Json(Page { items: found.map(UserRecord::view_of_names).collect(), next_cursor: None }));
     }
-    let used = accounts.store().used_bytes().await?;
+    let used = accounts.store().used_bytes(None).await?;
     let view = |user: &UserRecord| user.view(used.get(&user.id).copied().unwrap_or_default());
     Ok(Json(Page { items: found.iter().map(view).collect(), next_cursor: None }))
 }

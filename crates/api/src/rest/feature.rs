@@ -21,11 +21,13 @@ pub enum Feature {
     EditedVideos,
     /// Collections that record who has watched.
     Attendance,
+    /// Recovered videos that wait until somebody has looked at them.
+    Reviews,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -35,6 +37,7 @@ impl Feature {
         Self::PackedRecords,
         Self::EditedVideos,
         Self::Attendance,
+        Self::Reviews,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -49,6 +52,7 @@ impl Feature {
             Self::PackedRecords => "packed-records",
             Self::EditedVideos => "edited-videos",
             Self::Attendance => "attendance",
+            Self::Reviews => "reviews",
         }
     }
 
@@ -64,6 +68,7 @@ impl Feature {
             Self::PackedRecords => "fail to play finished videos",
             Self::EditedVideos => "show removed parts, and delete replaced files",
             Self::Attendance => "miss viewers, and keep the records of deleted people",
+            Self::Reviews => "show recovered videos that nobody has checked",
         }
     }
 
@@ -79,6 +84,7 @@ impl Feature {
             Self::PackedRecords => "Packing the metadata",
             Self::EditedVideos => "Cutting videos and replacing their files",
             Self::Attendance => "Recording who has watched",
+            Self::Reviews => "Importing recovered videos",
         }
     }
 }

@@ -7,6 +7,7 @@ use triton_api::{
     BlobKey, NodeId, Page, PartitionId, VideoId,
     client::NodeClient,
     rest::{
+        backup::BackupFile,
         layout::{Layout, LayoutNode, LayoutRecord, NodeState, PARTITIONS},
         rebalance::{LossQuery, LostBlob},
     },
@@ -134,23 +135,15 @@ impl Cluster {
         Ok(Search { record, lost, remaining })
     }
 
-    /// All blobs that a video needs for playback, its captions, its chosen poster, and its original.
+    /// The keys of all blobs that a video owns.
     async fn blob_keys(&self, video: &VideoRecord) -> Result<Vec<BlobKey>, ClusterError> {
         let mut keys = Vec::new();
-        for original in video.kept_originals() {
-            keys.extend((0..original.parts()).map(|part| VideoRecord::original_part(original.id(video.id), part)));
-        }
-        keys.extend(video.caption_blobs());
-        keys.extend(video.kept_posters().filter_map(|name| VideoRecord::chosen_poster_blob(video.id, name)));
-        let Some(published) = &video.published else { return Ok(keys) };
-        keys.extend(published.other_files().map(|file| VideoRecord::still_file(video.id, published.generation, file)));
-        let tracks = self.records.tracks(video.id, published.generation).await?;
-        for track in &tracks {
-            let segments = (1..=track.durations.len()).map(|number| format!("seg-{number:05}.m4s"));
-            let files = std::iter::once("init.mp4".to_owned()).chain(segments);
-            keys.extend(files.filter_map(|file| {
-                VideoRecord::media_file(video.id, published.generation, track.name.as_str(), &file)
-            }));
+        for set in video.blobs() {
+            let tracks = match set.generation() {
+                Some(generation) => self.records.tracks(video.id, generation).await?,
+                None => Vec::new(),
+            };
+            keys.extend(video.files_of(&set, &tracks).iter().flat_map(BackupFile::blobs));
         }
         Ok(keys)
     }

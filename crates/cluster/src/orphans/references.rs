@@ -3,11 +3,9 @@
 use std::collections::{BTreeSet, HashMap};
 
 use futures_util::TryStreamExt;
-use serde::Deserialize;
 use triton_api::{BlobKey, Generation, RecordKind, VideoId};
-
 use triton_metadata::{
-    records::{CaptionRecord, VideoRecord},
+    records::{BlobSet, Media, VideoRecord},
     store::{Snapshot, StoreError},
 };
 
@@ -16,47 +14,21 @@ use triton_metadata::{
 struct VideoReferences {
     /// True if one of its records has an unknown format. Then all its blobs count as referenced.
     all: bool,
-    generations: BTreeSet<u32>,
-    /// The files of uploaded captions. They can be replaced while the video stays.
-    captions: BTreeSet<String>,
-    /// The names of the chosen posters, which can be replaced, too.
-    chosen_posters: BTreeSet<String>,
+    sets: BTreeSet<BlobSet>,
 }
 
 /// The references to blobs in all records.
 #[derive(Debug, Default)]
 pub(crate) struct References(HashMap<VideoId, VideoReferences>);
 
-/// The relevant fields of a video record. Newer versions may have changed all others.
-#[derive(Deserialize)]
-struct VideoFields {
-    generation: Generation,
-    #[serde(default)]
-    published: Option<Publication>,
-    #[serde(default)]
-    captions: Vec<Caption>,
-    #[serde(default)]
-    chosen_poster: Option<String>,
-    #[serde(default)]
-    last_generation: Option<Generation>,
-}
-
-#[derive(Deserialize)]
-struct Publication {
-    generation: Generation,
-}
-
-#[derive(Deserialize)]
-struct Caption {
-    file: String,
-}
-
 /// Returns a function that tells if the metadata refers to a blob now.
 pub async fn needed_blobs(
     store: &triton_metadata::store::Store,
 ) -> Result<impl Fn(&BlobKey) -> bool + use<>, StoreError> {
     let references = References::read(&mut store.snapshot().await?).await?;
-    Ok(move |key: &BlobKey| !references.is_orphan(key) && split(key).is_none_or(|(id, ..)| !references.is_lost(id)))
+    Ok(move |key: &BlobKey| {
+        !references.is_orphan(key) && BlobSet::of(key).is_none_or(|(id, _)| !references.is_lost(id))
+    })
 }
 
 impl References {
@@ -83,27 +55,17 @@ impl References {
         let mut parts = record.split('/').skip(1);
         let Some(id) = parts.next().and_then(|id| id.parse::<VideoId>().ok()) else { return };
         match Kind::of(record) {
-            Kind::Video => {
-                let references = self.0.entry(id).or_default();
-                // The original is referenced while the video exists.
-                references.generations.insert(0);
-                match serde_json::from_str::<VideoFields>(json) {
-                    Ok(video) if video.last_generation.is_some() => self.add_edited_video(id, json),
-                    Ok(video) => {
-                        references.generations.insert(video.generation.get());
-                        references.generations.extend(video.published.map(|published| published.generation.get()));
-                        references.captions.extend(video.captions.into_iter().map(|caption| caption.file));
-                        references.chosen_posters.extend(video.chosen_poster);
-                    }
-                    Err(_) => references.all = true,
-                }
-            }
-            Kind::Upload => drop(self.0.entry(id).or_default().generations.insert(0)),
+            Kind::Video => match serde_json::from_str::<Media>(json) {
+                // Without the first original, all uploaded files of the video would count as lost.
+                Ok(media) => media.blobs().into_iter().chain([BlobSet::Original(id)]).for_each(|set| self.add(id, set)),
+                Err(_) => self.0.entry(id).or_default().all = true,
+            },
+            Kind::Upload => self.add(id, BlobSet::Original(id)),
             Kind::Plan | Kind::Track | Kind::Renditions | Kind::Job | Kind::Trash => {
-                let references = self.0.entry(id).or_default();
                 match parts.next().and_then(|text| text.parse().ok()) {
-                    Some(generation) => drop(references.generations.insert(generation)),
-                    None => references.all = true,
+                    Some(0) => self.add(id, BlobSet::Original(id)),
+                    Some(number) => self.add(id, BlobSet::Generation(Generation::new(number))),
+                    None => self.0.entry(id).or_default().all = true,
                 }
             }
             Kind::Unknown => self.0.entry(id).or_default().all = true,
@@ -133,61 +95,47 @@ impl References {
         }
     }
 
-    /// A video with cuts or replaced files keeps more than what plays.
-    fn add_edited_video(&mut self, id: VideoId, json: &str) {
-        let references = self.0.entry(id).or_default();
-        let Ok(video) = serde_json::from_str::<VideoRecord>(json) else {
-            references.all = true;
-            return;
-        };
-        references.generations.extend(video.kept_generations().into_iter().map(Generation::get));
-        references.captions.extend(video.kept_captions().map(|caption| caption.file.clone()));
-        references.chosen_posters.extend(video.kept_posters().cloned());
-        for original in video.kept_originals() {
-            self.0.entry(original.id(id)).or_default().generations.insert(0);
-        }
+    fn add(&mut self, video: VideoId, set: BlobSet) {
+        let id = if let BlobSet::Original(file) = set { file } else { video };
+        self.0.entry(id).or_default().sets.insert(set);
+    }
+
+    fn contains(&self, id: VideoId, set: &BlobSet) -> bool {
+        self.0.get(&id).is_some_and(|references| references.all || references.sets.contains(set))
     }
 
     /// Returns true if nothing refers to the blob, and it may be removed. A blob whose key has an unknown format
     /// belongs to something else and stays.
     pub(crate) fn is_orphan(&self, key: &BlobKey) -> bool {
-        let Some((id, generation, file)) = split(key) else { return false };
-        // Generation 0 has the files that people have uploaded. Nobody could make them again.
-        if generation == 0 && self.is_lost(id) {
-            return file.starts_with("tail-");
+        let Some((id, set)) = BlobSet::of(key) else { return false };
+        // A recovery needs the uploaded files and the notes of a lost video, but not the tails of its upload.
+        if set.generation().is_none() && self.is_lost(id) {
+            return key.is_of_upload() && VideoRecord::part_number(key).is_none();
         }
-        self.0.get(&id).is_none_or(|references| {
-            let is_referenced = if let Some(file) = CaptionRecord::uploaded_file(key) {
-                references.captions.contains(file)
-            } else if let Some(name) = VideoRecord::chosen_poster_name(key) {
-                references.chosen_posters.contains(name)
-            } else {
-                references.generations.contains(&generation)
-            };
-            !references.all && !is_referenced
-        })
+        !self.contains(id, &set)
     }
 
     /// Returns the id of the video if the blob is a part of an original that no record refers to.
     pub(crate) fn lost_original(&self, key: &BlobKey) -> Option<VideoId> {
-        let (id, generation, file) = split(key)?;
-        (generation == 0 && file.starts_with("original-") && self.is_lost(id)).then_some(id)
+        VideoRecord::part_number(key).and(BlobSet::of(key)).map(|(id, _)| id).filter(|id| self.is_lost(*id))
     }
 
     /// Returns true if no record refers to the original. A deletion has a trash record until the original is gone.
     pub(crate) fn is_lost(&self, id: VideoId) -> bool {
-        self.0.get(&id).is_none_or(|references| !references.all && !references.generations.contains(&0))
+        !self.contains(id, &BlobSet::Original(id))
     }
-}
-
-/// The video, the generation and the rest of a key.
-fn split(key: &BlobKey) -> Option<(VideoId, u32, &str)> {
-    VideoRecord::split_blob_key(key).map(|(id, generation, file)| (id, generation.get(), file))
 }
 
 #[cfg(test)]
 mod tests {
+
+    use serde_json::{Value, json};
+
     use super::*;
+
+    fn record(id: VideoId, fields: Value) -> String {
+        serde_json::to_string(&triton_testkit::patched(&VideoRecord::uploading(id, None, "a.mp4"), fields)).unwrap()
+    }
 
     fn is_orphan(references: &References, id: VideoId, rest: &str) -> bool {
         references.is_orphan(&format!("v/{id}/{rest}").parse().unwrap())
@@ -197,7 +145,9 @@ mod tests {
     fn every_record_of_a_video_refers_to_its_generation() {
         let (id, mut references) = (VideoId::generate(), References::default());
         assert!(is_orphan(&references, id, "2/720p/seg-00001.m4s"));
-        let video = r#"{"v": 9, "generation": 2, "published": {"generation": 1, "new": true}}"#;
+        let published = json!({"generation": 1, "duration_ms": 1, "width": 2, "height": 2, "renditions": [],
+            "poster": true, "storyboard": true, "new": true});
+        let video = &record(id, json!({"v": 9, "generation": 2, "published": published}));
         references.add_record(&format!("video/{id}"), video);
         for kept in ["0/original-000000", "0/tail-000003", "1/720p/init.mp4", "2/poster.jpg"] {
             assert!(!is_orphan(&references, id, kept), "{kept}");
@@ -228,7 +178,9 @@ mod tests {
     #[test]
     fn an_uploaded_caption_is_referred_to_by_its_name_alone() {
         let (id, mut references) = (VideoId::generate(), References::default());
-        let video = r#"{"generation": 1, "captions": [{"file": "en-1.vtt", "new": true}]}"#;
+        let blake3 = triton_api::BlobHash::of(b"");
+        let caption = json!({"file": "en-1.vtt", "language": "en", "kind": "subtitles", "blake3": blake3, "new": true});
+        let video = &record(id, json!({"generation": 1, "captions": [caption]}));
         references.add_record(&format!("video/{id}"), video);
         assert!(!is_orphan(&references, id, "0/captions/en-1.vtt") && !is_orphan(&references, id, "1/captions/0.vtt"));
         assert!(is_orphan(&references, id, "0/captions/en-2.vtt"), "its process died before it wrote the reference");
@@ -241,7 +193,7 @@ mod tests {
     #[test]
     fn only_the_current_poster_is_referenced() {
         let (id, mut references) = (VideoId::generate(), References::default());
-        references.add_record(&format!("video/{id}"), r#"{"generation": 1, "chosen_poster": "b"}"#);
+        references.add_record(&format!("video/{id}"), &record(id, json!({"generation": 1, "chosen_poster": "b"})));
         assert!(!is_orphan(&references, id, "0/posters/b") && !is_orphan(&references, id, "1/poster.jpg"));
         assert!(is_orphan(&references, id, "0/posters/a"));
     }

@@ -3,22 +3,22 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use serde_json::json;
 use triton_api::{
     BlobHash, BlobKey, NodeId, VideoId,
     rest::{
         caption::CaptionKind,
         cluster::{NewNode, NodeChange, NodeHealth},
         rebalance::{ApplyRequest, LossQuery, RebalancePhase},
-        video::VideoState,
     },
 };
 use triton_cluster::{ClusterError, changes::node_request::PendingChange};
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CaptionRecord, Original, PART_BYTES, VideoRecord},
+    records::{CaptionRecord, PART_BYTES, VideoRecord},
 };
 use triton_placement::partition_of;
-use triton_testkit::eventually;
+use triton_testkit::{eventually, patched};
 
 use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls};
 
@@ -127,13 +127,9 @@ fn video() -> VideoRecord {
         blake3: BlobHash::of(b""),
         rest: triton_api::UnknownFields::new(),
     };
-    VideoRecord {
-        state: VideoState::Queued,
-        original: Original { len_bytes: 2 * PART_BYTES + 5, file_name: "a.mp4".to_owned(), upload: None },
-        captions: vec![caption],
-        chosen_poster: Some(VideoRecord::new_poster_name(None)),
-        ..VideoRecord::uploading(VideoId::generate(), None, "a.mp4")
-    }
+    let fields = json!({"state": "queued", "original": {"len_bytes": 2 * PART_BYTES + 5}, "captions": [caption],
+        "chosen_poster": "a-picture"});
+    patched(&VideoRecord::uploading(VideoId::generate(), None, "a.mp4"), fields)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -148,8 +144,8 @@ async fn removing_a_dead_node_with_the_only_copies_requires_accept_loss() {
         let video = video();
         journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Absent, &video).unwrap()).await.unwrap();
         let parts = (0..3).map(|part| VideoRecord::original_part(video.id, part));
-        let poster = VideoRecord::chosen_poster_blob(video.id, video.chosen_poster.as_deref().unwrap());
-        for key in parts.chain(video.caption_blobs()).chain(poster) {
+        let others = ["captions/en-1.vtt", "posters/a-picture"].map(|name| format!("v/{}/0/{name}", video.id));
+        for key in parts.chain(others.map(|key| key.parse().unwrap())) {
             web.ring.put(&key, Bytes::from(key.to_string())).await.unwrap();
             keys.insert(key);
         }

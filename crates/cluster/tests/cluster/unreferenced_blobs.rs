@@ -15,6 +15,7 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use futures_util::future::BoxFuture;
+use serde_json::json;
 use tokio::{net::TcpListener, sync::watch};
 use triton_api::{BlobKey, Generation, NodeUrl, VideoId, rest::storage::route};
 use triton_cluster::ClusterSettings;
@@ -24,7 +25,7 @@ use triton_metadata::{
     store::{Changed, Durability, Store},
 };
 use triton_placement::partition_of;
-use triton_testkit::{content, eventually};
+use triton_testkit::{content, eventually, patched};
 
 use crate::test_cluster::{DEADLINE, Node, Role, WebService, quick_settings, start_nodes, urls};
 
@@ -40,7 +41,7 @@ fn settings() -> ClusterSettings {
 }
 
 fn video_record(id: VideoId) -> VideoRecord {
-    VideoRecord { generation: GENERATION, ..VideoRecord::uploading(id, None, "a.mp4") }
+    patched(&VideoRecord::uploading(id, None, "a.mp4"), json!({"generation": GENERATION}))
 }
 
 async fn put_video_record(store: &Store, id: VideoId) {

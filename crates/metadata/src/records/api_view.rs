@@ -6,11 +6,11 @@ use triton_api::{
         editing::{FormerFile, VideoFiles},
         job::{Job, JobState},
         statistics,
-        video::{Chapter, Playback, Video, VideoState, route},
+        video::{Playback, Video, VideoState, route},
     },
 };
 
-use super::{Ability, AvailableCaption, JobKind, JobRecord, Piece, VideoRecord, chapters::chapters};
+use super::{Ability, JobKind, JobRecord, Piece, VideoRecord};
 
 /// Converts a video to its API type; `progress` is that of its current generation. The addresses of media begin with
 /// `prefix`. The fields that depend on the caller are empty.
@@ -45,9 +45,9 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         download: (record.state != VideoState::Uploading).then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
         notices: Vec::new(),
-        captions: AvailableCaption::of(record).iter().map(|caption| caption.view(record.id, prefix)).collect(),
+        captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
-        chapters: chapters_of(record),
+        chapters: record.shown_chapters(),
         cuts: record.cuts_view(false),
         files: None,
         visibility: record.visibility,
@@ -91,13 +91,6 @@ pub fn files(record: &VideoRecord) -> VideoFiles {
         replacement: record.replacement.as_ref().map(|replacement| replacement.file_name.clone()),
         former: former.collect(),
     }
-}
-
-/// The chapters in the description, or else those of the file.
-pub fn chapters_of(record: &VideoRecord) -> Vec<Chapter> {
-    let published = record.published.as_ref();
-    let described = chapters(&record.description, published.map(|p| p.duration_ms));
-    if described.is_empty() { published.map(|p| p.chapters.clone()).unwrap_or_default() } else { described }
 }
 
 /// The progress of a generation, from 0 to 1. It covers the work that the video needs to be ready.

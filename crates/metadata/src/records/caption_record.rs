@@ -46,6 +46,13 @@ impl CaptionRecord {
         Self { language, label: None, kind: CaptionKind::Subtitles, file, blake3, rest: UnknownFields::new() }
     }
 
+    /// The record for another text of these captions, under a new name.
+    pub(super) fn with_text(&self, text: &str) -> Self {
+        let automatic = Self::automatic(self.language.clone(), BlobHash::of(text.as_bytes()));
+        let file = if self.is_automatic() { automatic.file } else { Self::new_file(&self.language) };
+        Self { file, blake3: automatic.blake3, ..self.clone() }
+    }
+
     /// Returns true if speech recognition wrote the text.
     pub fn is_automatic(&self) -> bool {
         Self::is_automatic_file(&self.file)
@@ -72,25 +79,6 @@ impl CaptionRecord {
     pub fn blob(id: VideoId, generation: Generation, file: &str) -> Option<BlobKey> {
         VideoRecord::media_file(id, generation, FOLDER, file)
     }
-
-    /// The file name, if the blob is an uploaded caption of any video.
-    pub fn uploaded_file(key: &BlobKey) -> Option<&str> {
-        let (_, rest) = key.as_str().strip_prefix("v/")?.split_once('/')?;
-        rest.strip_prefix("0/")?.strip_prefix(FOLDER)?.strip_prefix('/')
-    }
-}
-
-impl VideoRecord {
-    /// The blobs of all captions, including hidden ones.
-    pub fn caption_blobs(&self) -> impl Iterator<Item = BlobKey> + '_ {
-        let uploaded = self.kept_captions().map(|caption| (Generation::new(0), caption));
-        let embedded = self
-            .kept_publications()
-            .flat_map(|published| published.captions.iter().map(|caption| (published.generation, caption)));
-        uploaded
-            .chain(embedded)
-            .filter_map(|(generation, caption)| CaptionRecord::blob(self.id, generation, &caption.file))
-    }
 }
 
 /// Captions that viewers can select now.
@@ -104,23 +92,6 @@ pub struct AvailableCaption {
 }
 
 impl AvailableCaption {
-    /// The captions of a video, in the order of their languages. There is one per language; an uploaded one hides an
-    /// embedded one.
-    pub fn of(video: &VideoRecord) -> Vec<Self> {
-        let uploaded = video.captions.iter().map(|record| (record, CaptionOrigin::Uploaded, Generation::new(0)));
-        let embedded = video.published.iter().flat_map(|published| {
-            published.captions.iter().map(|record| (record, CaptionOrigin::Embedded, published.generation))
-        });
-        let mut all: Vec<Self> = Vec::new();
-        for (record, origin, generation) in uploaded.chain(embedded) {
-            if all.iter().all(|other| other.record.language != record.language) {
-                all.push(Self { record: record.clone(), origin, generation });
-            }
-        }
-        all.sort_by(|a, b| a.record.language.cmp(&b.record.language));
-        all
-    }
-
     /// Converts it to the API type. The URL begins with `prefix`.
     pub fn view(&self, id: VideoId, prefix: &str) -> Caption {
         let CaptionRecord { language, label, kind, blake3, .. } = &self.record;
@@ -151,8 +122,10 @@ impl AvailableCaption {
 #[cfg(test)]
 pub(crate) mod tests {
     use serde_json::json;
+    use triton_testkit::patched;
 
     use super::*;
+    use crate::records::BlobSet;
 
     pub(crate) fn caption(language: &str, file: &str) -> CaptionRecord {
         CaptionRecord {
@@ -178,15 +151,19 @@ pub(crate) mod tests {
     #[test]
     fn an_uploaded_caption_hides_the_embedded_one_of_its_language() {
         let mut video = published_video();
-        assert_eq!(AvailableCaption::of(&video), [], "a record of an older version has none");
-        video.captions = vec![caption("fr", "fr-1.vtt"), caption("en", "en-1.vtt")];
-        video.published.as_mut().unwrap().captions = vec![caption("en", "0.vtt"), caption("de", "1.vtt")];
-        let available = AvailableCaption::of(&video);
+        assert_eq!(video.shown_captions(), [], "a record of an older version has none");
+        let embedded = json!({"captions": [caption("en", "0.vtt"), caption("de", "1.vtt")]});
+        let uploaded = [caption("fr", "fr-1.vtt"), caption("en", "en-1.vtt")];
+        video = patched(&video, json!({"captions": uploaded, "published": embedded}));
+        let available = video.shown_captions();
         let keys: Vec<String> = available.iter().map(|one| one.blob(video.id).unwrap().to_string()).collect();
         let at = |rest: &str| format!("v/{}/{rest}", video.id);
         assert_eq!(keys, [at("3/captions/1.vtt"), at("0/captions/en-1.vtt"), at("0/captions/fr-1.vtt")]);
         assert!(
-            video.caption_blobs().any(|key| key.as_str() == at("3/captions/0.vtt")),
+            video
+                .files_of(&BlobSet::Generation(video.generation), &[])
+                .iter()
+                .any(|file| file.first.as_str() == at("3/captions/0.vtt")),
             "hidden captions are included"
         );
         let view = available[1].view(video.id, "");
@@ -199,9 +176,9 @@ pub(crate) mod tests {
         let id = VideoId::generate();
         let key = |generation, file: &str| CaptionRecord::blob(id, Generation::new(generation), file).unwrap();
         let file = CaptionRecord::new_file(&"zh-Hant".parse().unwrap());
-        assert_eq!(CaptionRecord::uploaded_file(&key(0, &file)), Some(file.as_str()));
-        assert_eq!(CaptionRecord::uploaded_file(&key(1, "0.vtt")), None);
-        assert_eq!(CaptionRecord::uploaded_file(&VideoRecord::original_part(id, 0)), None);
+        assert_eq!(BlobSet::of(&key(0, &file)), Some((id, BlobSet::Caption(file))));
+        assert_eq!(BlobSet::of(&key(1, "0.vtt")), Some((id, BlobSet::Generation(Generation::new(1)))));
+        assert_eq!(BlobSet::of(&VideoRecord::original_part(id, 0)), Some((id, BlobSet::Original(id))));
         assert_eq!(CaptionRecord::blob(id, Generation::new(0), "../x"), None);
     }
 }

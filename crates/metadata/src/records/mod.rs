@@ -8,7 +8,6 @@ pub mod api_view;
 mod caption_record;
 mod chapters;
 mod collection_record;
-mod edits;
 mod job_kind;
 mod job_record;
 mod job_result;
@@ -22,11 +21,11 @@ mod track_record;
 mod transcription_record;
 mod trash_record;
 mod upload_record;
+mod video_media;
 mod video_record;
 
 pub use caption_record::{AvailableCaption, CaptionRecord};
 pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People};
-pub use edits::{CompleteCaption, CutsRecord, FormerFileRecord, SourceNote, cut_chapters};
 pub use job_kind::{Ability, After, JobKind, JobRules, Piece};
 pub use job_record::{JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};
@@ -39,4 +38,8 @@ pub use track_record::{RENDITIONS_MAX, TrackKind, TrackRecord};
 pub use transcription_record::{Occasion, TranscriptionRecord};
 pub use trash_record::TrashRecord;
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
+pub use video_media::{
+    BlobSet, CaptionSources, CompleteCaption, CutsRecord, Download, Event, FormerFileRecord, FoundFiles, FoundVideos,
+    Media, MovedCaptions, Refusal, SourceNote, Work, cut_chapters,
+};
 pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};

@@ -1,15 +1,13 @@
 //! The state of a video's transcription, which is a part of the video's record.
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    Language, UnknownFields, clock,
-    rest::{
-        transcription::{Transcription, TranscriptionCause, TranscriptionState},
-        video::VideoState,
-    },
+    Language, UnknownFields,
+    rest::transcription::{Transcription, TranscriptionCause, TranscriptionState},
 };
 
-use super::{AvailableCaption, JobKind, JobRecord, Piece, VideoRecord};
+use super::{JobRecord, Piece};
 
 /// The cause of a transcription, which decides how urgent it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,9 +47,9 @@ pub struct TranscriptionRecord {
 
 impl TranscriptionRecord {
     /// A run that has not begun.
-    pub fn queued(occasion: Occasion, language: Option<Language>) -> Self {
+    pub fn queued(occasion: Occasion, language: Option<Language>, now: Timestamp) -> Self {
         Self {
-            run: clock::now().as_microsecond().unsigned_abs(),
+            run: now.as_microsecond().unsigned_abs(),
             occasion,
             state: TranscriptionState::Queued,
             language,
@@ -108,49 +106,5 @@ impl TranscriptionRecord {
             reason: reason.map(str::to_owned),
             cause,
         }
-    }
-}
-
-impl VideoRecord {
-    /// The transcription, if it is queued or running.
-    pub fn open_transcription(&self) -> Option<&TranscriptionRecord> {
-        self.transcription.as_ref().filter(|transcription| transcription.state.is_open())
-    }
-
-    /// Returns true if the video has captions in this language that speech recognition did not write.
-    pub fn has_own_captions(&self, language: &Language) -> bool {
-        let captions = AvailableCaption::of(self);
-        captions.iter().any(|caption| caption.record.language == *language && !caption.record.is_automatic())
-    }
-
-    /// Returns true if the video plays with sound.
-    pub fn has_sound(&self) -> bool {
-        self.published.iter().flat_map(|published| &published.renditions).any(|rendition| rendition.width == 0)
-    }
-
-    /// Lets an open transcription begin anew if the video is ready. Returns the first job, which must be committed together
-    /// with this record.
-    pub fn begin_transcription(&mut self) -> Option<JobRecord> {
-        let former = self.open_transcription().filter(|_| self.state == VideoState::Ready)?;
-        let is_captioned = AvailableCaption::of(self).iter().any(|caption| !caption.record.is_automatic());
-        let is_unwanted =
-            former.occasion == Occasion::Upload && former.state == TranscriptionState::Queued && is_captioned;
-        let transcription = TranscriptionRecord::queued(former.occasion, former.language.clone());
-        self.transcription = (self.has_sound() && !is_unwanted).then_some(transcription);
-        let transcription = self.transcription.as_ref()?;
-        let piece = Piece { run: transcription.run, index: 0, start_ms: 0, end_ms: None };
-        Some(JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece)))
-    }
-
-    /// Ends a transcription that captions from a person make pointless: one in their language, or that of a new upload
-    /// before its language is known.
-    pub fn give_way_to_captions(&mut self, language: &Language) {
-        self.transcription.take_if(|transcription| {
-            let is_pointless = match &transcription.language {
-                Some(spoken) => spoken == language,
-                None => transcription.occasion == Occasion::Upload,
-            };
-            is_pointless && transcription.state.is_open()
-        });
     }
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use triton_api::{BlobKey, Generation, UnknownFields, VideoId};
 use triton_media::{Plan, download};
 
-use super::{CaptionRecord, SourceNote, VideoRecord};
+use super::{BlobSet, CaptionRecord, SourceNote, VideoRecord};
 
 /// The blobs of one generation of a video, or of its original (generation 0), that nothing refers to any more.
 ///
@@ -31,6 +31,9 @@ pub struct TrashRecord {
     /// The name of a chosen poster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chosen_poster: Option<String>,
+    /// The name of a note about the edits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
     /// True if the generation may have the files of an edited video.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_edited: bool,
@@ -52,17 +55,12 @@ impl TrashRecord {
         let video_renditions = plan.video_renditions().map(|rung| &rung.name);
         let renditions = video_renditions.chain(plan.audio.iter().map(|audio| &audio.name));
         Self {
-            v: 1,
-            video_id,
             generation,
-            parts: 0,
             renditions: renditions.map(|name| name.as_str().to_owned()).collect(),
             segments,
             captions: (0..plan.info.text_tracks().count()).map(CaptionRecord::embedded_file).collect(),
-            chosen_poster: None,
             is_edited: plan.cut.is_some(),
-            not_before,
-            rest: UnknownFields::new(),
+            ..Self::of_original(video_id, 0, not_before)
         }
     }
 
@@ -77,26 +75,23 @@ impl TrashRecord {
             segments: 0,
             captions: Vec::new(),
             chosen_poster: None,
+            note: None,
             is_edited: false,
             not_before,
             rest: UnknownFields::new(),
         }
     }
 
-    /// Uploaded captions of a video that stays.
-    pub fn of_captions(video_id: VideoId, captions: Vec<String>, not_before: Timestamp) -> Self {
-        Self::of_original(video_id, 0, not_before).with_captions(captions)
-    }
-
-    /// Adds uploaded captions.
-    #[must_use]
-    pub fn with_captions(self, captions: Vec<String>) -> Self {
-        Self { captions, ..self }
-    }
-
-    /// A chosen poster of a video that stays.
-    pub fn of_poster(video_id: VideoId, name: String, not_before: Timestamp) -> Self {
-        Self { chosen_poster: Some(name), ..Self::of_original(video_id, 0, not_before) }
+    /// The sets that it deletes.
+    pub fn sets(&self) -> impl Iterator<Item = BlobSet> + '_ {
+        let generation = (self.generation.get() > 0).then_some(BlobSet::Generation(self.generation));
+        let captions = self.captions.iter().filter(|_| self.generation.get() == 0).cloned().map(BlobSet::Caption);
+        let (poster, note) = (self.chosen_poster.clone().map(BlobSet::Poster), self.note.clone().map(BlobSet::Note));
+        captions
+            .chain((self.parts > 0).then_some(BlobSet::Original(self.video_id)))
+            .chain(generation)
+            .chain(poster)
+            .chain(note)
     }
 
     /// Every key that may exist.
@@ -115,9 +110,8 @@ impl TrashRecord {
                 .chain(files)
                 .filter_map(|file| VideoRecord::media_file(self.video_id, self.generation, rendition, &file))
         });
-        let captions =
-            self.captions.iter().filter_map(|file| CaptionRecord::blob(self.video_id, self.generation, file));
-        let poster = self.chosen_poster.iter().filter_map(|name| VideoRecord::chosen_poster_blob(self.video_id, name));
-        parts.chain(stills).chain(segments).chain(captions).chain(poster)
+        let embedded = self.captions.iter().filter(|_| self.generation.get() > 0);
+        let embedded = embedded.filter_map(|file| CaptionRecord::blob(self.video_id, self.generation, file));
+        parts.chain(stills).chain(segments).chain(embedded).chain(self.sets().filter_map(|set| set.key(self.video_id)))
     }
 }

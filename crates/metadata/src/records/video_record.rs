@@ -7,11 +7,11 @@ use triton_api::{
     rest::{
         file_notice::FileNotice,
         library::HASHED_PART_BYTES,
-        video::{Chapter, FailureCause, Rendition, VideoState, Visibility},
+        video::{Chapter, Rendition, Visibility},
     },
 };
 
-use super::{CaptionRecord, CutsRecord, FormerFileRecord, TranscriptionRecord, title_of_file};
+use super::{CaptionRecord, Event, Media, Refusal, title_of_file};
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -22,54 +22,18 @@ pub const PART_BYTES: u64 = HASHED_PART_BYTES;
 pub struct VideoRecord {
     /// The version of this shape.
     pub v: u32,
-    pub id: VideoId,
+    /// Only [`Self::apply`] changes it.
+    #[serde(flatten)]
+    media: Media,
     /// The title that viewers see.
     pub title: String,
-    /// The description that viewers see.
-    pub description: String,
     /// Controls who can find it.
     pub visibility: Visibility,
-    pub state: VideoState,
-    /// The reason why it failed.
-    #[serde(default)]
-    pub reason: Option<String>,
-    /// The cause of the failure.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cause: Option<FailureCause>,
     /// The start of the upload.
     pub created_at: Timestamp,
-    /// The uploaded file.
-    pub original: Original,
-    /// The file that replaces the original as soon as it is encoded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub replacement: Option<Original>,
-    /// The files that were replaced, the latest last.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub former_files: Vec<FormerFileRecord>,
-    /// The cuts of the original.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cuts: Option<CutsRecord>,
     /// If it is set, this record only receives the replacement for that video, and ends with the upload.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces: Option<VideoId>,
-    /// The current generation, complete or in progress; 0 before the first one.
-    pub generation: Generation,
-    /// A number that new generations must exceed, because a video can return to an earlier one. It is set from the first cut
-    /// or replacement on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_generation: Option<Generation>,
-    /// The generation that plays.
-    #[serde(default)]
-    pub published: Option<Published>,
-    /// Uploaded and automatic captions, which are independent of the generation.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub captions: Vec<CaptionRecord>,
-    /// The latest transcription.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub transcription: Option<TranscriptionRecord>,
-    /// The name of the poster that somebody chose. Without one, viewers see the poster of the generation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub chosen_poster: Option<String>,
     /// The people who may watch and manage it.
     #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
     pub access: VideoAccess,
@@ -93,9 +57,6 @@ pub struct VideoRecord {
     /// Its origin, if it arrived through a hand-in link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hand_in: Option<HandIn>,
-    /// The time at which it was deleted. It can be restored until the janitor removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub deleted_at: Option<Timestamp>,
     /// The process that is receiving the upload.
     #[serde(default, rename = "uploader")]
     pub receiving_process: Option<String>,
@@ -105,6 +66,14 @@ pub struct VideoRecord {
 }
 
 keeps_unknown_fields!(VideoRecord, Published);
+
+impl std::ops::Deref for VideoRecord {
+    type Target = Media;
+
+    fn deref(&self) -> &Media {
+        &self.media
+    }
+}
 
 /// The people who may watch and manage a video or a collection, in addition to those that its visibility admits.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -251,27 +220,14 @@ pub struct Published {
 impl VideoRecord {
     /// The record of a video that is being uploaded.
     pub fn uploading(id: VideoId, owner: Option<UserId>, file_name: &str) -> Self {
+        let original = Original { len_bytes: 0, file_name: file_name.chars().take(255).collect(), upload: None };
         Self {
             v: 1,
-            id,
+            media: Media::uploading(id, original),
             title: title_of_file(file_name).into_string(),
-            description: String::new(),
             visibility: Visibility::default(),
-            state: VideoState::Uploading,
-            reason: None,
-            cause: None,
             created_at: clock::now(),
-            original: Original { len_bytes: 0, file_name: file_name.chars().take(255).collect(), upload: None },
-            replacement: None,
-            former_files: Vec::new(),
-            cuts: None,
             replaces: None,
-            generation: Generation::new(0),
-            last_generation: None,
-            published: None,
-            captions: Vec::new(),
-            transcription: None,
-            chosen_poster: None,
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
             links: Vec::new(),
@@ -280,7 +236,6 @@ impl VideoRecord {
             recorded_at: None,
             available_from: None,
             hand_in: None,
-            deleted_at: None,
             receiving_process: None,
             rest: UnknownFields::new(),
         }
@@ -288,7 +243,7 @@ impl VideoRecord {
 
     /// The time until which only the people in charge of it may watch it, whatever its audience and its links are.
     pub fn withheld_until(&self) -> Option<Timestamp> {
-        if self.is_unreleased() { Some(Timestamp::MAX) } else { self.available_from }
+        if self.is_unreleased() || self.needs_review { Some(Timestamp::MAX) } else { self.available_from }
     }
 
     /// Returns true if only the people in charge of it may watch it now.
@@ -301,10 +256,10 @@ impl VideoRecord {
         self.hand_in.as_ref().is_some_and(|hand_in| !hand_in.is_released)
     }
 
-    /// The published generation if it differs from this one. It is replaced when this one is complete, and stays if
-    /// this one fails.
-    pub fn published_other_than(&self, generation: Generation) -> Option<&Published> {
-        self.published.as_ref().filter(|published| published.generation != generation)
+    /// Changes its media. A refused event changes nothing.
+    pub fn apply(&mut self, event: Event<'_>) -> Result<(), Refusal> {
+        self.media = self.media.clone().after(event, clock::now())?;
+        Ok(())
     }
 
     /// The key of the part of the original that begins at `part * PART_BYTES`.
@@ -324,11 +279,9 @@ impl VideoRecord {
         format!("v/{id}/{generation}/{rendition}/{file}").parse().ok()
     }
 
-    /// The video, the generation and the rest of a blob's key.
-    pub fn split_blob_key(key: &BlobKey) -> Option<(VideoId, Generation, &str)> {
-        let (id, rest) = key.as_str().strip_prefix("v/")?.split_once('/')?;
-        let (generation, file) = rest.split_once('/')?;
-        Some((id.parse().ok()?, Generation::new(generation.parse().ok()?), file))
+    /// The number, if the blob is a part of an original.
+    pub fn part_number(key: &BlobKey) -> Option<u64> {
+        key.as_str().split_once("/0/original-")?.1.parse().ok()
     }
 
     /// The key of an image file of a generation: poster or storyboard.
@@ -343,8 +296,6 @@ fn key(text: &str) -> BlobKey {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]
@@ -352,17 +303,5 @@ mod tests {
         let id = VideoId::generate();
         assert!(VideoRecord::original_part(id, 3).is_of_upload() && VideoRecord::original_tail(id, 1).is_of_upload());
         assert!(!VideoRecord::media_file(id, Generation::new(1), "720p", "init.mp4").unwrap().is_of_upload());
-    }
-
-    #[test]
-    fn growing_generation_does_not_replace_itself() {
-        let published = json!({"generation": 2, "duration_ms": 1, "width": 640, "height": 360, "renditions": [],
-            "poster": true, "storyboard": true, "growing_since": "2026-01-02T03:04:05Z"});
-        let video: VideoRecord = serde_json::from_value(json!({"v": 1, "id": "AZkAAAAAcACAAAAAAAAAAQ", "title": "t",
-            "description": "", "visibility": "public", "state": "processing", "created_at": "2026-01-02T03:04:05Z",
-            "original": {"len_bytes": 1, "file_name": "a.mp4"}, "generation": 2, "published": published}))
-        .unwrap();
-        assert_eq!(video.published_other_than(Generation::new(2)), None);
-        assert!(video.published_other_than(Generation::new(3)).is_some());
     }
 }

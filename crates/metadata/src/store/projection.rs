@@ -193,7 +193,7 @@ async fn put_captions(transaction: &mut WriteTx, row_id: i64, video: &VideoRecor
     let row = |caption: &AvailableCaption| {
         Some(serde_json::json!([caption.blob(video.id)?.as_str(), caption.record.language.to_string()]))
     };
-    let captions: Vec<serde_json::Value> = AvailableCaption::of(video).iter().filter_map(row).collect();
+    let captions: Vec<serde_json::Value> = video.shown_captions().iter().filter_map(row).collect();
     let captions = serde_json::Value::from(captions).to_string();
     for statement in [
         "DELETE FROM captions WHERE video = ?1 AND blob NOT IN (SELECT value ->> 0 FROM json_each(?2))",

@@ -114,7 +114,7 @@ impl MediaState {
             access_epoch: video.access.epoch,
             links: (!links.is_empty()).then_some(links),
             chosen_poster: video.shown_poster().map(Arc::from),
-            hides_other_generations: video.was_edited(),
+            hides_other_generations: video.hides_other_generations(),
         }
     }
 }

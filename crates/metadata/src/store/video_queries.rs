@@ -23,7 +23,7 @@ use super::{
 };
 use crate::{
     journal::RecordKey,
-    records::{VideoRecord, folded_tag},
+    records::{Media, VideoRecord, folded_tag},
 };
 
 /// A position in a list: the last entry of the previous page.
@@ -126,24 +126,29 @@ impl Store {
         Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
     }
 
-    /// The size of all originals of each person, in bytes.
-    pub async fn used_bytes(&self) -> Result<HashMap<UserId, u64>, StoreError> {
-        let rows = sqlx::query("SELECT owner, sum(original_bytes) FROM videos WHERE owner IS NOT NULL GROUP BY owner")
-            .fetch_all(&self.readers)
-            .await
-            .during("adding up the sizes of videos")?;
-        let row = |row: &SqliteRow| Some((row.get::<&str, _>(0).parse().ok()?, row.get::<i64, _>(1).unsigned_abs()));
-        Ok(rows.iter().filter_map(row).collect())
+    /// The bytes that count against the quota of each person, or only of `owner`.
+    pub async fn used_bytes(&self, owner: Option<UserId>) -> Result<HashMap<UserId, u64>, StoreError> {
+        // A video without a replacement counts with its original, so its record is not needed.
+        let mut query = QueryBuilder::<Sqlite>::new(
+            r#"SELECT owner, sum(original_bytes), r.value FROM videos v
+               LEFT JOIN records r ON r.key = iif(state = 'ready', NULL, record_key) AND instr(r.value, '"replacement":')
+               WHERE owner IS "#,
+        );
+        query.push(if owner.is_some() { "" } else { "NOT " }).push_bind(owner.map(|owner| owner.to_string()));
+        let rows = query.push(" GROUP BY owner, r.key").build().fetch_all(&self.readers).await;
+        let mut used = HashMap::new();
+        for row in rows.during("adding up the sizes of videos")? {
+            let Ok(owner) = row.get::<&str, _>(0).parse() else { continue };
+            let media = row.get::<Option<&str>, _>(2).and_then(|json| serde_json::from_str::<Media>(json).ok());
+            *used.entry(owner).or_default() +=
+                media.map_or(row.get::<i64, _>(1).unsigned_abs(), |one| one.quota_bytes());
+        }
+        Ok(used)
     }
 
-    /// The size of all originals of one person, in bytes.
+    /// The bytes that count against the quota of one person.
     pub async fn used_bytes_of(&self, owner: UserId) -> Result<u64, StoreError> {
-        let row = sqlx::query("SELECT ifnull(sum(original_bytes), 0) FROM videos WHERE owner = ?")
-            .bind(owner.to_string())
-            .fetch_one(&self.readers)
-            .await
-            .during("adding up the sizes of a person's videos")?;
-        Ok(row.get::<i64, _>(0).unsigned_abs())
+        Ok(self.used_bytes(Some(owner)).await?.into_values().sum())
     }
 
     /// The length of all videos of one person that wait for processing or are being processed.
@@ -279,20 +284,24 @@ impl Store {
         Ok(rows.iter().filter_map(decode_row).map(|(_, video)| video).collect())
     }
 
-    /// The videos that have former files. This reads all records of videos, so it suits only rare questions.
-    pub async fn replaced_videos(&self) -> Result<Vec<VideoId>, StoreError> {
-        self.videos_containing(r#""former_files":"#).await
+    /// The videos that were edited. This reads all records of videos, so it suits only rare questions.
+    pub async fn edited_videos(&self) -> Result<Vec<VideoId>, StoreError> {
+        self.videos_containing(&Media::SIGNS_OF_EDITS).await
     }
 
     /// Returns true if a video keeps the file of this upload as a replacement. This reads all records of videos, too.
     pub async fn keeps_replacement(&self, upload: VideoId) -> Result<bool, StoreError> {
-        Ok(!self.videos_containing(&format!(r#""upload":"{upload}""#)).await?.is_empty())
+        Ok(!self.videos_containing(&[&format!(r#""upload":"{upload}""#)]).await?.is_empty())
     }
 
     /// Quotes in the texts of people are escaped, so a text with quotes only matches fields.
-    async fn videos_containing(&self, text: &str) -> Result<Vec<VideoId>, StoreError> {
-        let query = sqlx::query("SELECT key FROM records WHERE key > 'video/' AND key < 'video0' AND instr(value, ?)");
-        let rows = query.bind(text.to_owned()).fetch_all(&self.readers).await.during("looking for replaced files")?;
+    async fn videos_containing(&self, texts: &[&str]) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT r.key FROM records r WHERE r.key > 'video/' AND r.key < 'video0'
+               AND EXISTS (SELECT 1 FROM json_each(?) text WHERE instr(r.value, text.value))",
+        );
+        let query = query.bind(serde_json::Value::from(texts).to_string());
+        let rows = query.fetch_all(&self.readers).await.during("looking for edited videos")?;
         Ok(rows.into_iter().filter_map(|row| RecordKey::from_stored(row.get(0)).video_id()).collect())
     }
 }

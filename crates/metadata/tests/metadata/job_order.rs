@@ -12,6 +12,7 @@ use triton_metadata::{
     records::{Ability, JobKind, JobRecord, VideoRecord},
     store::{Durability, Store},
 };
+use triton_testkit::patched;
 
 const FIRST: Generation = Generation::new(1);
 
@@ -46,7 +47,7 @@ impl Queue {
     async fn upload_as(&self, plan: &Plan) -> VideoId {
         let id = VideoId::generate();
         let uploading = VideoRecord::uploading(id, None, "a.mp4");
-        let record = VideoRecord { state: VideoState::Processing, generation: FIRST, ..uploading };
+        let record = patched(&uploading, json!({"state": VideoState::Processing, "generation": FIRST}));
         self.journal.commit(Change::new().put(RecordKey::video(id), Expect::Absent, &record).unwrap()).await.unwrap();
         for batch in JobRecord::of_plan(id, FIRST, plan).chunks(100) {
             let put = |change: Change, job: &JobRecord| {
@@ -66,7 +67,7 @@ impl Queue {
         let mut change = Change::new().put(key, Expect::At(stored.revision), &job).unwrap();
         if job.kind == JobKind::Finalize {
             let video = self.store.video(job.video_id).await.unwrap().unwrap().value;
-            let ready = VideoRecord { state: VideoState::Ready, ..video };
+            let ready = patched(&video, json!({"state": VideoState::Ready}));
             change = change.put(RecordKey::video(job.video_id), Expect::Anything, &ready).unwrap();
         }
         self.journal.commit(change).await.unwrap();

@@ -1,5 +1,6 @@
 //! Jobs without a video that wants them: never leased, and cleaned up.
 use jiff::{SignedDuration, Timestamp};
+use serde_json::json;
 use triton_api::{
     Generation, UnknownFields, VideoId,
     rest::{job::JobState, video::VideoState},
@@ -9,10 +10,11 @@ use triton_metadata::{
     records::{JobKind, JobRecord, VideoRecord},
     store::{Durability, Store},
 };
+use triton_testkit::patched;
 
 fn video(state: VideoState, generation: u32) -> VideoRecord {
     let uploading = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
-    VideoRecord { state, generation: Generation::new(generation), ..uploading }
+    patched(&uploading, json!({"state": state, "generation": Generation::new(generation)}))
 }
 
 fn job(video_id: VideoId, generation: u32) -> JobRecord {

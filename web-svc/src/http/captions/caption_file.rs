@@ -8,7 +8,6 @@ use serde::Deserialize;
 use triton_api::{Language, VideoId, rest::caption::route};
 use triton_http::{ApiError, request::extract::Path};
 use triton_media::captions::{to_subrip, to_text};
-use triton_metadata::records::AvailableCaption;
 
 use super::super::media::{presentation, serve_cached, text};
 use crate::{
@@ -51,7 +50,7 @@ pub(in crate::http) async fn file(
     let language: Language = name.parse().map_err(|_| absent())?;
     let id = playable.id();
     let blob = async || {
-        let captions = AvailableCaption::of(&find(&app, id).await?.value);
+        let captions = find(&app, id).await?.value.shown_captions();
         let available = captions.into_iter().find(|available| available.record.language == language);
         available.and_then(|available| available.blob(id)).ok_or_else(absent)
     };

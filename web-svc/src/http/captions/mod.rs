@@ -17,17 +17,13 @@ use triton_http::{
     request::extract::{Json, Path, Query},
 };
 use triton_media::captions::{CaptionError, Converted, to_webvtt_for_video};
-use triton_metadata::records::AvailableCaption;
 
 use self::caption_body::ReceivedFile;
 use super::etag::Precondition;
 use crate::{
     access::{Authorized, Manage, Watch, media_prefix},
     app::App,
-    videos::{
-        captions::{self, NewCaption},
-        check_received,
-    },
+    videos::captions::{self, NewCaption},
 };
 
 pub(super) use self::caption_file::{__path_file, file};
@@ -54,7 +50,7 @@ pub(super) async fn list(
 ) -> Result<Json<Page<Caption>>, ApiError> {
     let video = video.value;
     let prefix = media_prefix(&app, &caller, &video, home.as_ref()).await?;
-    let items = AvailableCaption::of(&video).iter().map(|caption| caption.view(video.id, &prefix)).collect();
+    let items = video.shown_captions().iter().map(|caption| caption.view(video.id, &prefix)).collect();
     Ok(Json(Page { items, next_cursor: None }))
 }
 
@@ -100,7 +96,7 @@ pub(super) async fn put(
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
     // Report this before reading the captions.
-    check_received(&video.value)?;
+    video.value.check_received()?;
     let ReceivedFile { file, charset, query } = ReceivedFile::read(request, query).await?;
     let label = label(query.label.as_deref())?;
     let written_in = language.clone();
@@ -113,7 +109,7 @@ pub(super) async fn put(
     let new = NewCaption { language, label, kind: query.kind.unwrap_or_default(), blake3: BlobHash::of(&text), text };
     let (is_first, record) = new.save(&app, &permit, |tag| precondition.check_captions(tag)).await?;
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
-    let caption = AvailableCaption::of(&record).into_iter().find(|available| available.record.language == new.language);
+    let caption = record.shown_captions().into_iter().find(|available| available.record.language == new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
     let prefix = media_prefix(&app, &caller, &record, home.as_ref()).await?;
     Ok((status, Json(Caption { warnings, warning_details, ..caption.view(record.id, &prefix) })))

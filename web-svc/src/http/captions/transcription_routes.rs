@@ -7,11 +7,12 @@ use triton_api::{
     rest::transcription::{NewTranscription, Transcription, route},
 };
 use triton_http::{ApiError, request::extract::Json};
+use triton_metadata::records::Event;
 
 use crate::{
     access::{Authorized, Manage},
     app::App,
-    videos::transcription,
+    videos::{lifecycle, transcription},
 };
 
 /// Transcribe a video.
@@ -56,6 +57,6 @@ pub(in crate::http) async fn cancel(
     State(app): State<App>,
     Authorized { permit, .. }: Authorized<Manage>,
 ) -> Result<StatusCode, ApiError> {
-    transcription::cancel(&app, &permit).await?;
+    lifecycle::apply(&app, &permit, Event::TranscriptionCancelled).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -7,6 +7,7 @@ use triton_api::{
     Problem, VideoId,
     rest::{
         editing::{FileForm, route},
+        feature::Feature,
         video::{UploadQuery, Video},
     },
 };
@@ -17,6 +18,7 @@ use triton_http::{
         unread_body,
     },
 };
+use triton_metadata::records::Event;
 
 use crate::{
     access::{Authorized, Manage, Permit, view},
@@ -25,7 +27,8 @@ use crate::{
         etag::Tagged,
         videos::{receive_form, tagged},
     },
-    videos::lifecycle::replacement,
+    uploads::replacement,
+    videos::lifecycle,
 };
 
 #[derive(Debug, Deserialize)]
@@ -47,7 +50,7 @@ pub(super) struct FormerFile {
         (status = 413, description = "The file is too large.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "The file cannot be used as a video.", body = Problem, content_type = "application/problem+json"),
         (status = 429, description = "Too many of the person's videos are waiting for processing.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The file does not fit into the person's quota.", body = Problem, content_type = "application/problem+json"),
+        (status = 507, description = "The file does not fit into the owner's or the sender's quota.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn put(
@@ -68,7 +71,7 @@ pub(super) async fn put(
 
 /// Cancel the replacement of a file.
 ///
-/// This deletes a new file that does not play yet, or that could not be processed.
+/// This deletes a new file that does not play yet, or that could not be processed. It also ends the uploads of new files.
 #[utoipa::path(
     delete, path = route::FILE, tag = "videos", operation_id = "cancelReplacement", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
@@ -94,6 +97,7 @@ pub(super) async fn cancel(
         (status = 200, description = "The video with that file.", body = Video),
         (status = 404, description = "The video or the file does not exist.", body = Problem, content_type = "application/problem+json"),
         (status = 409, description = "The video is still being uploaded, or a service is too old for this.", body = Problem, content_type = "application/problem+json"),
+        (status = 507, description = "The file does not fit into the owner's quota.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn restore_former(
@@ -101,7 +105,8 @@ pub(super) async fn restore_former(
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &Box::pin(replacement::bring_back(&app, &permit, file)).await?).await
+    app.membership.require(Feature::EditedVideos)?;
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit, Event::BroughtBack(file)).await?).await
 }
 
 /// Delete a former file for good.
@@ -118,9 +123,9 @@ pub(super) async fn restore_former(
 )]
 pub(super) async fn delete_former(
     State(app): State<App>,
-    Authorized { video, caller, .. }: Authorized<Manage>,
+    Authorized { permit, video, caller, .. }: Authorized<Manage>,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
-    let permit = Permit::of_owner(&caller, &video.value)?;
-    tagged(&app, &caller, &Box::pin(replacement::delete_former(&app, &permit, file)).await?).await
+    Permit::of_owner(&caller, &video.value)?;
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit, Event::FormerFileDeleted(file)).await?).await
 }

@@ -1,5 +1,7 @@
 //! Serves a video without its cuts to the people who manage it. These routes accept no grants, so no address can be passed on.
 
+use std::collections::BTreeSet;
+
 use axum::{extract::State, response::Response};
 use bytes::Bytes;
 use http::HeaderMap;
@@ -28,7 +30,7 @@ use crate::{
     },
     jobs::stills_job::{CUES, SPRITE},
     playback::presentation,
-    videos::lifecycle::{complete_captions, cuts::uncut_of},
+    videos::lifecycle::complete_captions,
 };
 
 const DASH: &str = "manifest.mpd";
@@ -58,7 +60,7 @@ pub(super) async fn show(
 ) -> Result<Json<Uncut>, ApiError> {
     let (video, (uncut, presentation)) = (&video.value, presentation_of(&app, &video.value).await?);
     let path = |file: &str| route::UNCUT_FILE.replace("{id}", &video.id.to_string()).replace("{file}", file);
-    let mut languages = complete_captions::languages(video);
+    let mut languages: BTreeSet<_> = video.caption_sources().into_keys().cloned().collect();
     languages.extend(uncut.captions.iter().map(|embedded| embedded.language.clone()));
     let caption = |language| UncutCaption { url: path(&format!("{language}.vtt")), language };
     Ok(Json(Uncut {
@@ -136,7 +138,7 @@ pub(super) async fn media_file(
     Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    if uncut_of(&video.value)?.generation != generation {
+    if video.value.uncut()?.generation != generation {
         return Err(no_file());
     }
     if file == "index.m3u8" {
@@ -175,14 +177,16 @@ pub(super) async fn waveform(
 }
 
 async fn presentation_of<'a>(app: &App, video: &'a VideoRecord) -> Result<(&'a Published, Presentation), ApiError> {
-    let uncut = uncut_of(video)?;
+    let uncut = video.uncut()?;
     Ok((uncut, presentation::complete(&app.store, video.id, uncut.generation).await?))
 }
 
 /// Uploaded captions hide embedded ones.
 async fn captions(app: &App, video: &VideoRecord, uncut: &Published, language: &Language) -> Result<String, ApiError> {
-    if let Some(complete) = complete_captions::read(app, video, language).await? {
-        return Ok(complete.text);
+    if let Some(sources) = video.caption_sources().remove(language)
+        && let Some(text) = complete_captions::read(app, video.id, sources).await?
+    {
+        return Ok(text);
     }
     let embedded = uncut.captions.iter().find(|embedded| embedded.language == *language).ok_or_else(no_file)?;
     Ok(complete_captions::read_blob(app, video.id, uncut.generation, embedded).await?)

@@ -16,7 +16,6 @@ use crate::{
     access::{Authorized, Manage, Viewer, view},
     app::App,
     videos::{
-        check_received,
         details::{Edit, checked_selection},
         duplicates::{self, File},
     },
@@ -119,7 +118,7 @@ pub(super) async fn duplicates_of(
     State(app): State<App>,
     Authorized { video, caller, .. }: Authorized<Manage>,
 ) -> Result<Json<Page<Video>>, ApiError> {
-    check_received(&video.value)?;
+    video.value.check_received()?;
     let ids = duplicates::find(&app, &caller, File::Stored(&video.value)).await?;
     Ok(Json(Page { items: views(&app, &caller, ids).await?, next_cursor: None }))
 }

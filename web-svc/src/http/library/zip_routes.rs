@@ -27,7 +27,7 @@ use crate::{
     app::App,
     collections::entries,
     http::{attachment::attachment, video_list::language},
-    videos::{check_received, details::checked_selection},
+    videos::details::checked_selection,
 };
 
 /// Download a collection.
@@ -54,7 +54,7 @@ pub(super) async fn of_collection(
             downloader
                 .permitted(&app, video.id)
                 .await?
-                .filter(|video| check_received(video).is_ok())
+                .filter(|video| video.check_received().is_ok())
                 .map(|video| video.id),
         );
     }
@@ -90,7 +90,7 @@ pub(super) async fn of_selection(
     }
     let ids = checked_selection(ids)?;
     for id in &ids {
-        check_received(&Authorized::<Download>::of(&app, &caller, *id).await?.video.value)?;
+        Authorized::<Download>::of(&app, &caller, *id).await?.video.value.check_received()?;
     }
     answer(Body::from_stream(zip(app, Downloader::of(caller), ids, false)), "videos", "videos")
 }

@@ -155,6 +155,10 @@ pub(super) fn plain_name(title: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+
+    use serde_json::json;
+    use triton_testkit::patched;
+
     use super::*;
 
     #[test]
@@ -168,7 +172,7 @@ mod tests {
             ("NUL", "a.mp4", "_NUL.mp4"),
         ] {
             let video =
-                VideoRecord { title: title.to_owned(), ..VideoRecord::uploading(VideoId::generate(), None, file) };
+                patched(&VideoRecord::uploading(VideoId::generate(), None, file), json!({"title": title.to_owned()}));
             assert_eq!(names.of(&video, &DownloadFile::original(&video)), name);
         }
     }

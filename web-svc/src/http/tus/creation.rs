@@ -133,8 +133,8 @@ async fn new_upload(
         Some(token) => {
             let link = hand_ins::open(app, token).await?;
             app.membership.require(Feature::WithheldVideos)?;
-            entries::check_room(app, &link.collection, 1).await?;
-            (Uploader::handing_in(app, link.collection.access.owner, rest.client()).await?, Some(link))
+            entries::check_room(app, &link.collection, 1).await??;
+            (Uploader { owner: link.collection.access.owner, client: rest.client() }, Some(link))
         }
         None => (Uploader::of(app, &caller, rest.client()).await?, None),
     };

@@ -9,7 +9,6 @@
 mod backup_routes;
 mod restore_records;
 mod restore_routes;
-pub(super) mod video_files;
 
 use utoipa_axum::{router::OpenApiRouter, routes};
 

@@ -1,6 +1,6 @@
 //! Writes the records of a backup: first the videos, as far as their files are here, then the people.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashMap};
 
 use serde::{
     Serialize,
@@ -8,7 +8,7 @@ use serde::{
 };
 use serde_json::{Value, value::to_raw_value};
 use triton_api::{
-    BlobKey, Generation, ProblemType, RecordKind,
+    ProblemType, RecordKind, VideoId,
     metadata::MetadataRecord,
     rest::{
         backup::{BackupFile, Restored},
@@ -18,13 +18,13 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{CaptionRecord, Original, RestoreRecord, VideoRecord},
+    records::{BlobSet, Event, RestoreRecord, VideoRecord},
 };
 
 use crate::{
     app::App,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
-    videos::lifecycle::{self, backlog, deletion},
+    videos::lifecycle,
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
@@ -35,7 +35,7 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
         let (mut records, mut batch) = (spool.records().await?, Batch::default());
         while let Some(record) = records.next().await.map_err(ImportError::from)? {
             if RecordKind::of(&record.key).admits_people() == admits_people
-                && let Some((record, job)) = files.adapt(record, &mut restored)?
+                && let Some((record, job)) = Box::pin(files.adapt(app, record, &mut restored)).await?
                 && is_needed(app, &record).await?
             {
                 // A video and its job are one change, because a repeated restore skips the video.
@@ -66,82 +66,48 @@ async fn check(app: &App, spool: &mut Spool) -> Result<RestoredFiles, ImportErro
             app.membership.require(feature)?;
         }
         if key.kind() == RecordKind::BackupFile {
-            files.add(read(&record)?);
+            let BackupFile { video_id, first, .. } = read(&record)?;
+            files.0.entry(video_id).or_default().extend(BlobSet::of(&first).map(|(_, set)| set));
         }
     }
     Ok(files)
 }
 
-/// The files whose blobs are here.
+/// The blobs of each video that are here.
 #[derive(Debug, Default)]
-struct RestoredFiles {
-    /// The first blobs of originals, uploaded captions and chosen posters.
-    uploaded: HashSet<BlobKey>,
-    /// The generations with all their files, as `VIDEO/GENERATION`.
-    generations: HashSet<String>,
-}
+struct RestoredFiles(HashMap<VideoId, BTreeSet<BlobSet>>);
 
 impl RestoredFiles {
-    fn add(&mut self, file: BackupFile) {
-        if file.is_encoded {
-            self.generations.insert(generation_in(file.first.as_str()));
-        } else {
-            self.uploaded.insert(file.first);
-        }
-    }
-
     /// The record as it has to be written here, or `None` if its content is missing. Backups have no jobs, so a video with an
     /// unfinished transcription gets one that begins it again.
-    fn adapt(
+    async fn adapt(
         &self,
+        app: &App,
         record: MetadataRecord,
         restored: &mut Restored,
     ) -> Result<Option<(MetadataRecord, Option<MetadataRecord>)>, ApiError> {
         let kind = RecordKind::of(&record.key);
         restored.people += u64::from(kind == RecordKind::User);
         if kind == RecordKind::Video {
-            let Some(mut video) = self.adapt_video(read(&record)?) else { return Ok(None) };
+            let before: VideoRecord = read(&record)?;
+            let mut video = before.clone();
+            if self.0.get(&video.id).is_none_or(|blobs| video.apply(Event::Restored(blobs)).is_err()) {
+                return Ok(None);
+            }
+            if video.is_edited() && is_needed(app, &record).await? {
+                lifecycle::store_note(app, &mut video).await?;
+            }
             restored.videos += 1;
             restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
-            let job = video.begin_transcription().map(|job| written(job.key().to_string(), &job)).transpose()?;
+            let job = video.new_job(&before).map(|job| written(job.key().to_string(), &job)).transpose()?;
             return Ok(Some((written(record.key, &video)?, job)));
         }
         let is_of_generation = matches!(kind, RecordKind::Plan | RecordKind::Track | RecordKind::Renditions);
-        let is_missing = is_of_generation && !self.generations.contains(&generation_in(&record.key));
+        let is_here = |(id, number)| self.0.get(&id).is_some_and(|blobs| blobs.contains(&BlobSet::Generation(number)));
+        let is_missing =
+            is_of_generation && !RecordKey::from_stored(record.key.clone()).generation().is_some_and(is_here);
         Ok((!is_missing && kind != RecordKind::BackupFile).then_some((record, None)))
     }
-
-    fn adapt_video(&self, mut video: VideoRecord) -> Option<VideoRecord> {
-        let (id, has) = (video.id, |key: Option<BlobKey>| key.is_some_and(|key| self.uploaded.contains(&key)));
-        let has_original = |original: &Original| has(Some(VideoRecord::original_part(original.id(id), 0)));
-        if !has_original(&video.original) {
-            return None;
-        }
-        deletion::restart_time_in_trash(&mut video);
-        video.replacement.take_if(|replacement| !has_original(replacement));
-        video.former_files.retain(|former| has_original(&former.original));
-        video.retain_uploaded_files(
-            |file| has(CaptionRecord::blob(id, Generation::new(0), file)),
-            |name| has(VideoRecord::chosen_poster_blob(id, name)),
-        );
-        let had = (video.published.is_some(), video.uncut().is_some());
-        video.retain_publications(|generation| self.generations.contains(&format!("{id}/{generation}")));
-        let has_lost = had != (video.published.is_some(), video.uncut().is_some());
-        if has_lost || matches!(video.state, VideoState::Queued | VideoState::Processing) {
-            video.withhold_uncut();
-            if video.was_edited() {
-                lifecycle::continue_work(&mut video);
-            } else {
-                backlog::add(&mut video);
-            }
-        }
-        Some(video)
-    }
-}
-
-/// The second and third part of the key of a blob, a plan or a track.
-fn generation_in(key: &str) -> String {
-    key.split('/').skip(1).take(2).collect::<Vec<_>>().join("/")
 }
 
 fn read<T: DeserializeOwned>(record: &MetadataRecord) -> Result<T, ImportError> {

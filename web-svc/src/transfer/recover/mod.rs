@@ -6,7 +6,6 @@
 
 mod choose_catalog;
 mod found_files;
-mod later_edits;
 mod mend_records;
 mod report;
 
@@ -133,5 +132,5 @@ async fn mend(
     origin: Origin,
 ) -> Result<Report, RecoverError> {
     let records = mend_records::Records { store, journal };
-    records.mend(inventory, Report::new(origin)).await
+    records.mend(inventory, Report { origin, ..Report::default() }).await
 }

@@ -6,9 +6,10 @@ use jiff::Timestamp;
 use triton_api::VideoId;
 
 /// The records with which a recovery began.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Origin {
     /// The catalog was good, or the records are in etcd.
+    #[default]
     Current,
     /// A copy of this time.
     Copy(Timestamp),
@@ -16,7 +17,7 @@ pub(super) enum Origin {
     Nothing,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Report {
     pub(super) origin: Origin,
     /// The number of originals that became private videos.
@@ -25,25 +26,13 @@ pub(super) struct Report {
     pub(super) in_trash: u64,
     /// Videos whose original lacks a part.
     pub(super) incomplete: Vec<VideoId>,
+    /// The videos that need a review, with their titles.
+    pub(super) withheld: Vec<(VideoId, String)>,
     pub(super) was_migrating: bool,
     /// True if the marker in S3 does not match the recovered metadata.
     pub(super) needs_take_over: bool,
     /// The folder with the former catalog.
     pub(super) replaced: Option<PathBuf>,
-}
-
-impl Report {
-    pub(super) fn new(origin: Origin) -> Self {
-        Self {
-            origin,
-            adopted: 0,
-            in_trash: 0,
-            incomplete: Vec::new(),
-            was_migrating: false,
-            needs_take_over: false,
-            replaced: None,
-        }
-    }
 }
 
 impl fmt::Display for Report {
@@ -77,6 +66,9 @@ impl fmt::Display for Report {
         }
         for id in &self.incomplete {
             writeln!(f, "Warning: a part of the original of {id} is missing. Only the bytes before it are used.")?;
+        }
+        for (id, title) in &self.withheld {
+            writeln!(f, "Withheld, because its last edit is uncertain: {title:?}. Check and release it at /v/{id}")?;
         }
         if self.was_migrating {
             writeln!(f, "Warning: a rebalance was running. Repeat your last `tritonctl node` command.")?;

@@ -4,7 +4,7 @@ use serde_json::Value;
 use triton_api::{Generation, VideoId};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::{Deflated, Published, RENDITIONS_MAX, RenditionsRecord, TrackRecord},
+    records::{Deflated, RENDITIONS_MAX, RenditionsRecord, TrackRecord},
     store::Store,
 };
 
@@ -23,8 +23,7 @@ pub(super) async fn packing(
     }
     .await
     .map_err(JournalError::Unavailable)?;
-    let is_complete = |one: &Published| one.generation == generation && one.growing_since.is_none();
-    let plays = video.is_some_and(|video| video.value.kept_publications().any(is_complete));
+    let plays = video.is_some_and(|video| video.value.publication(generation).is_some());
     if !plays || tracks.is_empty() || tracks.iter().any(|(_, track)| !track.value.rest.is_empty()) {
         return Ok(None);
     }

@@ -88,7 +88,8 @@ where
 /// created.
 async fn size_limit(claim: &mut Claim) -> Result<Option<SizeLimit>, TusError> {
     let Claim { app, record, deferred_bytes_max: Some(bytes_max), .. } = claim else { return Ok(None) };
-    let limit = SizeLimit::of(app, record.owner, Some(record.id)).await?;
+    let replaces = app.store.video(record.id).await?.and_then(|video| video.value.replaces);
+    let limit = SizeLimit::of(app, record.owner, Some(record.id), replaces).await?;
     if !record.is_length_deferred
         && let Err(error) = limit.check(record.len_bytes)
     {

@@ -11,11 +11,11 @@ use tokio::time::{Instant, timeout_at};
 use triton_api::{ProblemType, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
-    records::{PART_BYTES, UploadKind, UploadRecord, UploadState, VideoRecord},
+    records::{PART_BYTES, Refusal, UploadKind, UploadRecord, UploadState, VideoRecord},
     store::{Store, Stored},
 };
 
-use super::{CONFLICTS_MAX, TusError, error::Refusal, touch::TOUCH_EVERY};
+use super::{CONFLICTS_MAX, TusError, touch::TOUCH_EVERY};
 use crate::app::App;
 
 /// The number of attempts to read an upload's record, which another web service may have written a moment ago. So the

@@ -4,11 +4,11 @@
 
 use futures_util::stream;
 use jiff::SignedDuration;
-use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
+use triton_api::{VideoId, clock, rest::video::VideoState};
 use triton_http::ClientAddress;
 use triton_media::SourceFault;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, decide},
+    journal::{Change, Expect, RecordKey, decide},
     records::{UploadKind, UploadRecord, UploadState, VideoRecord},
     store::Stored,
 };
@@ -23,7 +23,6 @@ use super::{
 use crate::{
     app::App,
     uploads::{UploadError, finish::queue},
-    videos::lifecycle::generation::delete_jobs,
 };
 
 /// The time for which the record of a finished upload is kept, so that clients can still ask for its offset.
@@ -66,10 +65,10 @@ async fn try_queue(app: &App, id: VideoId) -> Result<(), TusError> {
         }
         let video = app.store.video(id).await?.ok_or(TusError::Gone)?.value;
         if video.state != VideoState::Uploading {
-            return mark_finished(app, id, &video).await;
+            return mark_finished(app, id).await;
         }
         match examine(app, &upload, &video).await {
-            Ok(record) => return mark_finished(app, id, &record).await,
+            Ok(_) => return mark_finished(app, id).await,
             // Another web service was faster. Read its result.
             Err(TusError::Superseded) => {}
             Err(error) => return end_if_refused(app, id, Err(error)).await,
@@ -91,8 +90,7 @@ async fn examine(app: &App, upload: &UploadRecord, video: &VideoRecord) -> Resul
 }
 
 /// Marks the upload as finished and deletes its tails.
-async fn mark_finished(app: &App, id: VideoId, video: &VideoRecord) -> Result<(), TusError> {
-    delete_earlier_attempts(app, video).await?;
+async fn mark_finished(app: &App, id: VideoId) -> Result<(), TusError> {
     decide(&*app.journal, || async {
         let upload = app.store.get::<UploadRecord>(&RecordKey::upload(id)).await?;
         let Some(Stored { value: mut record, revision }) =
@@ -107,18 +105,4 @@ async fn mark_finished(app: &App, id: VideoId, video: &VideoRecord) -> Result<()
         Ok(((), Some(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?)))
     })
     .await
-}
-
-/// Deletes plans and jobs of earlier generations. A crash interrupted them before the video was
-/// queued, so they never ran.
-async fn delete_earlier_attempts(app: &App, video: &VideoRecord) -> Result<(), JournalError> {
-    if video.published.is_some() || video.was_edited() {
-        return Ok(());
-    }
-    for generation in 1..video.generation.get() {
-        let generation = Generation::new(generation);
-        app.journal.commit(Change::new().delete(RecordKey::plan(video.id, generation), Expect::Anything)).await?;
-        delete_jobs(app, video.id, generation).await?;
-    }
-    Ok(())
 }

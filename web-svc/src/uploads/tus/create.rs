@@ -21,7 +21,7 @@ use super::{
 use crate::{
     app::App,
     links::hand_ins::OpenLink,
-    uploads::{UploadError, Uploader},
+    uploads::{SizeLimit, UploadError, Uploader},
 };
 
 /// The maximum number of unfinished uploads per person, or per client without an account. Incomplete ones stay for a
@@ -71,7 +71,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     }
     // The parts of a final upload already count towards the person's quota. A hand-in link has its own check.
     if new.kind != UploadKind::Final && new.hand_in.is_none() {
-        new.uploader.size_limit.check(known_bytes.unwrap_or_default())?;
+        SizeLimit::of(app, owner, None, metadata.details.replaces).await?.check(known_bytes.unwrap_or_default())?;
     }
     // Held until the commit. So the limits can be exceeded only by uploads that are created at the same time.
     let _permit = app.uploads.creations.acquire().await;
@@ -105,7 +105,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     let mut change = Change::new().put(RecordKey::upload(id), Expect::Absent, &record)?;
     if record.kind != UploadKind::Partial {
         let mut video = VideoRecord::uploading(id, owner, &metadata.file_name);
-        metadata.details.apply(&mut video);
+        metadata.details.apply(&mut video).map_err(UploadError::from)?;
         video.hand_in = record.hand_in_link.map(|link| {
             let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));
             HandIn { link, len_bytes, from, sender, is_released: false }
@@ -131,7 +131,7 @@ fn sender_name(caller: &Identity, typed: &str) -> Option<String> {
 async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Change) -> Result<(), UploadError> {
     let _permit = app.uploads.hand_ins.acquire().await;
     decide(&*app.journal, || async {
-        let change = link.with_reservation(app, change.clone()).await?;
+        let change = link.with_reservation::<UploadError>(app, change.clone()).await?;
         let bytes_left = link.bytes_left(app).await?;
         if len_bytes > bytes_left {
             let detail = format!(

@@ -4,11 +4,11 @@ use jiff::SignedDuration;
 use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{PART_BYTES, TrashRecord, UploadKind, UploadRecord, UploadState},
+    records::{PART_BYTES, Refusal, TrashRecord, UploadKind, UploadRecord, UploadState},
     store::Stored,
 };
 
-use super::{TusError, error::Refusal, sweep::clean_up};
+use super::{TusError, sweep::clean_up};
 use crate::{app::App, uploads::receive_body::PARTS_IN_FLIGHT, videos::lifecycle::generation::delete_jobs};
 
 /// The time for which clients can ask why an upload was refused.
@@ -53,7 +53,7 @@ async fn build_change(
         if video.value.state != VideoState::Uploading {
             return Err(TusError::Finished);
         }
-        generation = video.value.generation;
+        generation = video.value.next_generation();
         change = change.delete(RecordKey::video(id), Expect::At(video.revision));
         for former in 1..=generation.get() {
             change = change.delete(RecordKey::plan(id, Generation::new(former)), Expect::Anything);

@@ -10,24 +10,15 @@ use triton_http::ApiError;
 use triton_media::{PipelineError, SourceFault};
 use triton_metadata::{
     journal::JournalError,
-    records::{TitleError, UploadRecord},
+    records::{Refusal, TitleError, UploadRecord},
     store::StoreError,
 };
 use triton_ring::RingError;
 
-use super::super::UploadError;
+use crate::uploads::UploadError;
 
 /// The time after which clients should retry when there are too many unfinished uploads, in seconds.
 const RETRY_UNFINISHED_SECONDS: u32 = 60;
-
-/// The reason why a file was refused. Later requests for its upload get the same answer.
-#[derive(Debug, Clone)]
-pub struct Refusal {
-    /// The type of the problem.
-    pub(super) kind: ProblemType,
-    /// The text for the client.
-    pub(super) reason: String,
-}
 
 /// Reasons for a request on a resumable upload to fail.
 #[derive(Debug, Error)]
@@ -142,6 +133,9 @@ impl TusError {
             Self::Upload(UploadError::Probe(PipelineError::Source(_))) => ProblemType::NotAVideo,
             // A complete file would be examined again and again.
             Self::Upload(UploadError::OverQuota { .. }) => ProblemType::InsufficientStorage,
+            // The janitor would otherwise accept a file later whose sender was told that it is refused.
+            Self::Upload(UploadError::Refused(kind, _)) => *kind,
+            Self::Upload(UploadError::OlderService(_)) => ProblemType::Conflict,
             _ => return None,
         };
         Some(Refusal { kind, reason: self.to_string() })

@@ -78,7 +78,7 @@ async fn detached<T>(app: &App, work: impl Future<Output = Result<T, TusError>> 
 where
     T: Send + 'static,
 {
-    app.uploads.tasks.spawn(work.in_current_span()).await.map_err(TusError::Panicked)?
+    app.tasks.spawn(work.in_current_span()).await.map_err(TusError::Panicked)?
 }
 
 async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
@@ -115,7 +115,7 @@ async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord
     Ok(find(&app, id).await?.value)
 }
 
-/// Ends the upload if its file turned out not to be a video, or does not fit into the quota.
+/// Ends the upload if its file turned out not to be a video, does not fit into the quota, or cannot replace another.
 async fn end_if_refused(app: &App, id: VideoId, done: Result<(), TusError>) -> Result<(), TusError> {
     if let Err(error) = &done
         && let Some(refusal) = error.refusal()

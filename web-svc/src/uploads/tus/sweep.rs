@@ -164,7 +164,7 @@ async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<()
     app.journal.commit(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?).await?;
     tracing::info!(upload.id = %id, "finishing a complete upload that no request is working on");
     let worker = app.clone();
-    app.uploads.tasks.spawn(async move {
+    app.tasks.spawn(async move {
         let finished = match kind {
             UploadKind::Final => join(&worker, id).await,
             UploadKind::Single | UploadKind::Partial => queue_if_complete(&worker, id).await,

@@ -7,13 +7,14 @@ use triton_api::{
     rest::{feature::Feature, video::VideoPatch},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{CollectionRecord, People, Title, VideoRecord, checked_tags, folded_tag};
+use triton_metadata::records::{
+    CollectionRecord, Event, People, Refusal, Title, VideoRecord, checked_tags, folded_tag,
+};
 
 use crate::{
     access::{AuthorizedCollection, Manage, Permit},
     app::App,
     collections::{entries, people},
-    uploads::UploadError,
 };
 
 /// A patch whose names have been looked up.
@@ -25,11 +26,11 @@ pub(super) struct CheckedPatch {
 }
 
 /// Refuses times that can only be mistakes.
-pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, UploadError> {
+pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Refusal> {
     if (1800..=2200).contains(&TimeZone::UTC.to_datetime(time).year()) {
         return Ok(time);
     }
-    Err(UploadError::Refused(ProblemType::Unprocessable, format!("`{field}` must be in the years 1800 to 2200.")))
+    Err(Refusal::new(ProblemType::Unprocessable, format!("`{field}` must be in the years 1800 to 2200.")))
 }
 
 impl CheckedPatch {
@@ -40,8 +41,8 @@ impl CheckedPatch {
         videos: &[VideoRecord],
     ) -> Result<Self, ApiError> {
         patch.title =
-            patch.title.as_deref().map(Title::parse).transpose().map_err(UploadError::from)?.map(Title::into_string);
-        patch.description.as_deref().map(Title::check_description).transpose().map_err(UploadError::from)?;
+            patch.title.as_deref().map(Title::parse).transpose().map_err(Refusal::invalid)?.map(Title::into_string);
+        patch.description.as_deref().map(Title::check_description).transpose().map_err(Refusal::invalid)?;
         patch.recorded_at.flatten().map(|time| checked_time("recorded_at", time)).transpose()?;
         patch.available_from.flatten().map(|time| checked_time("available_from", time)).transpose()?;
         let kept: Vec<String> = videos.iter().flat_map(|video| video.access.groups.clone()).collect();
@@ -53,7 +54,7 @@ impl CheckedPatch {
         let home = match patch.collection.flatten() {
             Some(id) => {
                 let home = AuthorizedCollection::<Manage>::of(app, caller.clone(), id).await?.collection;
-                entries::check_room(app, &home, arriving).await?;
+                entries::check_room(app, &home, arriving).await??;
                 Some(home)
             }
             None => None,
@@ -100,10 +101,11 @@ impl CheckedPatch {
         Ok((video, changes))
     }
 
-    fn set_fields(&self, video: &mut VideoRecord) -> Result<(), UploadError> {
+    fn set_fields(&self, video: &mut VideoRecord) -> Result<(), Refusal> {
         let patch = self.patch.clone();
         video.title = patch.title.unwrap_or_else(|| video.title.clone());
-        video.description = patch.description.unwrap_or_else(|| video.description.clone());
+        let reviewed = (patch.released == Some(true)).then_some(Event::Reviewed);
+        patch.description.map(Event::Described).into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);
@@ -116,10 +118,10 @@ impl CheckedPatch {
         if let Some((hand_in, is_released)) = video.hand_in.as_mut().zip(patch.released) {
             hand_in.is_released = is_released;
         }
-        let removed: Vec<String> =
-            checked_tags(patch.remove_tags.iter().flatten())?.iter().map(|tag| folded_tag(tag)).collect();
+        let removed = checked_tags(patch.remove_tags.iter().flatten()).map_err(Refusal::invalid)?;
+        let removed: Vec<String> = removed.iter().map(|tag| folded_tag(tag)).collect();
         let kept = patch.tags.as_ref().unwrap_or(&video.tags).iter().filter(|tag| !removed.contains(&folded_tag(tag)));
-        video.tags = checked_tags(kept.chain(patch.add_tags.iter().flatten()))?;
+        video.tags = checked_tags(kept.chain(patch.add_tags.iter().flatten())).map_err(Refusal::invalid)?;
         Ok(())
     }
 }
@@ -133,8 +135,8 @@ async fn new_owner(app: &App, caller: &Identity, name: &str, videos: &[VideoReco
     let mut bytes = 0;
     for video in videos.iter().filter(|video| video.access.owner != Some(owner)) {
         // Its size is not known yet, and its upload counts against the quota of the present owner.
-        super::check_received(video)?;
-        bytes += video.original.len_bytes;
+        video.check_received()?;
+        bytes += video.quota_bytes();
     }
     if app.accounts.quota_left_for_upload(owner, None).await?.is_some_and(|left_bytes| bytes > left_bytes) {
         let detail = format!("The videos do not fit into the space of {name}. An administrator can give them more.");
@@ -170,6 +172,7 @@ fn noted_changes(
     let moved = |event, collection: Option<_>| {
         collection.filter(|_| has_moved).map(|_| NotedChange { collection, ..noted(event) })
     };
+    let waits = |video: &VideoRecord| video.is_unreleased() || video.needs_review;
     let changes = [
         has_new_audience.then(|| NotedChange {
             event: None,
@@ -187,7 +190,7 @@ fn noted_changes(
             detail: after.available_from.as_ref().map(AuditDetail::new),
             ..noted("video-scheduled")
         }),
-        (before.is_unreleased() && !after.is_unreleased()).then(|| noted("video-released")),
+        (waits(before) && !waits(after)).then(|| noted("video-released")),
     ];
     changes.into_iter().flatten().collect()
 }

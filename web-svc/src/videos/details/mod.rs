@@ -17,13 +17,13 @@ use triton_metadata::{
 };
 
 use self::checked_patch::CheckedPatch;
-pub(crate) use self::checked_patch::checked_time;
-use super::check_received;
 use crate::{
     access::{Authorized, Manage, require_on_collection},
     app::App,
     collections::{self, entries},
 };
+
+pub(crate) use self::checked_patch::checked_time;
 
 /// The maximum number of videos in one commit.
 const BATCH_VIDEOS_MAX: usize = 100;
@@ -128,7 +128,7 @@ impl<'a> Edit<'a> {
 async fn changeable(app: &App, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
     let video = Authorized::<Manage>::of(app, caller, id).await?.video;
     if video.value.receiving_process.is_some() {
-        check_received(&video.value)?;
+        video.value.check_received()?;
     }
     Ok(video)
 }

@@ -13,18 +13,17 @@ use serde::de::IgnoredAny;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
-    VideoId, clock,
+    ProblemType, VideoId, clock,
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_media::Plan;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{JobRecord, VideoRecord},
+    journal::RecordKey,
+    records::{Event, JobRecord, VideoRecord},
 };
 
-use super::{cuts, generation};
-use crate::{app::App, uploads::UploadError, videos::edit};
+use super::{apply_to, generation};
+use crate::app::App;
 
 /// The time between two checks while there is a backlog, and while there is none.
 const BUSY_INTERVAL: Duration = Duration::from_millis(250);
@@ -33,15 +32,6 @@ const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 /// The number of videos that one process examines at once.
 const BEGINNING_MAX: usize = 16;
-
-/// Puts a video into the backlog. Its current generation must have no plan.
-pub(crate) fn add(video: &mut VideoRecord) {
-    // A generation that plays keeps its plan, so the video needs another number.
-    if video.published.as_ref().is_some_and(|published| published.generation == video.generation) {
-        video.generation = video.next_generation();
-    }
-    (video.state, video.reason, video.cause, video.receiving_process) = (VideoState::Queued, None, None, None);
-}
 
 /// The videos of the backlog that this process is about to begin.
 #[derive(Debug, Clone, Default)]
@@ -69,7 +59,7 @@ pub(crate) fn hurry(app: &App, video: &VideoRecord) {
         && let Some(claim) = app.beginning.claim(video.id)
     {
         let worker = app.clone();
-        app.uploads.tasks.spawn(async move { begin(&worker, claim).await });
+        app.tasks.spawn(async move { begin(&worker, claim).await });
     }
 }
 
@@ -135,59 +125,10 @@ async fn try_begin(app: &App, id: VideoId) -> Result<(), ApiError> {
     if app.store.get::<IgnoredAny>(&RecordKey::plan(id, video.generation)).await?.is_some() {
         return Ok(());
     }
-    // Browsers may have cached the segments of the former generation, so the new one needs its own number.
-    let next = video.next_generation();
-    let failure = match make_plan(app, &video).await? {
-        Ok(plan) => write_jobs(app, &video, &plan).await.map(|()| None)?,
-        Err(reason) => Some(reason),
+    let begun: Result<_, ApiError> = match generation::plan(app, &video).await? {
+        Ok(plan) => generation::begin(app, &video, &plan, |_| Ok(())).await,
+        Err(refusal) => apply_to(app, id, Event::Failed(video.generation, FailureCause::File, refusal.reason)).await,
     };
-    let switched = edit(app, id, |record, _| {
-        // Otherwise another process was faster.
-        if (record.state, record.generation) == (video.state, video.generation) {
-            record.generation = next;
-            if failure.is_some() {
-                (record.state, record.cause) = (VideoState::Failed, Some(FailureCause::File));
-                record.reason.clone_from(&failure);
-            }
-        }
-        Ok(())
-    });
-    match switched.await {
-        Err(_) if app.store.video(id).await?.is_none() => Ok(generation::discard(app, id, next).await?),
-        // Somebody has changed the cuts or the file meanwhile.
-        Ok(now) if now.value.was_edited() && !now.value.kept_generations().contains(&next) => {
-            Ok(generation::discard(app, id, next).await?)
-        }
-        switched => switched.map(drop),
-    }
-}
-
-/// Returns the plan, or the reason why there can be none. A cut video first needs its generation without cuts.
-async fn make_plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, String>, ApiError> {
-    if let (None, Some(cuts), Some(uncut)) = (&video.replacement, &video.cuts, video.uncut())
-        && let Some(plan) = cuts::plan(app, video.id, uncut, &cuts.keep).await?
-    {
-        return Ok(plan.map_err(|error| error.to_string()));
-    }
-    let file = video.file_in_work();
-    let source = app.sources.open(file.id(video.id), file.len_bytes);
-    let plan = async {
-        let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
-        app.pipeline.plan(info, source.source(), &app.shutdown).await
-    };
-    match Box::pin(plan).await {
-        Err(error) if !error.is_permanent() => Err(UploadError::from(error).into()),
-        plan => Ok(plan.map_err(|error| error.to_string())),
-    }
-}
-
-/// Writes the next generation. If two processes with different settings do this at once, the first plan counts.
-async fn write_jobs(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
-    let (key, next) = (RecordKey::plan(video.id, video.next_generation()), video.next_generation());
-    match app.journal.commit(Change::new().put(key, Expect::Absent, plan)?).await {
-        Ok(_) | Err(JournalError::Conflict { .. }) => {}
-        Err(error) => return Err(error.into()),
-    }
-    let stored = app.store.plan(video.id, next).await?.ok_or_else(|| crate::videos::not_found(video.id))?;
-    Ok(generation::prepare(app, video.id, next, &stored).await?)
+    // Another process was faster, or somebody has changed the video meanwhile.
+    begun.map(drop).or_else(|error| if error.kind() == ProblemType::Conflict { Ok(()) } else { Err(error) })
 }

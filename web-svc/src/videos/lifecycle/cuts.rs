@@ -1,21 +1,23 @@
 //! Sets and undoes the cuts of a video.
 
 use triton_api::{
-    ProblemType, VideoId,
+    VideoId,
     rest::{editing::TimeRange, feature::Feature},
 };
 use triton_http::ApiError;
 use triton_media::{CutError, Plan};
 use triton_metadata::{
-    records::{Published, VideoRecord},
+    journal::{JournalError, RecordKey},
+    records::{Event, Published, Refusal, VideoRecord},
     store::{StoreError, Stored},
 };
 
-use super::{complete_captions::move_captions, continue_work, edit_files};
+use super::{complete_captions::move_captions, edit};
 use crate::{
     access::{Manage, Permit},
     app::App,
     playback::presentation,
+    videos::find,
 };
 
 /// Queues a generation with only these parts. Viewers get the present one until it is complete.
@@ -25,34 +27,23 @@ pub(crate) async fn set(
     keep: &[TimeRange],
 ) -> Result<Stored<VideoRecord>, ApiError> {
     app.membership.require(Feature::EditedVideos)?;
-    edit_files(app, permit.id(), async |mut video| {
-        check_no_replacement(&video)?;
-        let uncut = uncut_of(&video)?;
-        let plan = plan(app, video.id, uncut, keep).await?.ok_or_else(not_encoded)?;
-        let plan = plan.map_err(|error| ApiError::new(ProblemType::Unprocessable, error.to_string()))?;
+    edit(app, permit.id(), async |Stored { value: before, .. }| {
+        let mut video = before.clone();
+        video.apply(Event::Cut(keep.to_vec()))?;
+        let uncut = before.uncut()?;
+        let changed = || JournalError::Conflict { key: RecordKey::video(video.id) };
+        let plan = plan(app, video.id, uncut, keep).await?.ok_or_else(changed)?.map_err(Refusal::invalid)?;
         let frames = presentation::complete(&app.store, video.id, uncut.generation).await?.frame_boundaries().pop();
-        if frames == Some(plan.grid.frames()) {
-            return without_cuts(app, video).await;
-        }
-        let has_failed = video.reason.is_some();
-        let cuts = video.cuts.get_or_insert_default();
-        if cuts.keep != keep || has_failed {
-            (cuts.keep, cuts.is_pending) = (keep.to_vec(), true);
-            continue_work(&mut video);
-        }
-        Ok(video)
+        if frames == Some(plan.grid.frames()) { without_cuts(app, before).await } else { Ok(video) }
     })
-    .await
+    .await?;
+    find(app, permit.id()).await
 }
 
 /// Publishes the generation without cuts again, and drops pending cuts.
 pub(crate) async fn undo(app: &App, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
-    edit_files(app, permit.id(), |video| without_cuts(app, video)).await
-}
-
-/// The complete generation without cuts.
-pub(crate) fn uncut_of(video: &VideoRecord) -> Result<&Published, ApiError> {
-    video.uncut().ok_or_else(not_encoded)
+    edit(app, permit.id(), |video| without_cuts(app, video.value)).await?;
+    find(app, permit.id()).await
 }
 
 /// The plan that cuts a generation; `None` if that was deleted just now.
@@ -67,22 +58,9 @@ pub(crate) async fn plan(
 }
 
 async fn without_cuts(app: &App, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
-    if video.cuts.is_some() {
-        check_no_replacement(&video)?;
-        move_captions(app, &mut video, &[]).await?;
-        video.apply_cuts(Vec::new());
-        video.published = video.uncut().cloned();
-        video.cuts = None;
-        continue_work(&mut video);
-    }
+    // A refusal must come before any captions are stored.
+    video.clone().apply(Event::CutsUndone(Vec::new()))?;
+    let captions = move_captions(app, &video, &[]).await?;
+    video.apply(Event::CutsUndone(captions))?;
     Ok(video)
-}
-
-fn check_no_replacement(video: &VideoRecord) -> Result<(), ApiError> {
-    let detail = "The file of the video is being replaced. Wait until the new one plays, or cancel the replacement.";
-    if video.replacement.is_some() { Err(ApiError::new(ProblemType::Conflict, detail)) } else { Ok(()) }
-}
-
-fn not_encoded() -> ApiError {
-    ApiError::new(ProblemType::Conflict, "The video is not completely processed yet. Cut it when it is ready.")
 }

@@ -1,148 +1,94 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
-use tracing::Instrument as _;
-use triton_api::{Generation, ProblemType, VideoId, rest::video::VideoState};
+use triton_api::{Generation, ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey, decide},
-    records::{JobRecord, VideoRecord},
+    journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
+    records::{BlobSet, Event, JobRecord, Media, Refusal, VideoRecord, Work},
     store::{JobRow, Stored},
 };
 
-use crate::{
-    access::{Manage, Permit},
-    app::App,
-    uploads::UploadError,
-    videos::find,
-};
+use super::{CommitError, cuts, edit};
+use crate::app::App;
 
-/// Creates the next generation of a video: its plan, its jobs, and the video's state `queued`. `before` is the record
-/// that was read before the file was checked. `complete` adds the details that the record of a new upload still lacks.
-///
-/// A long video has more jobs than fit into one change, so this happens in three steps. First the generation is
-/// reserved, which only one caller can do. Then the plan and the jobs are written; no worker leases them yet,
-/// because the video is not queued. Finally the video's state changes. If the video was deleted in the meantime, the
-/// plan and the jobs are removed. Other changes of the video, such as a new title, are kept.
-pub(crate) async fn create(
-    app: &App,
-    before: &VideoRecord,
-    complete: impl Fn(&mut VideoRecord),
-    plan: &Plan,
-) -> Result<VideoRecord, JournalError> {
-    let generation = before.next_generation();
-    let reserved = advance(app, before, |record| {
-        complete(record);
-        record.generation = generation;
-    })
-    .await?;
-    let created = create_jobs(app, &reserved, plan).await;
-    // Only a conflict proves that nothing was committed. It means that the video was deleted or changed.
-    if let Err(JournalError::Conflict { .. }) = created {
-        discard(app, before.id, generation).await?;
+/// Plans the work that a video needs next.
+pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, Refusal>, ApiError> {
+    if let Work::Cut(uncut, keep) = video.work()
+        && let Some(plan) = cuts::plan(app, video.id, uncut, keep).await?
+    {
+        return Ok(plan.map_err(Refusal::invalid));
     }
-    created
-}
-
-async fn create_jobs(app: &App, reserved: &VideoRecord, plan: &Plan) -> Result<VideoRecord, JournalError> {
-    write_jobs(app, reserved.id, reserved.generation, plan, Expect::Anything).await?;
-    advance(app, reserved, |record| {
-        record.state = VideoState::Queued;
-        record.reason = None;
-        record.cause = None;
-        record.receiving_process = None;
-    })
-    .await
-}
-
-/// Changes the latest record of a video, unless the video was deleted or processed since `before`.
-async fn advance(
-    app: &App,
-    before: &VideoRecord,
-    change: impl Fn(&mut VideoRecord),
-) -> Result<VideoRecord, JournalError> {
-    let key = RecordKey::video(before.id);
-    let progress = |video: &VideoRecord| (video.state, video.generation, video.deleted_at);
-    decide(&*app.journal, || async {
-        let video = app.store.video(before.id).await.map_err(JournalError::Unavailable)?;
-        let Some(Stored { value: mut record, revision }) =
-            video.filter(|video| progress(&video.value) == progress(before))
-        else {
-            return Err(JournalError::Conflict { key: key.clone() });
-        };
-        change(&mut record);
-        let change = Change::new().put(key.clone(), Expect::At(revision), &record)?;
-        Ok((record, Some(change)))
-    })
-    .await
-}
-
-/// Encodes a failed video again, from the stored original. The work continues if the client disconnects, because the
-/// check of a long file can take minutes.
-pub(crate) async fn retry(app: &App, permit: &Permit<Manage>) -> Result<VideoRecord, ApiError> {
-    let lock = app.uploads.lock_check(permit.id()).await;
-    let work = Box::pin(retry_now(app.clone(), permit.id()));
-    let locked = async move {
-        let _lock = lock;
-        work.await
+    let file = video.file_in_work();
+    let source = app.sources.open(file.id(video.id), file.len_bytes);
+    let plan = async {
+        let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
+        app.pipeline.plan(info, source.source(), &app.shutdown).await
     };
-    app.uploads.tasks.spawn(locked.in_current_span()).await.map_err(ApiError::internal)?
-}
-
-async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
-    let record = find(&app, id).await?.value;
-    if record.state != VideoState::Failed {
-        let detail = "Only failed videos can be processed again, and this one has not failed.";
-        return Err(ApiError::new(ProblemType::Conflict, detail));
+    match Box::pin(plan).await {
+        Err(error) if !error.is_permanent() => {
+            let detail = "The file could not be checked right now. Try again in a while.";
+            Err(ApiError::new(ProblemType::Unavailable, detail).with_cause(error))
+        }
+        plan => Ok(plan.map_err(|error| Refusal::new(ProblemType::NotAVideo, error.to_string()))),
     }
-    if record.cuts.is_some() || record.replacement.is_some() {
-        return Ok(super::retry(&app, id).await?.value);
-    }
-    let source = app.sources.open(record.file_id(), record.original.len_bytes);
-    let info = app.pipeline.probe(source.source(), &app.shutdown).await.map_err(UploadError::from)?;
-    let plan = Box::pin(app.pipeline.plan(info, source.source(), &app.shutdown)).await.map_err(UploadError::from)?;
-    // Encode everything, because the failure may have come from copying the source's video track.
-    Ok(create(&app, &record, |_| {}, &plan.without_passthrough()).await?)
 }
 
-/// Writes the plan and jobs of a generation before the video switches to it, so that no worker leases them yet.
-/// Existing records are kept: a concurrent caller, or one before a crash, writes the same ones.
-pub(crate) async fn prepare(app: &App, id: VideoId, generation: Generation, plan: &Plan) -> Result<(), JournalError> {
-    write_jobs(app, id, generation, plan, Expect::Absent).await
-}
-
-/// Removes the plan and jobs of a generation that was never queued.
-pub(crate) async fn discard(app: &App, id: VideoId, generation: Generation) -> Result<(), JournalError> {
-    app.journal.commit(Change::new().delete(RecordKey::plan(id, generation), Expect::Anything)).await?;
-    delete_jobs(app, id, generation).await
-}
-
-/// Writes the plan and jobs. With `Expect::Absent`, existing records are kept.
-async fn write_jobs(
+/// Queues the generation that follows `before`, the record for which the plan was made. `complete` adds the details of an upload.
+///
+/// A long video has more jobs than fit into one change. So they are written first, and no worker leases them until the video
+/// switches to their generation.
+///
+/// # Errors
+/// [`JournalError::Conflict`] if the video was deleted or edited, or if another process was faster.
+pub(crate) async fn begin<E: CommitError>(
     app: &App,
-    id: VideoId,
-    generation: Generation,
+    before: &VideoRecord,
     plan: &Plan,
-    expect: Expect,
-) -> Result<(), JournalError> {
+    complete: impl Fn(&mut VideoRecord) -> Result<(), Refusal>,
+) -> Result<VideoRecord, E> {
+    let (id, next) = (before.id, before.next_generation());
+    let conflict = || JournalError::Conflict { key: RecordKey::video(id) };
+    write_jobs(app, id, next, plan).await?;
+    let queued = edit(app, id, |Stored { mut value, .. }| {
+        let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));
+        std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
+    });
+    let queued = queued.await;
+    let has_use = |video: &Media| video.awaits_plan(next) || video.blobs().contains(&BlobSet::Generation(next));
+    if queued.is_err() && !app.store.video(id).await?.is_some_and(|video| has_use(&video.value)) {
+        app.journal.commit(Change::new().delete(RecordKey::plan(id, next), Expect::Anything)).await?;
+        delete_jobs(app, id, next).await?;
+        return Err(conflict().into());
+    }
+    queued
+}
+
+/// Existing records are kept. If two processes with different settings do this at once, the first plan counts.
+async fn write_jobs(app: &App, id: VideoId, generation: Generation, plan: &Plan) -> Result<(), JournalError> {
     let commit = async |change| match app.journal.commit(change).await {
-        Err(JournalError::Conflict { .. }) if expect == Expect::Absent => Ok(()),
+        Err(JournalError::Conflict { .. }) => Ok(()),
         ended => ended.map(drop),
     };
-    commit(Change::new().put(RecordKey::plan(id, generation), expect, plan)?).await?;
-    for batch in JobRecord::of_plan(id, generation, plan).chunks(CHANGE_OPS_MAX) {
-        let mut change = Change::new();
-        for job in batch {
-            change = change.put(job.key(), expect, job)?;
-        }
-        commit(change).await?;
+    let key = RecordKey::plan(id, generation);
+    commit(Change::new().put(key.clone(), Expect::Absent, plan)?).await?;
+    let plan = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)?;
+    for batch in JobRecord::of_plan(id, generation, &plan.ok_or(JournalError::Conflict { key })?).chunks(CHANGE_OPS_MAX)
+    {
+        commit(batch.iter().try_fold(Change::new(), |change, job| change.put(job.key(), Expect::Absent, job))?).await?;
     }
     Ok(())
 }
 
-/// Deletes the jobs of a generation. Workers lose their leases on them.
+/// Deletes those jobs of a generation that their video does not need. Workers lose their leases on them.
 pub(crate) async fn delete_jobs(app: &App, id: VideoId, generation: Generation) -> Result<(), JournalError> {
-    let jobs = app.store.jobs_of(id, generation).await.map_err(JournalError::Unavailable)?;
+    // The video is read last, so it knows every job here.
+    let mut jobs = app.store.jobs_of(id, generation).await.map_err(JournalError::Unavailable)?;
+    if !jobs.is_empty()
+        && let Some(video) = app.store.video(id).await.map_err(JournalError::Unavailable)?
+    {
+        jobs.retain(|(_, job)| !video.value.needs(&job.value));
+    }
     for batch in jobs.chunks(CHANGE_OPS_MAX) {
         let delete = |change: Change, (key, _): &JobRow| change.delete(key.clone(), Expect::Anything);
         app.journal.commit(batch.iter().fold(Change::new(), delete)).await?;

@@ -8,7 +8,7 @@ use triton_testkit::{WebService, clips, eventually};
 
 use super::lost_catalog::{files_named, make_a_copy, run};
 use crate::{
-    READY_DEADLINE,
+    NO_ENCODING, READY_DEADLINE,
     support::{backups::Backups, callers::Caller},
 };
 
@@ -35,6 +35,18 @@ async fn edit(web: &WebService, id: &str) {
     caller.ready(id).await;
 }
 
+/// Loses the catalog when the trash is empty, and starts again. Returns the report of the recovery.
+async fn recover(web: &mut WebService, keeps_copy: bool) -> String {
+    eventually(READY_DEADLINE, async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
+    web.process.kill();
+    for file in files_named(web, if keeps_copy { "/catalog.db" } else { "/catalog" }) {
+        fs::remove_file(file).unwrap();
+    }
+    let report = run(web, &["recover"], 0);
+    web.restart().await;
+    report
+}
+
 /// Checks that nothing but the cut second file ever plays, and that both edits can be taken back.
 async fn assert_edited(web: &WebService, id: &str) {
     let (caller, path) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{id}"));
@@ -50,6 +62,7 @@ async fn assert_edited(web: &WebService, id: &str) {
     assert_eq!(captions, "WEBVTT\n\n00:00:00.500 --> 00:00:01.000\nHello\n");
     assert_eq!(clips::complaints(&format!("{}{path}/download?cut=true", web.origin)), "");
     assert_eq!(seconds(&caller.send(Method::DELETE, &format!("{path}/cuts"), Value::Null, 200).await), Some(4));
+    assert!(web.text(caller.json(&path).await["captions"][0]["url"].as_str().unwrap()).await.contains("secret"));
     caller.send(Method::POST, &format!("{path}/former-files/{id}/restore"), Value::Null, 200).await;
     assert_eq!(seconds(&caller.ready(id).await), Some(6));
 }
@@ -77,12 +90,7 @@ async fn recovery_finds_edits_that_no_catalog_knows() {
             make_a_copy(&mut web).await;
         }
         edit(&web, &id).await;
-        web.process.kill();
-        for file in files_named(&web, if has_copy { "/catalog.db" } else { "/catalog" }) {
-            fs::remove_file(file).unwrap();
-        }
-        run(&web, &["recover"], 0);
-        web.restart().await;
+        assert!(!recover(&mut web, has_copy).await.contains("Withheld"));
         assert_edited(&web, &id).await;
     }
 }
@@ -95,12 +103,51 @@ async fn recovery_does_not_replace_deleted_cut_captions_with_the_complete_ones()
     caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
     caller.ready(&id).await;
     assert_eq!(caller.status(Method::DELETE, &format!("{path}/captions/en")).await, 204);
-    eventually(READY_DEADLINE, async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
-    web.process.kill();
-    for file in files_named(&web, "/catalog") {
-        fs::remove_file(file).unwrap();
-    }
-    run(&web, &["recover"], 0);
-    web.restart().await;
+    recover(&mut web, false).await;
     assert_eq!(Caller::anonymous(&web.origin).ready(&id).await["captions"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restored_video_gets_new_addresses_and_keeps_its_cuts_in_a_recovery() {
+    let (old, backups, mut new) = (WebService::start(&[]).await, Backups::in_directory(), WebService::start(&[]).await);
+    let id = upload(&old).await;
+    let cut = async |web: &WebService, end_ms: u64| {
+        let (caller, cuts) = (Caller::anonymous(&web.origin), json!({"keep": [{"start_ms": 1000, "end_ms": end_ms}]}));
+        caller.send(Method::PUT, &format!("/api/v1/videos/{id}/cuts"), cuts, 202).await;
+        caller.ready(&id).await;
+        web.text(&format!("/media/{id}/master.m3u8"))
+            .await
+            .lines()
+            .find(|line| line.ends_with(".m3u8"))
+            .unwrap()
+            .to_owned()
+    };
+    let saved = cut(&old, 2000).await;
+    backups.run(&old, "create --renditions", 0);
+    let lost = [cut(&old, 3000).await, cut(&old, 4000).await];
+    backups.run(&new, "restore", 0);
+    assert_eq!(cut(&new, 2000).await, saved);
+    assert!(!lost.contains(&cut(&new, 5000).await));
+
+    new = WebService::start(NO_ENCODING).await;
+    backups.run(&new, "restore", 0);
+    recover(&mut new, false).await;
+    let video = Caller::anonymous(&new.origin).json(&format!("/api/v1/videos/{id}")).await;
+    assert_eq!(video["cuts"]["keep"], json!([{"start_ms": 1000, "end_ms": 2000}]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn video_with_an_uncertain_edit_is_withheld_until_its_release() {
+    let mut web = WebService::start(&[]).await;
+    let (id, caller) = (upload(&web).await, Caller::anonymous(&web.origin));
+    let (path, public) = (format!("/api/v1/videos/{id}"), format!("/media/{id}/captions/en.vtt"));
+    web.process.restart_with("--transcode-slots=0");
+    web.process.wait_ready(&format!("{}/readyz", web.origin), READY_DEADLINE).await;
+    make_a_copy(&mut web).await;
+    caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
+    assert!(recover(&mut web, true).await.contains(&format!("release it at /v/{id}")));
+    assert_eq!(caller.status(Method::GET, &public).await, 404);
+    assert_eq!(caller.json(&path).await["notices"][0]["kind"], "recovered");
+    assert_eq!(caller.send(Method::PATCH, &path, json!({"released": true}), 200).await["notices"], json!([]));
+    assert_eq!(caller.status(Method::GET, &public).await, 200);
 }

@@ -15,7 +15,7 @@ use triton_metadata::{
     records::VideoRecord,
     store::{Durability, Store},
 };
-use triton_testkit::{Etcd, Program, StorageNode, WebService, clips, eventually};
+use triton_testkit::{Etcd, Program, StorageNode, WebService, clips, eventually, patched};
 
 use crate::{
     MIB, NO_ENCODING, READY_DEADLINE,
@@ -158,8 +158,8 @@ async fn old_records_neither_empty_the_trash_nor_bring_back_videos_without_files
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     let video = store.video(id).await.unwrap().unwrap().value;
     let deleted_at = Timestamp::now() - SignedDuration::from_hours(29 * 24);
-    let trashed = VideoRecord { deleted_at: Some(deleted_at), ..video.clone() };
-    let gone = VideoRecord { id: VideoId::generate(), state: VideoState::Ready, ..video };
+    let trashed = patched(&video, json!({"deleted_at": Some(deleted_at)}));
+    let gone = patched(&video, json!({"id": VideoId::generate(), "state": VideoState::Ready}));
     let change = Change::new().put(RecordKey::video(id), Expect::Anything, &trashed).unwrap();
     let change = change.put(RecordKey::video(gone.id), Expect::Absent, &gone).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();

@@ -135,7 +135,8 @@ async fn cancelled_and_expired_files_are_deleted() {
     replace(&video, &numbered_clip(&video.dir, "25", 1500, "320:180"), 202).await;
     let cancelled = video.send(Method::DELETE, "/file", Value::Null, 200).await;
     assert_eq!((&cancelled["state"], &cancelled["files"]["replacement"]), (&json!("ready"), &Value::Null));
-    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs == blobs).await;
+    // Only the note about the edits stays.
+    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs == blobs + 1).await;
 
     replace(&video, &numbered_clip(&video.dir, "25", 50, "320:180"), 202).await;
     video.owner.ready(&video.id).await;
@@ -143,7 +144,9 @@ async fn cancelled_and_expired_files_are_deleted() {
     let (store, id) =
         (Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap(), video.id.parse().unwrap());
     let mut record = store.video(id).await.unwrap().unwrap().value;
-    record.former_files[0].replaced_at = Timestamp::now() - SignedDuration::from_hours(31 * 24);
+    let mut former = record.former_files.clone();
+    former[0].replaced_at = Timestamp::now() - SignedDuration::from_hours(31 * 24);
+    record = triton_testkit::patched(&record, json!({"former_files": former}));
     SqliteJournal::new(store)
         .commit(Change::new().put(RecordKey::video(id), Expect::Anything, &record).unwrap())
         .await

@@ -9,7 +9,7 @@ use triton_metadata::{
     records::VideoRecord,
     store::{Durability, Store},
 };
-use triton_testkit::{Program, WebService, clips, eventually};
+use triton_testkit::{Program, WebService, clips, eventually, patched};
 
 use crate::{READY_DEADLINE, SETTLE_DEADLINE};
 
@@ -74,8 +74,7 @@ async fn uploads_that_were_completed_after_the_backup_keep_their_originals() {
     web.process.kill();
 
     // These are the records of a backup from the middle of both uploads.
-    let receiving =
-        VideoRecord { receiving_process: Some("gone".to_owned()), ..VideoRecord::uploading(form, None, "a") };
+    let receiving = patched(&VideoRecord::uploading(form, None, "a"), json!({"uploader": "gone"}));
     let upload = json!({"v": 1, "id": resumable, "kind": "single", "state": "open", "offset_bytes": 0, "token": 1,
         "len_bytes": fs::metadata(&clip).unwrap().len(), "touched_at": Timestamp::now(), "expires_at": Timestamp::now()});
     let change = Change::new().put(RecordKey::video(form), Expect::Anything, &receiving).unwrap();

@@ -146,8 +146,8 @@ async fn reset_to_uploading(web: &WebService, path: &str) {
         Store::open(&web.data_dir().join("catalog.db"), triton_metadata::store::Durability::Full).await.unwrap();
     let id = id_of(path).parse().unwrap();
     let mut video = store.video(id).await.unwrap().unwrap().value;
-    video.state = VideoState::Uploading;
-    let (owner, quota_bytes) = (UserId::generate(), std::mem::take(&mut video.original.len_bytes));
+    let (owner, quota_bytes) = (UserId::generate(), video.original.len_bytes);
+    video = triton_testkit::patched(&video, json!({"state": "uploading", "original": {"len_bytes": 0}}));
     video.access.owner = Some(owner);
     let user = json!({"v": 1, "id": owner, "name": "anna", "display_name": "Anna", "role": "creator",
         "quota_bytes": quota_bytes, "created_at": video.created_at});

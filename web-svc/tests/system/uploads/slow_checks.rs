@@ -121,7 +121,7 @@ async fn video_is_retried_once_although_the_first_client_gives_up() {
 async fn mark_as_failed(web: &WebService, id: VideoId) {
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     let mut video = store.video(id).await.unwrap().unwrap().value;
-    video.state = VideoState::Failed;
+    video = triton_testkit::patched(&video, serde_json::json!({"state": "failed"}));
     let change = Change::new().put(RecordKey::video(id), Expect::Anything, &video).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;

@@ -3,7 +3,8 @@
 import type { Video, Visibility } from '../api/video';
 
 /** A video or a collection. People who may not manage it do not know `shared_with`. */
-export type Shared = Pick<Video, 'visibility' | 'shared_with'> & Partial<Pick<Video, 'owner' | 'home' | 'available_from' | 'hand_in'>>;
+export type Shared = Pick<Video, 'visibility' | 'shared_with'> &
+  Partial<Pick<Video, 'owner' | 'home' | 'available_from' | 'hand_in' | 'notices'>>;
 
 /** From the audience that needs the least to open a link to the one that needs the most. */
 const WIDEST_FIRST: Visibility[] = ['public', 'unlisted', 'internal', 'private'];
@@ -18,8 +19,8 @@ export function isListed({ visibility, home }: Shared): boolean {
   return [visibility, home?.visibility].some((known) => known === 'public' || known === 'internal');
 }
 
-export function awaitsRelease({ hand_in }: Shared): boolean {
-  return hand_in?.released === false;
+export function awaitsRelease({ hand_in, notices = [] }: Shared): boolean {
+  return hand_in?.released === false || notices.some(({ kind }) => kind === 'recovered');
 }
 
 /** The time until which the video is kept from its audience. Null if there is none, or if it has passed. */

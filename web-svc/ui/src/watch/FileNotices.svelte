@@ -19,6 +19,7 @@
     'unreadable-subtitles': m.watch_notice_unreadable_subtitles,
     'broadcast-captions': m.watch_notice_broadcast_captions,
     spherical: m.watch_notice_spherical,
+    recovered: m.watch_notice_recovered,
   };
 
   const attempt = new Attempt();
@@ -37,17 +38,26 @@
     allowsDownload = false;
     onChange?.(changed.video);
   }
+
+  async function release(): Promise<void> {
+    const changed = await changeVideo(video.id, { released: true }, null);
+    onChange?.(changed.video);
+  }
 </script>
 
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, message] (kind)}
-      <li class={['notice', { warning: kind === 'location' }]}>
+      <li class={['notice', { warning: kind === 'location' || kind === 'recovered' }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>{TEXTS[kind]?.() ?? message}</div>
         {#if kind === 'location'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
             {m.watch_downloads_off()}
+          </button>
+        {:else if kind === 'recovered'}
+          <button class="button primary" type="button" disabled={attempt.busy} onclick={() => void attempt.run(release)}>
+            {m.collections_release()}
           </button>
         {/if}
       </li>

@@ -59,7 +59,7 @@ pub(crate) async fn edit_users(
         return Err(users::only_admin());
     }
 
-    let (used, mut items) = (accounts.store().used_bytes().await?, Vec::new());
+    let (used, mut items) = (accounts.store().used_bytes(None).await?, Vec::new());
     for ids in patch.ids.chunks(PEOPLE_PER_CHANGE) {
         let changed = users::edit_many(&accounts, ids, |user| apply(&patch, user)).await?;
         let pairs = || changed.iter().filter_map(|user| Some((before.get(&user.id)?, user)));

@@ -63,7 +63,7 @@ pub struct VideoPatch {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Name>)]
     pub owner: Option<String>,
-    /// True releases a handed-in video to its audience. False takes that back. Other videos ignore it.
+    /// True releases a handed-in or recovered video to its audience. False takes a hand-in back. Other videos ignore it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub released: Option<bool>,
 }

@@ -7,7 +7,6 @@ import { isPlayable, type Video } from '../../api/video';
 import { positionSaved } from '../../api/watching';
 import type { CardList } from '../../cards/video-actions';
 import { VideoList } from '../../home/video-list.svelte';
-import { awaitsRelease } from '../../sharing/reach';
 import { isFinished } from '../../watch/resume';
 import { pins } from '../pins.svelte';
 
@@ -94,7 +93,7 @@ export class OpenCollection implements CardList {
       ...this.collection,
       video_count: video_count + change,
       duration_ms: duration_ms + change * (video.duration_ms ?? 0),
-      unreleased_count: unreleased_count + (awaitsRelease(video) ? change : 0),
+      unreleased_count: unreleased_count + (video.hand_in?.released === false ? change : 0),
     };
   }
 

@@ -1,0 +1,105 @@
+//! The model of a video's media: its files, cuts, generations, captions, chapters and pictures. It performs no I/O.
+//!
+//! [`Media`] alone answers four questions:
+//!
+//! - `event`: the effect of an [`Event`]. Other code can read the fields, but cannot change them.
+//! - `blobs`: the blobs that the video owns, and those that cannot be made again.
+//! - `work`: the jobs that it still needs. The state follows from them.
+//! - `reach`: the things that viewers get.
+//!
+//! Everything that is derived is stored with its file, and in the time of that file. The top-level fields have only the
+//! result of the current cuts, so no reader can forget them.
+
+mod backup_files;
+mod blobs;
+mod cut_chapters;
+mod cuts_record;
+mod edit_notes;
+mod event;
+mod former_file;
+mod moved_captions;
+mod reach;
+mod recovery;
+#[cfg(test)]
+mod tests;
+mod work;
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use triton_api::{
+    BlobKey, Generation, VideoId,
+    rest::video::{FailureCause, VideoState},
+};
+
+use super::{CaptionRecord, Original, Published, TranscriptionRecord};
+
+pub use blobs::BlobSet;
+pub use cut_chapters::cut_chapters;
+pub use cuts_record::{CompleteCaption, CutsRecord};
+pub use edit_notes::SourceNote;
+pub use event::{Event, Refusal};
+pub use former_file::FormerFileRecord;
+pub use moved_captions::{CaptionSources, MovedCaptions};
+pub use reach::Download;
+pub use recovery::{FoundFiles, FoundVideos};
+pub use work::Work;
+
+/// The part of a video's record that describes its media.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Media {
+    pub id: VideoId,
+    /// The description that viewers see. It can list chapters.
+    pub description: String,
+    pub state: VideoState,
+    /// The reason why it failed.
+    #[serde(default)]
+    pub reason: Option<String>,
+    /// The cause of the failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<FailureCause>,
+    /// The uploaded file.
+    pub original: Original,
+    /// The file that replaces the original as soon as it is encoded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replacement: Option<Original>,
+    /// The files that were replaced, the latest last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_files: Vec<FormerFileRecord>,
+    /// The cuts of the original.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cuts: Option<CutsRecord>,
+    /// The current generation, complete or in progress; 0 before the first one.
+    pub generation: Generation,
+    /// A number that new generations must exceed. It is set from the first cut, replacement, restore or recovery on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_generation: Option<Generation>,
+    /// The generation that plays.
+    #[serde(default)]
+    pub published: Option<Published>,
+    /// Uploaded and automatic captions, which are independent of the generation.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub captions: Vec<CaptionRecord>,
+    /// The latest transcription.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transcription: Option<TranscriptionRecord>,
+    /// The name of the poster that somebody chose. Without one, viewers see the poster of the generation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    chosen_poster: Option<String>,
+    /// The time at which it was deleted. It can be restored until the janitor removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_at: Option<Timestamp>,
+    /// True if a recovery had to guess the file or the cuts. The video is withheld until somebody has looked at it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_review: bool,
+    /// Captions and pictures whose place is unknown. Viewers do not get them, but backups do.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    set_aside: BTreeSet<BlobKey>,
+    /// The latest changes of the file that have moved watch positions, the latest last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    switches: Vec<former_file::Switch>,
+    /// The name of the note that tells a recovery about the edits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    note: Option<String>,
+}

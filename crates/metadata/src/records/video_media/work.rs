@@ -1,0 +1,206 @@
+//! The work that a video still needs, and the state that follows from it. No other module assigns a state.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use triton_api::{
+    Generation, VideoId,
+    rest::{
+        editing::TimeRange,
+        transcription::TranscriptionState,
+        video::{FailureCause, VideoState},
+    },
+};
+
+use super::event::{LATE, require};
+use crate::records::{
+    JobKind, JobRecord, Media, MovedCaptions, Occasion, Original, Piece, Published, Refusal, TranscriptionRecord,
+};
+
+/// The beginning of 2026, in seconds. A restore counts generations from here, which suffices for 68 years.
+const NUMBERING_START_SECONDS: i64 = 1_767_225_600;
+
+/// The content of the generation that a video is waiting for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Work<'a> {
+    /// The whole file in work.
+    Encode,
+    /// These parts of the generation without cuts.
+    Cut(&'a Published, &'a [TimeRange]),
+}
+
+impl Media {
+    pub(in crate::records) fn uploading(id: VideoId, original: Original) -> Self {
+        Self {
+            id,
+            description: String::new(),
+            state: VideoState::Uploading,
+            reason: None,
+            cause: None,
+            original,
+            replacement: None,
+            former_files: Vec::new(),
+            cuts: None,
+            generation: Generation::new(0),
+            last_generation: None,
+            published: None,
+            captions: Vec::new(),
+            transcription: None,
+            chosen_poster: None,
+            deleted_at: None,
+            needs_review: false,
+            set_aside: BTreeSet::new(),
+            switches: Vec::new(),
+            note: None,
+        }
+    }
+
+    /// The work for the next plan. A cut video first needs its generation without cuts.
+    pub fn work(&self) -> Work<'_> {
+        match (&self.replacement, &self.cuts, self.uncut()) {
+            (None, Some(cuts), Ok(uncut)) => Work::Cut(uncut, &cuts.keep),
+            _ => Work::Encode,
+        }
+    }
+
+    /// The file that the current generation encodes.
+    pub fn file_in_work(&self) -> &Original {
+        self.replacement.as_ref().unwrap_or(&self.original)
+    }
+
+    /// The number for the next plan. It changes whenever the work does.
+    pub fn next_generation(&self) -> Generation {
+        self.generation.max(self.last_generation.unwrap_or(self.generation)).next()
+    }
+
+    /// Returns true if the video would accept a plan with this number.
+    pub fn awaits_plan(&self, generation: Generation) -> bool {
+        generation == self.next_generation() && self.state != VideoState::Ready
+    }
+
+    /// Returns true if the video still has a use for this job.
+    pub fn needs(&self, job: &JobRecord) -> bool {
+        match job.kind {
+            JobKind::Speech(piece) => self.is_transcribing(job.generation, piece.run),
+            _ => job.generation == self.generation && self.state != VideoState::Failed,
+        }
+    }
+
+    /// Returns true if the video may have no use for some jobs that it needed `before`.
+    pub fn has_left_jobs(&self, before: &Self) -> bool {
+        let has_left_run =
+            before.open_transcription().is_some_and(|one| !self.is_transcribing(self.generation, one.run));
+        has_left_run || self.generation != before.generation || self.state == VideoState::Failed
+    }
+
+    /// The first job of a transcription that has begun since `before`. Commit it together with the record.
+    pub fn new_job(&self, before: &Self) -> Option<JobRecord> {
+        let transcription = self.open_transcription().filter(|_| self.state == VideoState::Ready)?;
+        let piece = Piece { run: transcription.run, index: 0, start_ms: 0, end_ms: None };
+        let job = JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece));
+        (!before.needs(&job)).then_some(job)
+    }
+
+    /// Returns true if viewers may get the beginning of this generation. Cuts and replacements take over in one step, and an
+    /// earlier generation plays until the next one is complete.
+    pub fn may_grow(&self, generation: Generation) -> bool {
+        let is_edit = self.cuts.is_some() || self.replacement.is_some();
+        !is_edit
+            && self.is_encoding(generation)
+            && self.published.as_ref().is_none_or(|one| one.generation == generation)
+    }
+
+    /// The transcription, if it is queued or running.
+    pub fn open_transcription(&self) -> Option<&TranscriptionRecord> {
+        self.transcription.as_ref().filter(|transcription| transcription.state.is_open())
+    }
+
+    pub(super) fn is_transcribing(&self, generation: Generation, run: u64) -> bool {
+        generation == self.generation && self.open_transcription().is_some_and(|one| one.run == run)
+    }
+
+    fn is_encoding(&self, generation: Generation) -> bool {
+        generation == self.generation && matches!(self.state, VideoState::Queued | VideoState::Processing)
+    }
+
+    pub(super) fn plan(&mut self, generation: Generation) -> Result<(), Refusal> {
+        require(self.awaits_plan(generation), LATE)?;
+        self.enter(VideoState::Queued, generation);
+        Ok(())
+    }
+
+    pub(super) fn lease(&mut self, generation: Generation) {
+        if self.is_encoding(generation) {
+            self.state = VideoState::Processing;
+        }
+    }
+
+    pub(super) fn fail(&mut self, generation: Generation, cause: FailureCause, reason: String) -> Result<(), Refusal> {
+        require(self.is_encoding(generation), LATE)?;
+        self.enter(VideoState::Failed, generation);
+        (self.cause, self.reason) = (Some(cause), Some(reason));
+        Ok(())
+    }
+
+    pub(super) fn publish(
+        &mut self,
+        published: Published,
+        cuts: Vec<TimeRange>,
+        captions: Vec<MovedCaptions>,
+        now: Timestamp,
+    ) -> Result<(), Refusal> {
+        require(self.is_encoding(published.generation), LATE)?;
+        if let Some(replacement) = self.replacement.take() {
+            self.switch_file(replacement, None, now);
+        }
+        if published.is_cut() {
+            self.take_captions(captions, now);
+            self.apply_cuts(cuts);
+        } else if let Some(cuts) = &mut self.cuts {
+            // The video was restored or recovered, and its cuts come next.
+            cuts.uncut = Some(published);
+            self.continue_work(now);
+            return Ok(());
+        }
+        self.published = Some(published);
+        self.enter(VideoState::Ready, self.generation);
+        self.begin_transcription(now);
+        Ok(())
+    }
+
+    /// Leaves the current generation. The video is ready if nothing is missing, and joins the backlog otherwise.
+    pub(super) fn continue_work(&mut self, now: Timestamp) {
+        // The backlog may be writing a plan with this number right now.
+        let skipped = self.next_generation();
+        let is_done = !self.has_pending_edit() && self.uncut().is_ok();
+        match self.published.as_ref().filter(|_| is_done) {
+            Some(published) => self.enter(VideoState::Ready, published.generation),
+            None => self.enter(VideoState::Queued, skipped.next()),
+        }
+        self.last_generation = Some(skipped.max(self.generation));
+        self.begin_transcription(now);
+    }
+
+    /// An old record does not know the numbers that were used after it, but caches and backups do. The clock is ahead of
+    /// them, because no video keeps using more than one number per second.
+    pub(super) fn skip_used_generations(&mut self, now: Timestamp) {
+        let seconds = u32::try_from((now.as_second() - NUMBERING_START_SECONDS).min(i32::MAX.into())).unwrap_or(0);
+        self.last_generation = Some(self.next_generation().max(Generation::new(seconds)));
+    }
+
+    /// Lets an open transcription begin anew if the video is ready.
+    pub(super) fn begin_transcription(&mut self, now: Timestamp) {
+        let Some(former) = self.open_transcription().filter(|_| self.state == VideoState::Ready) else { return };
+        let is_captioned = self.shown_captions().iter().any(|caption| !caption.record.is_automatic());
+        let is_unwanted =
+            former.occasion == Occasion::Upload && former.state == TranscriptionState::Queued && is_captioned;
+        let transcription = TranscriptionRecord::queued(former.occasion, former.language.clone(), now);
+        self.transcription = (self.has_sound() && !is_unwanted).then_some(transcription);
+    }
+
+    /// An incomplete generation stops playing when its work ends.
+    fn enter(&mut self, state: VideoState, generation: Generation) {
+        self.published.take_if(|published| published.growing_since.is_some());
+        (self.state, self.generation, self.reason, self.cause) = (state, generation, None, None);
+    }
+}
