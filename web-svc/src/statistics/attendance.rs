@@ -28,7 +28,7 @@ const PARTS: usize = 50;
 /// The number of records that one change deletes.
 const RECORDS_PER_CHANGE: usize = 100;
 /// The number of partly read lists that stay in memory.
-const REMAINDERS_MAX: usize = 8;
+const OPEN_LISTS_MAX: usize = 8;
 
 /// The parts of a collection's videos that one person has played.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -111,12 +111,12 @@ pub(crate) fn record(
     Ok(())
 }
 
-/// The unread part of a list. No index has the order of the names, so each page would otherwise read all people.
+/// A list that somebody is reading. No index has the order of the names, so each page would otherwise read all people.
 #[derive(Debug)]
-pub(super) struct Remainder {
-    /// The collection, its `attendance_since`, its videos, and the cursor of the next page.
-    request: (CollectionId, Option<Timestamp>, Vec<VideoId>, Option<String>),
-    people: std::vec::IntoIter<(UserId, Attendee)>,
+pub(super) struct OpenList {
+    /// The collection, its `attendance_since`, and its videos.
+    request: (CollectionId, Option<Timestamp>, Vec<VideoId>),
+    people: Vec<(UserId, Attendee)>,
     changes: tokio::sync::broadcast::Receiver<Changed>,
 }
 
@@ -128,30 +128,29 @@ pub(crate) async fn page(
     cursor: Option<String>,
     limit: usize,
 ) -> Result<Page<Attendee>, ApiError> {
-    let request = (collection.id, collection.attendance_since, videos, cursor);
+    let request = (collection.id, collection.attendance_since, videos);
     let prefix = RecordKey::attendance_prefix(collection.id);
     let is_other = |key: &RecordKey| key.kind() != RecordKind::User && !key.as_str().starts_with(&prefix);
-    let kept = app.reports.remainders.lock().await.extract_if(.., |kept| kept.request == request).next();
-    let mut rest = if let Some(mut rest) = kept
-        && (0..rest.changes.len()).all(|_| rest.changes.try_recv().is_ok_and(|new| new.keys.iter().all(is_other)))
+    let kept = app.reports.open_lists.lock().await.extract_if(.., |kept| kept.request == request).next();
+    let list = if let Some(mut list) = kept
+        && (0..list.changes.len()).all(|_| list.changes.try_recv().is_ok_and(|new| new.keys.iter().all(is_other)))
     {
-        rest
+        list
     } else {
-        let ((.., videos, cursor), changes) = (&request, app.store.subscribe());
-        let mut people = attendees(app, collection, videos).await?.into_iter();
-        if let Some(cursor) = cursor {
-            let invalid = "The cursor is invalid for this list. Start again without a cursor.";
-            people.find(|(id, _)| id.to_string() == *cursor).ok_or_else(|| ApiError::bad_request(invalid))?;
-        }
-        Remainder { request, people, changes }
+        let changes = app.store.subscribe();
+        OpenList { people: attendees(app, collection, &request.2).await?, request, changes }
     };
-    let (ids, items): (Vec<_>, Vec<_>) = rest.people.by_ref().take(limit).unzip();
-    let next_cursor = ids.last().filter(|_| !rest.people.as_slice().is_empty()).map(UserId::to_string);
+    let mut people = list.people.iter();
+    if let Some(last) = cursor.map(|cursor| cursor.parse::<UserId>().ok()) {
+        let invalid = "The cursor is invalid for this list. Start again without a cursor.";
+        people.find(|(id, _)| Some(*id) == last).ok_or_else(|| ApiError::bad_request(invalid))?;
+    }
+    let (ids, items): (Vec<_>, Vec<_>) = people.by_ref().take(limit).cloned().unzip();
+    let next_cursor = ids.last().filter(|_| !people.as_slice().is_empty()).map(UserId::to_string);
     if next_cursor.is_some() {
-        rest.request.3.clone_from(&next_cursor);
-        let mut remainders = app.reports.remainders.lock().await;
-        remainders.insert(0, rest);
-        remainders.truncate(REMAINDERS_MAX);
+        let mut open_lists = app.reports.open_lists.lock().await;
+        open_lists.insert(0, list);
+        open_lists.truncate(OPEN_LISTS_MAX);
     }
     Ok(Page { items, next_cursor })
 }

@@ -34,7 +34,7 @@ pub(crate) use self::{allowance::Reporter, committer::commit_until, counters::Co
 pub(crate) struct Reports {
     pending: Pending,
     allowances: Allowances,
-    remainders: Arc<tokio::sync::Mutex<Vec<attendance::Remainder>>>,
+    open_lists: Arc<tokio::sync::Mutex<Vec<attendance::OpenList>>>,
 }
 
 impl Reports {

@@ -5,6 +5,7 @@
 //! One commit ends the upload and names the file in the record of the replaced video. Publishing its generation moves
 //! the present file to the former files, with its generations, cuts, captions and chapters.
 
+use futures_util::TryFutureExt as _;
 use triton_accounts::Identity;
 use triton_api::{
     ProblemType, VideoId, clock,
@@ -25,7 +26,10 @@ use super::{
 use crate::{
     access::{Manage, Permit},
     app::App,
-    videos::lifecycle::{self, Commit},
+    videos::{
+        find,
+        lifecycle::{self, Commit},
+    },
 };
 
 /// Returns the record of the video if the caller may replace its file now.
@@ -70,8 +74,14 @@ pub(crate) async fn take_upload(
     Ok(commit.follow_up().await)
 }
 
-/// Drops every new file that does not play yet. The uploads end first, because each of them could become the replacement.
-pub(crate) async fn cancel(app: &App, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
+/// Commits an event that drops the replacement. The uploads of new files end first, because each of them could become one.
+pub(crate) async fn cancel(
+    app: &App,
+    permit: &Permit<Manage>,
+    event: Event<'_>,
+) -> Result<Stored<VideoRecord>, ApiError> {
+    // A refused event must not end them.
+    find(app, permit.id()).await?.value.apply(event.clone())?;
     let mut uploads = app.store.videos_in_state(VideoState::Uploading, u32::MAX).await?;
     uploads.retain(|upload| upload.value.replaces == Some(permit.id()));
     for Stored { value: upload, .. } in uploads {
@@ -79,11 +89,12 @@ pub(crate) async fn cancel(app: &App, permit: &Permit<Manage>) -> Result<Stored<
             let refusal = Refusal::new(ProblemType::Gone, "Somebody has cancelled the replacement of the file.");
             tus::end(app, upload.id, Some(refusal)).await?;
         } else {
-            try_discard(app, upload.id, 0).await?;
+            // After a conflict, the second attempt sees that the file has just arrived.
+            try_discard(app, upload.id, 0).or_else(|_| try_discard(app, upload.id, 0)).await?;
             delete_cancelled_form(app, upload.id);
         }
     }
-    lifecycle::apply(app, permit, Event::ReplacementCancelled).await
+    lifecycle::apply(app, permit, event).await
 }
 
 /// Only administrators upload without an account.

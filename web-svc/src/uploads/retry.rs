@@ -3,12 +3,15 @@
 use tracing::Instrument as _;
 use triton_api::{ProblemType, VideoId, rest::video::VideoState};
 use triton_http::ApiError;
-use triton_metadata::records::VideoRecord;
+use triton_metadata::records::{Event, VideoRecord};
 
 use crate::{
     access::{Manage, Permit},
     app::App,
-    videos::{find, lifecycle::generation},
+    videos::{
+        find,
+        lifecycle::{self, generation},
+    },
 };
 
 /// The work continues if the client disconnects, because the check of a long file can take minutes.
@@ -28,10 +31,10 @@ async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
         let detail = "Only failed videos can be processed again, and this one has not failed.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
-    match generation::plan(&app, &record).await? {
-        // Clients learn from the video's state that an edit has failed.
-        Err(_) if record.cuts.is_some() || record.replacement.is_some() => Ok(record),
-        // Encode everything, because the failure may have come from copying the source's video track.
-        plan => generation::begin(&app, &record, &plan?.without_passthrough(), |_| Ok(())).await,
+    if record.cuts.is_some() || record.replacement.is_some() {
+        return lifecycle::apply_to(&app, id, Event::Retried).await;
     }
+    // Encode everything, because the failure may have come from copying the source's video track.
+    let plan = generation::plan(&app, &record).await??.without_passthrough();
+    generation::begin(&app, &record, &plan, |_| Ok(())).await
 }

@@ -84,7 +84,7 @@ pub(super) async fn cancel(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit)).await?).await
+    tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit, Event::ReplacementCancelled)).await?).await
 }
 
 /// Bring a former file back.
@@ -106,7 +106,7 @@ pub(super) async fn restore_former(
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
     app.membership.require(Feature::EditedVideos)?;
-    tagged(&app, &caller, &lifecycle::apply(&app, &permit, Event::BroughtBack(file)).await?).await
+    tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit, Event::BroughtBack(file))).await?).await
 }
 
 /// Delete a former file for good.

@@ -46,6 +46,7 @@ impl<'a> Commit<'a> {
     ) -> Result<(Self, Change), E> {
         let mut commit =
             Self { app, before: Box::new(before), after: Box::new(after), quota_permit: None, is_done: false };
+        commit.reserve_space::<E>().await?;
         match store_note(app, &mut commit.after).await {
             Err(error) if commit.after.depends_on_note(&commit.before.value) => return Err(error.into()),
             Err(error) => {
@@ -53,7 +54,6 @@ impl<'a> Commit<'a> {
             }
             Ok(()) => {}
         }
-        commit.reserve_space::<E>().await?;
         let (Stored { value: before, revision }, after) = (&*commit.before, &*commit.after);
         let mut change = trash(app, before, Some(after)).await?;
         if let Some(job) = after.new_job(before) {

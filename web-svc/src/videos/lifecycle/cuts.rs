@@ -58,6 +58,9 @@ pub(crate) async fn plan(
 }
 
 async fn without_cuts(app: &App, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
+    if video.cuts.is_none() {
+        return Ok(video.check_received().map(|()| video)?);
+    }
     // A refusal must come before any captions are stored.
     video.clone().apply(Event::CutsUndone(Vec::new()))?;
     let captions = move_captions(app, &video, &[]).await?;

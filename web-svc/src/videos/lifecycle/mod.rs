@@ -20,7 +20,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::find;
+use super::{find, find_changeable};
 use crate::{
     access::{Manage, Permit},
     app::App,
@@ -34,6 +34,7 @@ pub(crate) async fn apply(
     permit: &Permit<Manage>,
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
+    find_changeable(app, permit.id()).await?;
     apply_to::<ApiError>(app, permit.id(), event).await?;
     find(app, permit.id()).await
 }

@@ -72,10 +72,11 @@ async fn concurrent_requests_that_finish_an_upload_create_one_generation() {
     assert!(answers.iter().all(|answer| answer.status == 204), "{answers:?}");
     let store =
         Store::open(&web.data_dir().join("catalog.db"), triton_metadata::store::Durability::Full).await.unwrap();
-    let plans = store.list::<serde_json::Value>("plan/", 10).await.unwrap();
     let jobs = store.list::<serde_json::Value>("job/", 100).await.unwrap();
     let video = store.video(id_of(&path).parse().unwrap()).await.unwrap().unwrap().value;
-    assert_eq!(plans.len(), 1, "{plans:?}");
+    assert_eq!(video.generation.get(), 2);
+    // The plan from before the crash leaves through the trash.
+    eventually(SETTLE_DEADLINE, async || store.list::<serde_json::Value>("plan/", 10).await.unwrap().len() == 1).await;
     assert!(jobs.iter().all(|(_, job)| job.value["generation"] == video.generation.get()), "{jobs:?}");
     assert_eq!(jobs.iter().filter(|(_, job)| job.value["kind"]["name"] == "finalize").count(), 1);
 }

@@ -19,8 +19,12 @@ export function isListed({ visibility, home }: Shared): boolean {
   return [visibility, home?.visibility].some((known) => known === 'public' || known === 'internal');
 }
 
-export function awaitsRelease({ hand_in, notices = [] }: Shared): boolean {
-  return hand_in?.released === false || notices.some(({ kind }) => kind === 'recovered');
+export function awaitsReview({ notices = [] }: Shared): boolean {
+  return notices.some(({ kind }) => kind === 'recovered');
+}
+
+export function awaitsRelease(shared: Shared): boolean {
+  return shared.hand_in?.released === false || awaitsReview(shared);
 }
 
 /** The time until which the video is kept from its audience. Null if there is none, or if it has passed. */

@@ -10,7 +10,7 @@ use triton_api::{
 };
 
 use super::{
-    cut_chapters::{cut_description, uncut_description},
+    cut_chapters::{chapter_lines, cut_description, uncut_description},
     event::require,
 };
 use crate::records::{CaptionRecord, Media, MovedCaptions, Published, Refusal};
@@ -34,7 +34,7 @@ pub struct CutsRecord {
     /// The uploaded and automatic captions without cuts.
     #[serde(default)]
     pub captions: Vec<CompleteCaption>,
-    /// The description without cuts, if they have changed its chapters.
+    /// The description without cuts, if it has chapters.
     #[serde(default)]
     pub description: Option<String>,
     /// Fields of newer versions.
@@ -109,7 +109,7 @@ impl Media {
         let (from, to) = (Timeline(&cuts.applied), Timeline(&applied));
         let complete = uncut_description(&self.description, cuts.description.as_deref(), from, to);
         self.description = cut_description(&complete, to);
-        cuts.description = (complete != self.description).then_some(complete);
+        cuts.description = (!chapter_lines(&complete).is_empty()).then_some(complete);
         (cuts.applied, cuts.is_pending, cuts.uncut, self.published) = (applied, false, uncut, None);
     }
 }

@@ -1,7 +1,8 @@
 //! The blobs from which `web-svc recover` learns the edits that no catalog knows.
 //!
 //! Each change of an edited video first stores a *note* with its files, cuts, captions, chapters and poster. The commit sends
-//! the previous note to the trash. So a single note is the committed one, and several notes mean doubt.
+//! the previous note to the trash. So several notes mean doubt. A single one is the committed one, unless it is the first,
+//! which has only a pending edit.
 
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobHash, rest::editing::TimeRange};

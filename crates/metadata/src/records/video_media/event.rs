@@ -33,6 +33,8 @@ pub enum Event<'a> {
     /// The extra set is complete, so the generation has these renditions.
     Extended(Generation, Vec<Rendition>),
     Failed(Generation, FailureCause, String),
+    /// A failed video joins the backlog.
+    Retried,
     /// Only these parts are to be kept.
     Cut(Vec<TimeRange>),
     CutsUndone(Vec<MovedCaptions>),
@@ -130,6 +132,10 @@ impl Media {
                 }
             }
             Event::Failed(generation, cause, reason) => self.fail(generation, cause, reason)?,
+            Event::Retried => {
+                require(self.state == VideoState::Failed, LATE)?;
+                self.continue_work(now);
+            }
             Event::Cut(keep) => self.cut(keep, now)?,
             Event::CutsUndone(captions) => self.undo_cuts(captions, now)?,
             Event::Replaced(file) => {
@@ -144,6 +150,8 @@ impl Media {
             }
             Event::BroughtBack(file) => self.bring_back(file, now)?,
             Event::FormerFileDeleted(file) => drop(self.take_former_file(file)?),
+            // A former file may be the right one if a recovery has guessed wrongly.
+            Event::FormerFilesExpired(_) if self.needs_review => {}
             Event::FormerFilesExpired(before) => self.former_files.retain(|former| former.replaced_at >= before),
             Event::Captioned(caption) => self.add_captions(caption)?,
             Event::CaptionsDeleted(language) => self.delete_captions(&language)?,
@@ -164,7 +172,7 @@ impl Media {
             }
             Event::PosterReset => self.chosen_poster = None,
             Event::Described(description) => self.description = description,
-            Event::Reviewed => self.needs_review = false,
+            Event::Reviewed => self.review(now),
             Event::Deleted => self.deleted_at = Some(now),
             Event::Undeleted => self.deleted_at = None,
             Event::Noted(name) => self.note = Some(name),

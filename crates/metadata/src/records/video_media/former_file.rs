@@ -14,7 +14,7 @@ use super::{
     cut_chapters::{chapter_lines, with_chapter_lines},
     event::require,
 };
-use crate::records::{CaptionRecord, CutsRecord, Media, Original, Published, Refusal, poster::is_picture};
+use crate::records::{CaptionRecord, CutsRecord, Media, Original, Published, Refusal, poster::frame_ms};
 
 /// A replaced file with everything that was made from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +77,7 @@ impl Media {
     ///
     /// Captions and chapters stay in their cut versions, because the new file may lack the removed parts, too.
     pub(super) fn switch_file(&mut self, original: Original, cuts: Option<CutsRecord>, now: Timestamp) {
+        let is_poster_hidden = self.shown_poster().is_none();
         let (from, to) = (self.timeline().0.to_vec(), applied(cuts.as_ref()).to_vec());
         self.switches.extend((from != to).then_some(Switch { at: now, from, to }));
         self.switches.drain(..self.switches.len().saturating_sub(FORMER_FILES_MAX));
@@ -87,7 +88,7 @@ impl Media {
             cuts: std::mem::replace(&mut self.cuts, cuts),
             captions: self.captions.clone(),
             chapters: chapter_lines(&self.description),
-            chosen_poster: self.chosen_poster.take_if(|name| !is_picture(name)),
+            chosen_poster: self.chosen_poster.take_if(|name| is_poster_hidden || frame_ms(name).is_some()),
             rest: UnknownFields::new(),
         });
         self.captions.retain(|caption| !caption.is_automatic());

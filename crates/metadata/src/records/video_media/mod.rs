@@ -7,8 +7,8 @@
 //! - `work`: the jobs that it still needs. The state follows from them.
 //! - `reach`: the things that viewers get.
 //!
-//! Everything that is derived is stored with its file, and in the time of that file. The top-level fields have only the
-//! result of the current cuts, so no reader can forget them.
+//! The record keeps everything that is derived beside its file, and in the time of that file. The top-level fields have
+//! only the result of the current cuts, so no reader can forget them.
 
 mod backup_files;
 mod blobs;

@@ -113,7 +113,8 @@ impl Media {
             BlobSet::Generation(_) => is_settled && found.live.contains_key(set),
             BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) => !found.deleted.contains(set),
         };
-        let mut is_doubtful = self.take_note(found);
+        // A pending edit may have been refused or cancelled.
+        let mut is_doubtful = self.take_note(found) || self.has_pending_edit();
         for set in found.notes.keys().filter(|set| set.generation().is_some()) {
             let Some(source) = found.read::<SourceNote>(set) else {
                 is_doubtful = true;
@@ -134,8 +135,7 @@ impl Media {
             self.former_files.pop();
             is_doubtful = true;
         }
-        // A pending edit may have been refused or cancelled.
-        self.needs_review |= is_doubtful || self.has_pending_edit();
+        self.needs_review |= is_doubtful;
         let placed = if is_doubtful { BTreeSet::new() } else { self.blobs() };
         let unplaced = found.live.keys().filter(|set| set.is_irreplaceable() && !placed.contains(set));
         self.set_aside.extend(unplaced.filter_map(|set| set.key(self.id)));
@@ -148,6 +148,15 @@ impl Media {
         // The pieces that were finished after the copy are unknown.
         self.begin_transcription(now);
         Ok(())
+    }
+
+    /// Accepts the guesses of a recovery. People can then delete the captions and pictures that have a place.
+    pub(super) fn review(&mut self, now: Timestamp) {
+        if std::mem::take(&mut self.needs_review) {
+            let aside = std::mem::take(&mut self.set_aside);
+            self.set_aside = &aside - &self.blobs().iter().filter_map(|set| set.key(self.id)).collect();
+            self.restart_time_in_trash(now);
+        }
     }
 
     /// Takes the newest note. Returns true if it may not be the committed one.

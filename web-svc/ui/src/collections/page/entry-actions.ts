@@ -8,7 +8,7 @@ import { removeWithUndo } from '../../cards/video-actions';
 import type { MenuEntry } from '../../components/Menu.svelte';
 import { toaster } from '../../lib/toast.svelte';
 import { m } from '../../paraglide/messages';
-import { awaitsRelease } from '../../sharing/reach';
+import { awaitsRelease, awaitsReview } from '../../sharing/reach';
 import type { OpenCollection } from './open-collection.svelte';
 
 /** The entries that the menu of a card has only on the page of a collection. */
@@ -37,7 +37,7 @@ export async function releaseAll(id: string, page: OpenCollection): Promise<void
   let cursor: string | undefined;
   do {
     const { items, next_cursor } = await listCollectionVideos(id, { cursor });
-    waiting.push(...items.filter((video) => video.collection === id && video.hand_in?.released === false).map((video) => video.id));
+    waiting.push(...items.filter((video) => video.collection === id && awaitsRelease(video) && !awaitsReview(video)).map((video) => video.id));
     cursor = next_cursor ?? undefined;
   } while (cursor);
   await release(waiting, page);

@@ -91,6 +91,7 @@ fn recovery_repeats_all_edits_and_withholds_the_video() {
     }
     video.apply(Event::Recovered(&found)).unwrap();
     assert!(video.is_withheld());
+    video.apply(Event::FormerFilesExpired(Timestamp::MAX)).unwrap();
     assert_eq!((video.file_id(), video.former_files.len(), video.description.as_str()), (third, 2, "0:00 Hello"));
     assert_eq!((video.captions[0].file.as_str(), &video.captions[0].label), ("en-3.vtt", &labelled.label));
     assert!(texts.iter().all(|name| video.blobs().contains(&BlobSet::Caption((*name).to_owned()))));
@@ -106,4 +107,13 @@ fn backups_tell_two_cuts_with_the_same_number_apart() {
         video.files_of(&BlobSet::Generation(video.generation), &[]).remove(0).path
     });
     assert_ne!(first, second);
+}
+
+#[test]
+fn poster_of_an_unknown_kind_stays_with_a_new_file() {
+    let mut video = upgraded(
+        json!({"chosen_poster": "abc", "replacement": file(Some(VideoId::generate())), "state": "processing"}),
+    );
+    video.apply(Event::Encoded(published(video.generation, 0b1111), Vec::new(), Vec::new())).unwrap();
+    assert_eq!((video.former_files.len(), video.shown_poster()), (1, Some("abc")));
 }

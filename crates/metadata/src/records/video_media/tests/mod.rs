@@ -15,7 +15,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 28;
+const KINDS_OF_EVENTS: usize = 29;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -48,6 +48,7 @@ fn kind(event: &Event<'_>) -> usize {
         Event::Noted(..) => 25,
         Event::Restored(..) => 26,
         Event::Recovered(..) => 27,
+        Event::Retried => 28,
     }
 }
 

@@ -195,8 +195,8 @@ impl World {
     fn fail_or_retry(&mut self) {
         let failure = Event::Failed(self.video.generation, FailureCause::Server, "It broke.".to_owned());
         // A new plan during the work is the one after a failed passthrough.
-        let plans = self.video.state == VideoState::Failed || self.rng.random();
-        let outcome = if plans { self.plan() } else { Outcome::Plain(failure) };
+        let event = if self.video.state == VideoState::Failed { Event::Retried } else { failure };
+        let outcome = if self.rng.random() { self.plan() } else { Outcome::Plain(event) };
         self.report(outcome);
     }
 
