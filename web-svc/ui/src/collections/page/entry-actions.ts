@@ -37,7 +37,9 @@ export async function releaseAll(id: string, page: OpenCollection): Promise<void
   let cursor: string | undefined;
   do {
     const { items, next_cursor } = await listCollectionVideos(id, { cursor });
-    waiting.push(...items.filter((video) => video.collection === id && awaitsRelease(video) && !awaitsReview(video)).map((video) => video.id));
+    waiting.push(
+      ...items.filter((video) => video.collection === id && awaitsRelease(video) && !awaitsReview(video)).map((video) => video.id),
+    );
     cursor = next_cursor ?? undefined;
   } while (cursor);
   await release(waiting, page);
