@@ -63,8 +63,9 @@ const button = (name) => page.getByRole('button', { name, exact: true });
 
 async function eventually(read, expected, deadline_ms = 20_000) {
   const end = Date.now() + deadline_ms;
-  while (JSON.stringify(await read()) !== JSON.stringify(expected) && Date.now() < end) await sleep(50);
-  assert.deepEqual(await read(), expected);
+  let value = await read();
+  while (JSON.stringify(value) !== JSON.stringify(expected) && Date.now() < end) value = await sleep(50).then(read);
+  assert.deepEqual(value, expected);
 }
 
 /** The start and the end of each kept part in frames, as the visible handles tell them. */
@@ -167,9 +168,7 @@ test('leaving asks first, and an open player continues in the cut video', async 
   const viewer = await session.context.newPage();
   // The end of the uncut video must not be in the player's buffer.
   const held = [];
-  await viewer.route(/\.m4s/, (route) =>
-    held.length > 0 || /00[3-9]\.m4s/.test(route.request().url()) ? held.push(route) : route.continue(),
-  );
+  await viewer.route(/00[3-9]\.m4s/, (route) => held.push(route));
   await viewer.goto(`${session.base}/embed/${id}?t=3.02`);
   await eventually(() => shownFrame(viewer), 75);
 
