@@ -13,7 +13,7 @@ pub(super) struct Timing<'a> {
 pub(super) const ARROW: &str = "-->";
 /// The separators of a time, also as Chinese and Arabic translations have them.
 const COLONS: [char; 2] = [':', '：'];
-const POINTS: [char; 5] = [',', '.', '，', '．', '\u{60c}'];
+const POINTS: [char; 6] = [',', '.', '，', '．', '\u{60c}', '\u{66b}'];
 pub(super) const UNREADABLE_TIMES: &str = "the times are not readable. They look like 00:00:01,000 --> 00:00:04,000.";
 pub(super) const ENDS_BEFORE_START: &str = "the caption ends before it begins.";
 pub(super) const TEXT_BEFORE_FIRST_CUE: &str = "this text has no times. It comes before the first caption.";
@@ -32,13 +32,15 @@ impl<'a> Timing<'a> {
     }
 }
 
-/// The meaning of the digits after the seconds, if there are fewer than three.
+/// The meaning of the digits after the seconds, if there are not three.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fractions {
     /// `3.90` is 3 s and 900 ms.
     Decimal,
     /// `3.90` is 3 s and 90 ms. Microsoft Teams writes every part of a time as a plain number.
     Counted,
+    /// Like `Decimal`, but `3,1000` is 4 s. Programs that round milliseconds forget to carry them over.
+    Rounded,
 }
 
 impl Fractions {
@@ -47,30 +49,44 @@ impl Fractions {
     pub(super) fn of<'a>(lines: impl Iterator<Item = &'a str>) -> Self {
         let times = lines.filter_map(split_times).flat_map(|(start, end, _)| [start, end]);
         let (mut has_milliseconds, mut has_last_zero, mut has_short_seconds) = (false, false, false);
+        let (mut has_first_zero, mut is_rounded) = (false, false);
         for (clock, digits) in times.filter_map(split_fraction) {
-            if digits.len() > 3 || digits.len() > 1 && digits.starts_with('0') {
+            if digits == "1000" {
+                is_rounded = true;
+                continue;
+            } else if digits.len() > 3 {
                 return Self::Decimal;
             }
+            has_first_zero |= digits.len() > 1 && digits.starts_with('0');
             has_milliseconds |= digits.len() == 3;
             has_last_zero |= digits.len() > 1 && digits.ends_with('0');
             has_short_seconds |= clock.rsplit(COLONS).next().is_some_and(|seconds| seconds.trim().len() == 1);
         }
-        if has_milliseconds && (has_last_zero || has_short_seconds) { Self::Counted } else { Self::Decimal }
+        if has_milliseconds && !has_first_zero && (has_last_zero || has_short_seconds) {
+            Self::Counted
+        } else if is_rounded && has_milliseconds {
+            Self::Rounded
+        } else {
+            Self::Decimal
+        }
     }
 
     fn milliseconds(self, text: &str) -> Option<u64> {
+        let text = &*with_ascii_digits(text);
         let (clock, digits) = split_fraction(text).unwrap_or((text, "0"));
         if !(1..=9).contains(&digits.len()) || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
         let fraction_ms: u64 = match self {
-            Self::Decimal => format!("{digits:0<3}").get(..3)?.parse().ok()?,
+            Self::Rounded if digits == "1000" => 1000,
+            Self::Decimal | Self::Rounded => format!("{digits:0<3}").get(..3)?.parse().ok()?,
             Self::Counted => digits.parse().ok()?,
         };
         let mut parts = clock.rsplit(COLONS).map(str::trim);
         let (seconds, minutes) = (number(parts.next()?, 2)?, number(parts.next()?, 2)?);
         let hours = parts.next().map_or(Some(0), |hours| number(hours, 4))?;
-        if seconds > 59 || minutes > 59 || parts.next().is_some() {
+        // Rounding also gives `00:00:60,000`.
+        if seconds * 1000 + fraction_ms > 60_000 || minutes > 59 || parts.next().is_some() {
             return None;
         }
         Some(((hours * 60 + minutes) * 60 + seconds) * 1000 + fraction_ms)
@@ -143,6 +159,16 @@ fn split_fraction(time: &str) -> Option<(&str, &str)> {
 /// Removes the marks that editors put around numbers and times in texts that run from right to left.
 pub(super) fn without_invisible(line: &str) -> Cow<'_, str> {
     if line.contains(is_invisible) { line.replace(is_invisible, "").into() } else { line.into() }
+}
+
+/// Replaces the digits that Arabic, Persian, Indian, Thai, Burmese, Khmer and East Asian keyboards write.
+pub(super) fn with_ascii_digits(text: &str) -> String {
+    const ZEROS: [u32; 16] = [
+        0x660, 0x6f0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xe50, 0xed0, 0x1040, 0x17e0,
+        0xff10,
+    ];
+    let digit = |c: char| ZEROS.iter().find_map(|zero| char::from_digit(u32::from(c).checked_sub(*zero)?, 10));
+    text.chars().map(|c| if c < '\u{660}' { c } else { digit(c).unwrap_or(c) }).collect()
 }
 
 pub(super) fn is_invisible(c: char) -> bool {

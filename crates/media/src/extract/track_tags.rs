@@ -23,7 +23,9 @@ impl Report {
     /// that translate only foreign dialogue, signs or songs.
     pub(crate) fn captions(&self) -> Vec<TextTrack> {
         let mut streams: Vec<&Stream> = self.streams.iter().filter(|stream| stream.is_text()).collect();
-        streams.sort_by_key(|stream| (stream.is_commentary(), stream.is_partial(), !stream.has_disposition("default")));
+        streams.sort_by_key(|stream| {
+            (stream.is_commentary(), stream.is_partial(), stream.is_for_the_deaf(), !stream.has_disposition("default"))
+        });
         let mut tracks: Vec<TextTrack> = Vec::new();
         for stream in streams {
             let language = stream.tag("language").as_deref().and_then(bcp47);
@@ -32,7 +34,7 @@ impl Report {
                 codec: stream.codec().to_owned(),
                 language: language.map(|language| titled_variant(language, &stream.joined_names())),
                 title: stream.tag("title"),
-                hearing_impaired: stream.has_disposition("hearing_impaired"),
+                hearing_impaired: stream.is_for_the_deaf(),
             };
             if track.language.is_none() {
                 track.title = stream.own_name();
@@ -86,6 +88,11 @@ impl Stream {
         names.into_iter().find(|(flag, _)| self.has_disposition(flag)).map(|(_, name)| name)
     }
 
+    fn is_for_the_deaf(&self) -> bool {
+        let is_mark = |word: &str| matches!(word, "sdh" | "cc");
+        self.has_disposition("hearing_impaired") || self.joined_names().split([' ', '(', ')', '[', ']']).any(is_mark)
+    }
+
     fn is_commentary(&self) -> bool {
         let names = self.joined_names();
         self.has_disposition("comment") || COMMENTARY_NAMES.iter().any(|part| names.contains(part))
@@ -131,7 +138,7 @@ mod tests {
         let french = |flag| (json!({"language": "fre"}), flag);
         assert_eq!(
             tracks(&[french("comment"), french("forced"), french("hearing_impaired"), french("default"), french("")]),
-            ["3 fr -", "2 fr-x-2 SDH", "4 fr-x-3 Track 3", "1 fr-x-4 Forced", "0 fr-x-5 Commentary"]
+            ["3 fr -", "4 fr-x-2 Track 2", "2 fr-x-3 SDH", "1 fr-x-4 Forced", "0 fr-x-5 Commentary"]
         );
     }
 
@@ -141,7 +148,7 @@ mod tests {
         for other in ["Audiokommentar", "Signs & Songs", "Deutsch (Forced)"] {
             assert_eq!(tracks(&[named(other), named("Deutsch")]), ["1 de Deutsch", &format!("0 de-x-2 {other}")]);
         }
-        assert_eq!(tracks(&[named("Full + Signs"), named("SDH")]), ["0 de Full + Signs", "1 de-x-2 SDH"]);
+        assert_eq!(tracks(&[named("SDH"), named("Full + Signs")]), ["1 de Full + Signs", "0 de-x-2 SDH"]);
         assert_eq!(tracks(&[named("Deutsch"), named("Deutsch")]), ["0 de Deutsch", "1 de-x-2 Deutsch 2"]);
     }
 

@@ -7,6 +7,8 @@ use triton_api::rest::video::{Chapter, TITLE_CHARS_MAX};
 
 /// The maximum number of chapters.
 const CHAPTERS_MAX: usize = 200;
+/// The marks of Markdown, which people copy from chat programs.
+const EMPHASIS: [char; 3] = ['*', '_', '`'];
 
 /// A line of a description that begins a chapter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,8 +33,14 @@ pub(super) fn chapters(description: &str, duration_ms: Option<u64>) -> Vec<Chapt
 
 /// The lines of these chapters.
 pub(super) fn entries(description: &str, duration_ms: Option<u64>) -> Vec<Entry<'_>> {
+    // The first time of a list tells if its commas are decimal.
+    let after_time: fn(&str) -> Option<(u64, &str)> = if description.contains("0:00,0") {
+        |line| entry_after_time(line, true)
+    } else {
+        |line| entry_after_time(line, false)
+    };
     // All lines of a list have their times on the same side. So times in other lines do no harm.
-    [entry_after_time, entry_before_time, entry_before_two_times]
+    [after_time, entry_before_time, entry_before_two_times]
         .into_iter()
         .map(|read| {
             let entry = |(line, text)| read(text).map(|(start_ms, title)| Entry { line, start_ms, title });
@@ -65,7 +73,8 @@ fn has_several_chapters(list: &[Entry<'_>]) -> bool {
 }
 
 /// Reads `0:00 Title`, also after a bullet or a number, and with the end of the chapter after its start.
-fn entry_after_time(line: &str) -> Option<(u64, &str)> {
+fn entry_after_time(line: &str, has_decimal_commas: bool) -> Option<(u64, &str)> {
+    let split_time = |text| split_time(text, has_decimal_commas);
     let line = line.trim_start_matches(is_decoration);
     let without_number = || line.trim_start_matches(is_part_of_time).trim_start_matches(is_decoration);
     let without_label = || {
@@ -73,9 +82,25 @@ fn entry_after_time(line: &str) -> Option<(u64, &str)> {
         split_time(rest.trim_start_matches(is_decoration))
     };
     let (start_ms, rest) = split_time(line).or_else(|| split_time(without_number())).or_else(without_label)?;
-    let rest = rest.trim_start_matches(is_separator);
-    let title = split_time(rest).map_or(rest, |(_, rest)| rest.trim_start_matches(is_separator)).trim_end();
+    let rest = after_time(rest);
+    let title = without_emphasis(split_time(rest).map_or(rest, |(_, rest)| after_time(rest)).trim_end());
     (!title.is_empty()).then_some((start_ms, title))
+}
+
+fn after_time(text: &str) -> &str {
+    text.trim_start_matches(|c: char| EMPHASIS.contains(&c) || (is_separator(c) && !c.is_whitespace()))
+        .trim_start_matches(is_separator)
+}
+
+/// Removes the marks around a whole title, and the rest of those around its line.
+fn without_emphasis(title: &str) -> &str {
+    let inner = title.trim_matches(EMPHASIS);
+    // A single mark may belong to a name, such as `A*`.
+    if title.len() - inner.len() < 2 || inner.contains("**") || inner.contains('`') {
+        title
+    } else {
+        inner.trim_matches(|c: char| c.is_whitespace() || c == '-')
+    }
 }
 
 /// Returns true for `1.2`, `b)` or `IV.`, for example.
@@ -98,8 +123,10 @@ fn entry_before_two_times(line: &str) -> Option<(u64, &str)> {
 
 fn entry_with_title((title, start_ms): (&str, u64)) -> Option<(u64, &str)> {
     let is_separate = !title.ends_with(|c: char| c.is_ascii_alphanumeric());
+    let title = title.trim_end_matches(|c| EMPHASIS.contains(&c) || matches!(c, '(' | '['));
     let title = title.trim_end_matches(|c| is_separator(c) || matches!(c, '(' | '[' | '（' | '【'));
     let title = title.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, '-' | '*' | '•' | '·'));
+    let title = without_emphasis(title);
     (is_separate && !title.is_empty()).then_some((start_ms, title))
 }
 
@@ -108,12 +135,12 @@ fn split_last_time(text: &str) -> Option<(&str, u64)> {
     let text = text.trim_end_matches(is_decoration);
     let clock = text.rsplit_once(['.', ',']).filter(|(_, digits)| digits.bytes().all(|byte| byte.is_ascii_digit()));
     let rest = clock.map_or(text, |(clock, _)| clock).trim_end_matches(is_part_of_time);
-    let (time_ms, _) = split_time(text.strip_prefix(rest)?)?;
+    let (time_ms, _) = split_time(text.strip_prefix(rest)?, true)?;
     Some((rest, time_ms))
 }
 
 /// Splits a time such as `1:02:03`, `75:30` or `0:03.250` from the beginning of a text.
-fn split_time(text: &str) -> Option<(u64, &str)> {
+fn split_time(text: &str, has_decimal_commas: bool) -> Option<(u64, &str)> {
     let (time, rest) = text.split_at(text.find(|c| !is_part_of_time(c)).unwrap_or(text.len()));
     let time = time.trim_end_matches(':');
     let mut parts = time.rsplit(':');
@@ -127,17 +154,18 @@ fn split_time(text: &str) -> Option<(u64, &str)> {
     let [hours, minutes, seconds] = [hours.unwrap_or("0"), minutes, seconds].map(|part| part.parse::<u64>().ok());
     let (hours, minutes, seconds) = (hours?, minutes?, seconds.filter(|seconds| *seconds < 60)?);
     let is_valid = is_valid && (hours == 0 || minutes < 60);
-    let (fraction_ms, rest) = split_fraction(rest).unwrap_or((0, rest));
+    let (fraction_ms, rest) = split_fraction(rest, has_decimal_commas).unwrap_or((0, rest));
     is_valid.then_some((((hours * 60 + minutes) * 60 + seconds) * 1000 + fraction_ms, rest))
 }
 
 /// Splits `.25` or `,250` from the beginning of a text, and returns it in milliseconds.
-fn split_fraction(text: &str) -> Option<(u64, &str)> {
+fn split_fraction(text: &str, has_decimal_commas: bool) -> Option<(u64, &str)> {
     let after_point = text.strip_prefix(['.', ','])?;
     let rest = after_point.trim_start_matches(|c: char| c.is_ascii_digit());
     let digits = after_point.strip_suffix(rest)?;
     // In `0:30,5 tips`, the comma separates the time from the title.
-    let digits_min = if text.starts_with(',') { 3 } else { 1 };
+    let begins_title = rest.trim_start().starts_with(|c: char| !is_separator(c) && !EMPHASIS.contains(&c));
+    let digits_min = if text.starts_with(',') && begins_title && !has_decimal_commas { 3 } else { 1 };
     if digits.len() < digits_min || rest.starts_with(|c: char| c.is_ascii_alphanumeric()) {
         return None;
     }
@@ -182,6 +210,9 @@ mod tests {
             "1. 0:00 Intro\n2. 1:23 Why it floats\n3. 1:02:03 The end",
             "⏱ 0:00 | Intro\n⏱ 1:23 | Why it floats\n⏱ 1:02:03 | The end",
             "0:00 - 1:23 Intro\n1:23 - 1:02:03 Why it floats\n1:02:03 - 1:10:00 The end",
+            "**0:00** Intro\n- **1:23 – Why it floats**\n`1:02:03`: *The end*",
+            "**[0:00]** - Intro\n**1:23 -** Why it floats\n__1:02:03__ **The end**",
+            "Intro – **0:00**\n**Why it floats** (1:23)\n**The end 1:02:03**",
             "Intro 0:00\nWhy it floats 1:23\nThe end 1:02:03",
             "Intro 0:00 - 1:23\nWhy it floats 1:23 - 1:02:03\nThe end (1:02:03 – 1:10:00)",
             "0:00 Trailer\n\n0:00 Intro\n1:23 Why it floats\n1:02:03 The end",
@@ -190,6 +221,7 @@ mod tests {
         ] {
             assert_eq!(found(description), expected, "{description}");
         }
+        assert_eq!(found("0:00 A*\n0:05 `let` and `mut`"), ["0 A*", "5 `let` and `mut`"]);
         assert_eq!(found("John 3:16 0:00\nMark 4:39 5:00"), ["0 John 3:16", "300 Mark 4:39"]);
         assert_eq!(found("0:00 \"Hello\" (again)\n0:05東京"), ["0 \"Hello\" (again)", "5 東京"]);
     }
@@ -210,6 +242,8 @@ mod tests {
         for description in [
             "00:00:00.000 Début\n00:01:03.250 3 idées",
             "0:00,000 - 1:03,250 Début\n1:03,250 - 2:00,000 3 idées",
+            "**0:00,0** Début\n**1:03,25** 3 idées",
+            "0:00,0 Début\n1:03,25 3 idées",
             "Début (0:00.0)\n3 idées (1:03.25)",
             "0:00:00.000000000 Début\n0:01:03.250000000 3 idées",
         ] {

@@ -8,7 +8,10 @@ use std::borrow::Cow;
 use super::is_webvtt;
 use crate::captions::{
     Cue,
-    cue_times::{ARROW, Fractions, Timing, has_fraction, is_timing, milliseconds, split_times, without_invisible},
+    cue_times::{
+        ARROW, Fractions, Timing, has_fraction, is_timing, milliseconds, split_times, with_ascii_digits,
+        without_invisible,
+    },
 };
 
 /// The settings of `WebVTT`.
@@ -83,7 +86,8 @@ impl<'a> Splitter<'a> {
         while let Some((before, start, end, after)) = next {
             self.add_before_times(number, before);
             let (settings, text) = split_settings(after);
-            self.lines.push(Line { number, text: format!("{start} {ARROW} {end}{settings}").into(), has_times: true });
+            let times = with_ascii_digits(&format!("{start} {ARROW} {end}"));
+            self.lines.push(Line { number, text: (times + &settings).into(), has_times: true });
             next = find_times(text);
             if next.is_none() {
                 self.add_text(number, text);
@@ -113,7 +117,7 @@ impl<'a> Splitter<'a> {
 
 /// Finds times within a text. Returns the text before them, the start, the end, and the text after them.
 fn find_times(text: &str) -> Option<(&str, &str, &str, &str)> {
-    let is_part = |c: char| c.is_ascii_digit() || matches!(c, ':' | ',' | '.');
+    let is_part = |c: char| c.is_numeric() || matches!(c, ':' | ',' | '.');
     let is_time = |time: &str| has_fraction(time) && milliseconds(time).is_some();
     text.match_indices(ARROW).find_map(|(at, _)| {
         let (left, right) = (text[..at].trim_end(), text[at + ARROW.len()..].trim_start());
@@ -166,6 +170,7 @@ fn split_settings(mut text: &str) -> (String, &str) {
 
 fn number(text: &str) -> Option<u64> {
     // Word processors turn the numbers into a list.
-    let text = text.trim().trim_end_matches('.');
+    let text = Some(text.trim().trim_end_matches('.')).filter(|text| text.starts_with(char::is_numeric))?;
+    let text = with_ascii_digits(text);
     text.bytes().all(|byte| byte.is_ascii_digit()).then(|| text.parse().ok()).flatten()
 }

@@ -62,6 +62,8 @@ fn captions_keep_their_place_at_the_top() {
 #[test]
 fn short_milliseconds_are_read_like_the_other_times_of_the_file() {
     for (first, second, expected) in [
+        ("00:00:00,1000 --> 00:00:02,075", "00:00:03,125 --> 00:00:03,1000", ["1000-2075: Hej", "3125-4000: då"]),
+        ("00:00:01,1000 --> 00:00:02,0750", "00:00:03,1250 --> 00:00:60,0000", ["1100-2075: Hej", "3125-60000: då"]),
         ("0:0:1.5 --> 0:0:2.75", "0:0:3.125 --> 0:0:4.0", ["1005-2075: Hej", "3125-4000: då"]),
         ("00:00:01,5 --> 00:00:02,75", "00:00:03,120 --> 00:00:04,0", ["1005-2075: Hej", "3120-4000: då"]),
         ("00:00:01.5 --> 00:00:02.75", "00:00:03.125 --> 00:00:04.0", ["1500-2750: Hej", "3125-4000: då"]),
@@ -182,4 +184,10 @@ fn damaged_ttml_keeps_its_first_captions() {
     let (cues, warnings) = with_warnings(file, None);
     assert_eq!(cues, ["1000-2000: um", "4000-5000: quatro"]);
     assert_eq!(warnings, [(3, None), (4, None), (5, Some(CaptionWarningReason::RestOmitted))]);
+}
+
+#[test]
+fn numbers_and_times_may_have_the_digits_of_any_keyboard() {
+    let file = "۱\n۰۰:۰۰:۰۱,۰۰۰ --> ۰۰:۰۰:۰۲,۰۰۰\nدرس ۳\n\n２\n00:00:03,000 --> 00:00:04,000\n四\n";
+    assert_cues(file, &["1000-2000: درس ۳", "3000-4000: 四"]);
 }
