@@ -181,6 +181,14 @@ install_seaweedfs() {
   ln -sf ../seaweedfs/bin/weed "$TOOLS/weed"
 }
 
+# The containers have this version, and Debian 12 has 5.1.
+install_ffmpeg7() {
+  if [ -x .run/ffmpeg7/bin/ffmpeg ] || ! command -v micromamba >/dev/null; then return 0; fi
+  say "Installing ffmpeg 7.1 into .run/ffmpeg7"
+  rm -rf .run/ffmpeg7
+  micromamba create --yes --quiet --prefix "$PWD/.run/ffmpeg7" --override-channels --channel conda-forge 'ffmpeg=7.1.*=gpl*'
+}
+
 install_speech_model() {
   if [ -d "$TEST_SPEECH_MODEL" ]; then return 0; fi
   say "Downloading the speech model of the tests into ${TEST_SPEECH_MODEL#"$PWD/"}"
@@ -239,5 +247,6 @@ install_nextest
 [ "$1" = system ] || exit 0
 install_promtool
 install_seaweedfs
+install_ffmpeg7
 install_speech_model
 install_python checkers/requirements.txt "$CHECKERS_PYTHON"

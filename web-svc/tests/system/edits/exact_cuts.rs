@@ -66,6 +66,16 @@ async fn every_rendition_has_the_kept_frames_and_the_sound_stays_in_step() {
     assert_eq!(video.renditions().await, before);
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn cut_may_end_with_the_last_block_of_the_audio() {
+    let (web, dir) = (WebService::start(&[]).await, tempfile::tempdir().unwrap());
+    let clip = dir.path().join("lesson.mp4");
+    let tone = ["-f", "lavfi", "-i", "sine=r=48000:d=8"].map(str::to_owned).to_vec();
+    make(&clip, &[numbered("25", 200, "160:90"), tone].concat(), "-c:v libx264 -preset ultrafast -c:a aac");
+    let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
+    assert_eq!(video.cut(std::slice::from_ref(&(5000..8000))).await["duration_ms"], 3000);
+}
+
 /// Each click of the original lies at a full second.
 fn assert_clicks(file: &str, frames: &[Range<u32>]) {
     let (mut expected, mut kept_seconds) = (Vec::new(), 0.0);
