@@ -42,6 +42,8 @@ const UNUSABLE: [i32; 2] = [3, 4];
 
 const SEGMENTS_FILE: &str = "audio.mp4";
 const AUDIO_FILE: &str = "audio.pcm";
+/// The difference of the two channels.
+const DIFFERENCE_FILE: &str = "difference.pcm";
 const DECODING: &str = "decode the stored audio";
 const RECOGNITION: &str = "speech recognition";
 
@@ -130,12 +132,20 @@ impl Pipeline {
         tokio::fs::write(directory.path().join(SEGMENTS_FILE), segments.concat()).await.map_err(failed)?;
         let mut arguments = self.ffmpeg_local_input(SEGMENTS_FILE);
         let filters = format!("asetpts=N/SR/TB,atrim=start={}ms:end={}ms", part_ms.start, part_ms.end);
-        arguments.option("-af", filters).words("-ac 1 -ar 16000 -f s16le").word(AUDIO_FILE);
+        let difference = format!("{filters},aformat=channel_layouts=stereo,pan=mono|c0=0.5*c0-0.5*c1");
+        for (filters, file) in [(filters, AUDIO_FILE), (difference, DIFFERENCE_FILE)] {
+            arguments.option("-af", filters).words("-ac 1 -ar 16000 -f s16le").word(file);
+        }
         let invocation = self.ffmpeg_run(None, arguments, directory.path(), 0.0);
         runner::run(&invocation, cancel, &mut |_: &[u8]| Ok(true))
             .await
             .map_err(|error| error.for_operation(DECODING))?;
-        let len_ms = tokio::fs::metadata(directory.path().join(AUDIO_FILE)).await.map_err(failed)?.len() / BYTES_PER_MS;
+        let [sum, difference] = [AUDIO_FILE, DIFFERENCE_FILE].map(|file| directory.path().join(file));
+        // A wrong cable inverts one channel. People still hear everything, but the sum is silent.
+        if loudness(&difference).await.map_err(failed)? > 3 * loudness(&sum).await.map_err(failed)? {
+            tokio::fs::rename(difference, &sum).await.map_err(failed)?;
+        }
+        let len_ms = tokio::fs::metadata(sum).await.map_err(failed)?.len() / BYTES_PER_MS;
         Ok(Audio { directory, len_ms })
     }
 
@@ -223,6 +233,12 @@ impl Pipeline {
             Err(error) => Err(error.for_operation(RECOGNITION)),
         }
     }
+}
+
+/// The sum of the amplitudes of some samples.
+async fn loudness(file: &Path) -> std::io::Result<u64> {
+    let bytes = tokio::fs::read(file).await?;
+    Ok(bytes.as_chunks().0.iter().step_by(13).map(|sample| u64::from(i16::from_le_bytes(*sample).unsigned_abs())).sum())
 }
 
 #[cfg(test)]

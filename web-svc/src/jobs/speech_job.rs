@@ -59,7 +59,9 @@ pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), 
     let job = SpeechJob { app, leased, piece };
     let Some(open) = job.open().await? else { return leased.delete(app, Change::new()).await };
     let engine = app.speech.engine().await?;
-    let audio = job.decode(piece.end_ms.unwrap_or(piece.start_ms + AUDIO_MS_MAX)).await?;
+    let audio = job
+        .decode(open.transcription.track.unwrap_or(0), piece.end_ms.unwrap_or(piece.start_ms + AUDIO_MS_MAX))
+        .await?;
     let known = open.transcription.language;
     let (end_ms, language) = match (piece.end_ms, &audio) {
         (Some(end_ms), _) => (end_ms, known),
@@ -106,11 +108,11 @@ impl SpeechJob<'_> {
     }
 
     /// Decodes the audio from the start of the piece. Returns `None` if the audio has ended before it.
-    async fn decode(self, end_ms: u64) -> Result<Option<Audio>, WorkError> {
+    async fn decode(self, track: usize, end_ms: u64) -> Result<Option<Audio>, WorkError> {
         let Self { app, leased, piece } = self;
         let (id, generation) = (leased.job.video_id, leased.job.generation);
         let presentation = presentation::complete(&app.store, id, generation).await?;
-        let read = presentation::read_audio(app, id, generation, &presentation, piece.start_ms..end_ms).await?;
+        let read = presentation::read_audio(app, id, generation, &presentation, track, piece.start_ms..end_ms).await?;
         let Some((segments, part_ms)) = read else { return Ok(None) };
         Ok(Some(app.pipeline.decode_for_speech(&segments, part_ms, &app.work_dir, &leased.cancel).await?))
     }
@@ -127,11 +129,7 @@ impl SpeechJob<'_> {
         let Some(Open { video, transcription, duration_ms }) = self.open().await? else { return Ok(()) };
         let (job, mut change) = (&self.leased.job, Change::new());
         if end_ms < duration_ms {
-            let next = Piece { index: self.piece.index + 1, start_ms: end_ms, end_ms: None, ..self.piece };
-            let next =
-                JobRecord::new(job.video_id, job.generation, JobKind::Speech(next), transcription.priority(next));
-            // Jobs with the same priority run in the order of this time, so one video is finished before the next begins.
-            let next = JobRecord { created_at: job.created_at, ..next };
+            let next = self.next_job(end_ms, &transcription);
             change = change.put(next.key(), Expect::Anything, &next)?;
         }
         let running = TranscriptionRecord { state: TranscriptionState::Running, language, ..transcription.clone() };
@@ -142,6 +140,14 @@ impl SpeechJob<'_> {
         }
         let piece = Piece { end_ms: Some(end_ms), ..self.piece };
         self.leased.write(self.app, change, |job| job.kind = JobKind::Speech(piece)).await
+    }
+
+    fn next_job(self, start_ms: u64, transcription: &TranscriptionRecord) -> JobRecord {
+        let (job, next) =
+            (&self.leased.job, Piece { index: self.piece.index + 1, start_ms, end_ms: None, ..self.piece });
+        let next = JobRecord::new(job.video_id, job.generation, JobKind::Speech(next), transcription.priority(next));
+        // Jobs with the same priority run in the order of this time, so one video is finished before the next begins.
+        JobRecord { created_at: job.created_at, ..next }
     }
 
     /// Finishes the job. `words` is `None` if the piece is left out.
@@ -163,7 +169,13 @@ impl SpeechJob<'_> {
             let former = video.value.captions.iter().find(|one| one.language == *language);
             captions = Some(Vec::from_iter(self.grow(former, language, &piece_ms, words).await?));
         }
-        self.finish(video, Event::Transcribed(leased.job.generation, transcription, captions)).await
+        let mut next = None;
+        if transcription.state == TranscriptionState::NoSpeech {
+            let presentation = presentation::complete(&app.store, video.value.id, leased.job.generation).await?;
+            let tracks = presentation.audio().iter().filter(|audio| !audio.describes_video).count();
+            next = transcription.try_next_track(tracks).then(|| self.next_job(0, &transcription));
+        }
+        self.finish(video, Event::Transcribed(leased.job.generation, transcription, captions), next).await
     }
 
     /// Stores the captions with the words of this piece. Returns `None` if they have no cue.
@@ -195,14 +207,22 @@ impl SpeechJob<'_> {
             return self.leased.delete(self.app, Change::new()).await;
         };
         transcription.fail(cause);
-        self.finish(video, Event::Transcribed(self.leased.job.generation, transcription, None)).await
+        self.finish(video, Event::Transcribed(self.leased.job.generation, transcription, None), None).await
     }
 
     /// Commits the result, and deletes the job with it.
-    async fn finish(self, video: Stored<VideoRecord>, result: Event<'_>) -> Result<(), WorkError> {
+    async fn finish(
+        self,
+        video: Stored<VideoRecord>,
+        result: Event<'_>,
+        next: Option<JobRecord>,
+    ) -> Result<(), WorkError> {
         let mut after = video.value.clone();
         after.apply(result)?;
-        let (commit, change) = Box::pin(Commit::prepare::<WorkError>(self.app, video, after)).await?;
+        let (commit, mut change) = Box::pin(Commit::prepare::<WorkError>(self.app, video, after)).await?;
+        if let Some(next) = next {
+            change = change.put(next.key(), Expect::Anything, &next)?;
+        }
         self.leased.delete(self.app, change).await?;
         commit.follow_up().await;
         Ok(())

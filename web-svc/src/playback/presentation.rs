@@ -46,10 +46,13 @@ pub(crate) async fn read_audio(
     id: VideoId,
     generation: Generation,
     presentation: &Presentation,
+    track: usize,
     part_ms: Range<u64>,
 ) -> Result<Option<(Vec<Bytes>, Range<u64>)>, RingError> {
     // An audio description is not what the video says.
-    let Some(rendition) = presentation.audio().iter().min_by_key(|audio| audio.describes_video) else {
+    let Some(rendition) =
+        presentation.audio().iter().filter(|audio| !audio.describes_video).nth(track).or(presentation.audio().first())
+    else {
         return Ok(None);
     };
     let (numbers, first_ms) = segments_of(&rendition.track, &part_ms);

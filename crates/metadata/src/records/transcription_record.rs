@@ -32,6 +32,9 @@ pub struct TranscriptionRecord {
     /// The language that was chosen or detected.
     #[serde(default)]
     pub language: Option<Language>,
+    /// The audio track that is transcribed, if the first one had no speech. Audio descriptions do not count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub track: Option<usize>,
     /// The length of all finished pieces together.
     pub done_ms: u64,
     /// True once any piece had words.
@@ -53,6 +56,7 @@ impl TranscriptionRecord {
             occasion,
             state: TranscriptionState::Queued,
             language,
+            track: None,
             done_ms: 0,
             has_words: false,
             cause: None,
@@ -70,6 +74,16 @@ impl TranscriptionRecord {
             (true, true) => TranscriptionState::Done,
             (true, false) => TranscriptionState::NoSpeech,
         };
+    }
+
+    /// Begins again with the next of `tracks` audio tracks, if the run has found no speech. Returns true if it does.
+    pub fn try_next_track(&mut self, tracks: usize) -> bool {
+        let next = self.track.unwrap_or(0) + 1;
+        let goes_on = self.state == TranscriptionState::NoSpeech && next < tracks;
+        if goes_on {
+            (self.state, self.track, self.done_ms) = (TranscriptionState::Running, Some(next), 0);
+        }
+        goes_on
     }
 
     /// Ends the run early.

@@ -1,4 +1,4 @@
-//! Detects the language on speech, and not on the music or noise before it.
+//! Detects the main language of the speech, and not that of the music or the greeting before it.
 
 use super::{Language, Listener, MIN_SOUND};
 use crate::{
@@ -9,9 +9,29 @@ use crate::{
 
 /// Whisper tells the language reliably from this much speech.
 const ENOUGH_SPEECH: usize = 8 * SECOND;
+/// Music and noise stay below this.
+const CERTAINTY_MIN: f32 = 0.65;
 
 /// Returns `None` if nobody speaks before the frame `end`. The audio after it helps to judge speech that starts late.
 pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Result<Option<Language>> {
+    let Some((first, heard_until)) = first_language(model, audio, end)? else { return Ok(None) };
+    // Two later parts outvote the beginning, if they agree.
+    let later = audio.parts(heard_until..audio.len());
+    if later.len() < 2 {
+        return Ok(Some(first));
+    }
+    let mut other_language = |index: usize| -> Result<Option<Language>> {
+        let hearing = model.listen(audio.samples(later[index].clone()), first)?;
+        Ok(Some(hearing.likeliest.0).filter(|language| *language != first && certainty(&hearing) >= CERTAINTY_MIN))
+    };
+    match other_language((later.len() - 1) / 2)? {
+        Some(other) if other_language(later.len() * 3 / 4)? == Some(other) => Ok(Some(other)),
+        _ => Ok(Some(first)),
+    }
+}
+
+/// The language of the first speech, and the end of the part that has it.
+fn first_language(model: &mut impl Listener, audio: &Audio, end: usize) -> Result<Option<(Language, usize)>> {
     for part in audio.parts(0..end) {
         if audio.sound_in(part.clone()) < MIN_SOUND {
             continue;
@@ -19,7 +39,7 @@ pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Re
         let mut hearing = model.listen(audio.samples(part.clone()), Language::ENGLISH)?;
         let (guess, probability) = hearing.likeliest;
         if hearing.is_surely_speech() && probability > 0.95 && part.len() >= ENOUGH_SPEECH {
-            return Ok(Some(guess));
+            return Ok(Some((guess, part.end)));
         }
         if guess != Language::ENGLISH && hearing.may_be_speech() {
             hearing = model.listen(audio.samples(part.clone()), guess)?;
@@ -33,7 +53,7 @@ pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Re
                 hearing = longer;
             }
         }
-        return Ok(Some(hearing.likeliest.0));
+        return Ok(Some((hearing.likeliest.0, part.end)));
     }
     Ok(None)
 }

@@ -68,9 +68,18 @@ fn the_language_comes_from_the_speech_after_the_music() {
     let [german, dutch] = ["de", "nl"].map(|code| Language::parse(code).unwrap());
     let doubtful = Hearing { likeliest: (dutch, 0.5), language_probability: 0.5, ..hearing(" Hallo") };
     let clear = Hearing { likeliest: (german, 0.99), ..hearing(" Hallo") };
-    let mut script = Script([music(), doubtful.clone(), doubtful, clear].into());
+    let mut script = Script([music(), doubtful.clone(), doubtful, clear, music()].into());
     assert_eq!(detect(&mut script, &sound(60), 20 * SECOND).unwrap(), Some(german));
     assert_eq!(detect(&mut Script([music(), music()].into()), &sound(60), 20 * SECOND).unwrap(), None);
+}
+
+#[test]
+fn the_main_language_wins_over_a_greeting_and_over_a_quotation() {
+    for (heard, main) in [("en de de", "de"), ("en de en", "en"), ("en en", "en")] {
+        let clear = |code| Hearing { likeliest: (Language::parse(code).unwrap(), 0.99), ..hearing(" Hallo") };
+        let mut script = Script(heard.split(' ').map(clear).collect());
+        assert_eq!(detect(&mut script, &sound(70), 29 * SECOND).unwrap().unwrap().code(), main, "{heard}");
+    }
 }
 
 #[test]

@@ -167,7 +167,9 @@ pub(super) async fn waveform(
     let (uncut, presentation) = presentation_of(&app, &video.value).await?;
     let start_ms = u64::from(piece) * WAVEFORM_PIECE_MS;
     let part_ms = start_ms..start_ms + WAVEFORM_PIECE_MS;
-    let peaks = match presentation::read_audio(&app, video.value.id, uncut.generation, &presentation, part_ms).await? {
+    let peaks = match presentation::read_audio(&app, video.value.id, uncut.generation, &presentation, 0, part_ms)
+        .await?
+    {
         Some((segments, part_ms)) => {
             app.pipeline.peaks(&segments, part_ms, &app.work_dir, &app.shutdown).await.map_err(ApiError::internal)?
         }
