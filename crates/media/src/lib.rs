@@ -34,9 +34,11 @@ mod ffmpeg;
 mod package;
 mod plan;
 pub mod probe;
+mod recording_time;
 pub mod sandbox;
 pub mod speech;
 
+pub use content::Sight;
 pub use cut::{CutError, CutPlan, PEAK_INTERVAL_MS, UncutSegments, download};
 pub use discontinuities::Discontinuity;
 pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file};
@@ -57,11 +59,11 @@ pub use plan::grid::{Chunk, Grid};
 pub use plan::ladder::{Rung, ladder};
 pub use plan::rendition_name::{InvalidRenditionName, RenditionName};
 pub use plan::{AudioPlan, Plan};
-pub use probe::recording_time::recording_time_in_name;
 pub use probe::sniff::{Demuxer, SNIFF_BYTES, sniff};
 pub use probe::source_info::{
     AudioTrack, Break, Colour, Gamut, HeldFrame, NotHttp, Source, SourceInfo, TextTrack, Timestamp, VideoStream,
 };
+pub use recording_time::recording_time;
 
 /// The media tools of this machine and the limits they run under. Cheap to clone.
 #[derive(Debug, Clone)]

@@ -2,7 +2,7 @@
 
 use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
-use triton_media::recording_time_in_name;
+use triton_media::recording_time;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
     records::{Event, TrashRecord, VideoRecord},
@@ -33,7 +33,7 @@ pub(super) async fn queue(
     if let Some(id) = details.map_or(video.replaces, |details| details.replaces) {
         return Box::pin(replacement::take_upload(app, video, len_bytes, id)).await;
     }
-    let recorded_at = info.recorded_at.or_else(|| recording_time_in_name(&video.original.file_name));
+    let recorded_at = recording_time(info.recorded_at, &video.original.file_name);
     let plan = Box::pin(app.pipeline.plan(info, source.source(), &cancel)).await?;
     let complete = |record: &mut VideoRecord| {
         record.apply(Event::Received(len_bytes))?;

@@ -9,6 +9,8 @@ use crate::probe::source_info::SourceInfo;
 const STRETCH_SECONDS: usize = 8;
 /// One in this many stretches may have any movement.
 const STRETCHES_PER_BURST: usize = 20;
+/// So may one in this many seconds. Movement for a tenth of the time touches more than a tenth of the seconds.
+const SECONDS_PER_BURST: usize = 7;
 /// The rate between keyframes that a pointer and a small camera picture need.
 const QUIET_RATE_MAX: u64 = 120;
 /// A slow line cannot carry more than this.
@@ -42,6 +44,8 @@ pub(super) enum Verdict {
 pub(crate) struct FrameSizes {
     /// The rate between keyframes in each stretch, lowest first.
     movement: Vec<u64>,
+    /// The highest rate between keyframes in a second, apart from bursts.
+    busy_second: u64,
     /// The median size of a keyframe, in bits for a thousand pixels.
     keyframe_bits: u64,
     /// The rate of all frames together.
@@ -77,8 +81,10 @@ impl FrameSizes {
         let mut movement: Vec<u64> =
             moving_bytes.chunks_exact_mut(STRETCH_SECONDS).map(|stretch| bits(median(stretch))).collect();
         movement.sort_unstable();
+        moving_bytes.sort_unstable();
+        let busy_second = bits(*moving_bytes.iter().rev().nth(moving_bytes.len() / SECONDS_PER_BURST)?);
         let (keyframe_bits, average_rate) = (bits(median(&mut keyframes)), bits(all_bytes / seconds));
-        (!movement.is_empty()).then_some(Self { movement, keyframe_bits, average_rate })
+        (!movement.is_empty()).then_some(Self { movement, busy_second, keyframe_bits, average_rate })
     }
 
     pub(super) fn verdict(&self) -> Verdict {
@@ -102,7 +108,11 @@ impl FrameSizes {
 
     /// The highest movement apart from bursts.
     fn busy_movement(&self) -> u64 {
-        self.movement.iter().rev().nth(self.movement.len() / STRETCHES_PER_BURST).copied().unwrap_or(0)
+        self.movement
+            .iter()
+            .rev()
+            .nth(self.movement.len() / STRETCHES_PER_BURST)
+            .map_or(0, |rate| self.busy_second.min(*rate))
     }
 }
 
@@ -137,11 +147,12 @@ mod tests {
     }
 
     #[test]
-    fn seconds_of_movement_are_a_burst_and_a_minute_is_a_film() {
+    fn movement_for_a_tenth_of_the_time_is_a_burst_and_for_a_sixth_a_film() {
         let moving_until = |end| sizes(150_000, |second| if (410..end).contains(&second) { 20_000 } else { 500 });
         assert_eq!(moving_until(420).verdict(), Verdict::Quiet);
         assert!(moving_until(420).quiet().has_bursts);
-        assert_eq!(moving_until(470).verdict(), Verdict::HasFilm);
+        assert_eq!((moving_until(470).verdict(), moving_until(470).quiet().has_bursts), (Verdict::Quiet, true));
+        assert_eq!(moving_until(510).verdict(), Verdict::HasFilm);
     }
 
     #[test]
@@ -166,7 +177,7 @@ mod tests {
             };
             prop_assert!(sizes(9).is_none());
             if let Some(sizes) = sizes(1) {
-                prop_assert!(!sizes.quiet().has_bursts || sizes.movement.len() >= STRETCHES_PER_BURST);
+                prop_assert!(!sizes.quiet().has_bursts || sizes.movement.len() > 2);
                 prop_assert!(sizes.verdict() != Verdict::HasFilm || sizes.movement.len() > 1);
             }
         }

@@ -6,7 +6,8 @@
 //! 2. The index of an MP4 has the sizes of all frames. They can prove that the source is quiet, or that a film
 //!    interrupts it.
 //! 3. Recorders with a constant or generous bit rate write large frames for any content. If the sizes prove nothing,
-//!    and the middle shows a slide, two more places are decoded.
+//!    and the middle shows a screen, two more places are decoded. A screen may scroll or change at any of them, because
+//!    encoders put keyframes exactly there.
 //!
 //! A source counts as not quiet if any of this fails or takes too long.
 //!
@@ -34,6 +35,7 @@ use crate::{
     },
 };
 use frame_sizes::{FrameSizes, Verdict};
+pub use slide::Sight;
 
 const OPERATION: &str = "look at the content";
 /// Shorter or smaller videos cost little with any ladder.
@@ -41,8 +43,11 @@ const SECONDS_MIN: f64 = 10.0;
 const LINES_MIN: u32 = 360;
 /// For smaller videos, decoding would take longer than a shorter ladder saves in the first chunk.
 const DECODED_LINES_MIN: u32 = 600;
-/// The places that are decoded in addition to the middle, as fractions of the duration.
-const OTHER_PLACES: [f64; 2] = [1.0 / 6.0, 5.0 / 6.0];
+/// The places that are decoded in addition to the middle, as fractions of the duration. They are uneven, so that they
+/// do not all meet a regular change.
+const OTHER_PLACES: [f64; 2] = [0.146, 0.823];
+/// The recordings of browsers have no index, so a seek reads everything before its target. Only this much of them counts.
+const UNINDEXED_SECONDS_MAX: f64 = 180.0;
 
 /// The facts about a quiet source that its plan needs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -54,16 +59,16 @@ pub(crate) struct Quiet {
 }
 
 impl Pipeline {
-    /// Returns true if the middle of a source shows a slide. If the container states no duration, the beginning counts.
-    pub(crate) async fn middle_shows_slide(&self, probe: Probe<'_>, report: &Report, stream: &Stream) -> bool {
+    /// The content in the middle of a source. If the container states no duration, the beginning counts.
+    pub(crate) async fn look_at_middle(&self, probe: Probe<'_>, report: &Report, stream: &Stream) -> Sight {
         let seconds = |text: &Option<String>| text.as_deref()?.parse::<f64>().ok().filter(|time| time.is_finite());
         let duration = seconds(&report.format.duration);
         let is_short = duration.is_some_and(|duration| duration < SECONDS_MIN);
         if self.settings.full_ladder || is_short || stream.width.min(stream.height) < Some(DECODED_LINES_MIN) {
-            return false;
+            return Sight::Footage;
         }
         let middle = duration.map(|duration| seconds(&report.format.start_time).unwrap_or(0.0) + duration / 2.0);
-        self.in_time(self.shows_slide(probe, stream.index, middle)).await.unwrap_or(false)
+        self.in_time(self.look_at(probe, stream.index, middle)).await.unwrap_or_default()
     }
 
     /// Returns `None` unless the source is known to be quiet.
@@ -71,7 +76,7 @@ impl Pipeline {
         let video = &info.video;
         let is_audio_only = video.is_waveform || video.held == Some(HeldFrame::Throughout);
         let is_small = info.duration().as_secs_f64() < SECONDS_MIN || video.width.min(video.height) < LINES_MIN;
-        let moves = video.width.min(video.height) >= DECODED_LINES_MIN && !info.middle_shows_slide;
+        let moves = video.width.min(video.height) >= DECODED_LINES_MIN && info.middle == Sight::Footage;
         if self.settings.full_ladder || is_audio_only || is_small || moves {
             return None;
         }
@@ -89,25 +94,28 @@ impl Pipeline {
         let quiet = sizes.as_ref().map(FrameSizes::quiet).unwrap_or_default();
         match sizes.as_ref().map_or(Verdict::Unclear, FrameSizes::verdict) {
             Verdict::Quiet => return Ok(Some(quiet)),
-            Verdict::Unclear if info.middle_shows_slide => {}
+            Verdict::Unclear if info.middle != Sight::Footage => {}
             Verdict::Unclear | Verdict::HasFilm => return Ok(None),
         }
         source.set_discontinuities(info.demuxer, &info.discontinuities);
         let probe = Probe { source, demuxer: info.demuxer, search_options: info.search_options(), cancel };
         let places = OTHER_PLACES.into_iter().chain(info.lacks_duration.then_some(0.5));
-        let seconds = places.map(|place| video.start.seconds() + info.duration().as_secs_f64() * place);
-        let places = join_all(seconds.map(|seconds| self.shows_slide(probe, video.index, Some(seconds)))).await;
-        let places: Vec<bool> = places.into_iter().collect::<Result<_, _>>()?;
-        Ok(places.into_iter().all(|is_slide| is_slide).then_some(quiet))
+        let span =
+            info.duration().as_secs_f64().min(if info.lacks_duration { UNINDEXED_SECONDS_MAX } else { f64::MAX });
+        let seconds = places.map(|place| video.start.seconds() + span * place);
+        let places = join_all(seconds.map(|seconds| self.look_at(probe, video.index, Some(seconds)))).await;
+        let sights: Vec<Sight> = places.into_iter().chain([Ok(info.middle)]).collect::<Result<_, _>>()?;
+        let has_bursts = quiet.has_bursts || !sights.contains(&Sight::Slide);
+        Ok((!sights.contains(&Sight::Footage)).then_some(Quiet { has_bursts, ..quiet }))
     }
 
     /// Decodes a third of a second, from the keyframe before `seek_seconds` on the container's clock.
-    async fn shows_slide(
+    async fn look_at(
         &self,
         probe: Probe<'_>,
         stream_index: u32,
         seek_seconds: Option<f64>,
-    ) -> Result<bool, PipelineError> {
+    ) -> Result<Sight, PipelineError> {
         let limits = &self.settings.limits;
         let mut arguments = Arguments::default();
         arguments.words("-hide_banner -nostdin -nostats -loglevel error -filter_threads 1 -copyts");
@@ -117,13 +125,13 @@ impl Pipeline {
             arguments.option("-ss", format!("{seconds:.6}"));
         }
         arguments.option("-i", probe.source.url()).option("-map", format!("0:{stream_index}"));
-        arguments.option("-vf", slide::filters()).words("-fps_mode passthrough -frames:v 2 -f rawvideo pipe:1");
+        arguments.option("-vf", slide::filters()).words("-fps_mode passthrough -frames:v 3 -f rawvideo pipe:1");
         let run = self.sandboxed_run(&self.tools.ffmpeg, Some(probe.source), arguments, None, limits.probe_time_max);
         let _permit = self.probes.acquire(probe.cancel).await?;
-        let (pictures, _) = capture(&run, probe.cancel, 2 * slide::PICTURE_BYTES)
+        let (pictures, _) = capture(&run, probe.cancel, 3 * slide::PICTURE_BYTES)
             .await
             .map_err(|error| error.for_operation(OPERATION))?;
-        Ok(slide::is_slide(&pictures))
+        Ok(Sight::of(&pictures))
     }
 
     /// Returns `None` if a look fails or takes too long. Dropping it kills its programs.

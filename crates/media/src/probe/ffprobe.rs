@@ -54,7 +54,7 @@ impl Pipeline {
     }
 
     /// Fetches the bytes of the source from `start` on, at most [`SNIFF_BYTES`].
-    pub(super) async fn read_head(&self, source: &Source, start: u64) -> Result<Vec<u8>, PipelineError> {
+    pub(crate) async fn read_head(&self, source: &Source, start: u64) -> Result<Vec<u8>, PipelineError> {
         let failed = |error: reqwest::Error| PipelineError::transient(OPERATION, error.without_url());
         let range = format!("bytes={start}-{}", start + SNIFF_BYTES as u64 - 1);
         let request = self.http.get(source.url().clone()).header(http::header::RANGE, range);

@@ -7,7 +7,6 @@ pub(crate) mod ffprobe;
 pub(crate) mod ffprobe_output;
 pub(crate) mod first_frame;
 pub(crate) mod packet_times;
-pub(crate) mod recording_time;
 pub mod sniff;
 pub(crate) mod source_info;
 pub(crate) mod streams;
@@ -19,7 +18,7 @@ pub(crate) mod variable_rate;
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    Discontinuity, FrameRate, Pipeline,
+    Discontinuity, FrameRate, Pipeline, Sight,
     error::{PipelineError, SourceFault},
     extract::text_tracks::MATROSKA_WEBVTT,
 };
@@ -59,15 +58,16 @@ impl Pipeline {
         report.check(&self.settings.limits)?;
         Box::pin(self.drop_empty_audio(probe, &mut report)).await?;
         Box::pin(self.recognize_webvtt(probe, &mut report)).await?;
-        let (video, middle_shows_slide) = match report.main_video() {
+        let (video, middle) = match report.main_video() {
             Some(stream) => {
                 // The other runs take longer and use a single core, so this one adds no waiting time.
-                let middle = async { Ok(self.middle_shows_slide(probe, &report, stream).await) };
+                let middle = async { Ok(self.look_at_middle(probe, &report, stream).await) };
                 tokio::try_join!(Box::pin(self.decoded_video(probe, &report, stream)), Box::pin(middle))?
             }
-            None => (self.audio_only_video(probe, &report).await?, false),
+            None => (self.audio_only_video(probe, &report).await?, Sight::Footage),
         };
-        let info = SourceInfo { middle_shows_slide, ..source_info(probe, &report, video, discontinuities) };
+        let recorded_at = self.stated_time(probe, &report).await?;
+        let info = SourceInfo { recorded_at, middle, ..source_info(probe, &report, video, discontinuities) };
         if info.duration() > self.settings.limits.duration_max {
             return Err(
                 SourceFault::TooLong { duration: info.duration(), max: self.settings.limits.duration_max }.into()
@@ -289,8 +289,8 @@ fn source_info(
         video,
         begins_late: !probe.search_options.is_empty(),
         discontinuities,
-        recorded_at: recording_time::of_tags(&report.format.tags),
-        middle_shows_slide: false,
+        recorded_at: None,
+        middle: Sight::Footage,
         lacks_duration: report.format.duration.is_none(),
     };
     SourceInfo { chapters: report.chapters(info.video.start, info.duration_ms()), ..info }

@@ -132,12 +132,12 @@ pub struct SourceInfo {
     /// The places where further recordings begin, if the source consists of several ones.
     #[serde(default, rename = "joins", skip_serializing_if = "Vec::is_empty")]
     pub discontinuities: Vec<Discontinuity>,
-    /// The time of the recording. The record of the video stores it.
+    /// The time that the file states, for [`crate::recording_time()`].
     #[serde(skip)]
     pub recorded_at: Option<jiff::Timestamp>,
-    /// True if the probe saw a slide in the middle of the source. Only the making of the plan needs this.
+    /// The content in the middle of the source. Only the making of the plan needs this.
     #[serde(skip)]
-    pub middle_shows_slide: bool,
+    pub middle: crate::Sight,
     /// True if the container states no duration, so that the probe saw the beginning instead of the middle.
     #[serde(skip)]
     pub lacks_duration: bool,

@@ -120,6 +120,15 @@ async fn lecture_with_a_constant_bit_rate_is_recognized_by_its_pictures() {
 }
 
 #[tokio::test]
+async fn screen_is_quiet_although_it_scrolls_after_every_keyframe() {
+    let bench = TestBench::with_settings(patient()).await;
+    let scrolling = "pad=iw:ih*2:color=white,crop=iw:ih/2:0:'40*floor(n/100)+4*min(mod(n,100),10)'";
+    make_lecture(&bench, "a.mkv", 300, scrolling, "-c:v libx264 -preset ultrafast -g 100");
+    let plan = plan(&bench, "a.mkv").await;
+    assert_eq!((plan.info.middle, plan.is_quiet), (triton_media::Sight::MovingPage, true));
+}
+
+#[tokio::test]
 async fn lecture_with_a_film_keeps_the_full_ladder() {
     let bench = TestBench::with_settings(patient()).await;
     make_lecture(&bench, "a.mkv", 275, &film(6, 11), RECORDER);
@@ -168,7 +177,7 @@ async fn lecture_gets_the_full_ladder_if_the_look_fails() {
     let bench = TestBench::with_settings(patient()).await;
     make_lecture(&bench, "a.mkv", 275, "null", RECORDER);
     let info = bench.probe("a.mkv").await.unwrap();
-    assert!(info.middle_shows_slide);
+    assert_eq!(info.middle, triton_media::Sight::Slide);
     std::fs::write(bench.path("a.mkv"), "no longer a video").unwrap();
     let plan = bench.pipeline.plan(info, &bench.server.source("a.mkv"), &CancellationToken::new()).await;
     assert_full(&plan.unwrap(), "a.mkv");
