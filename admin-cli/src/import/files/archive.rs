@@ -1,16 +1,18 @@
 //! Lists the files of a ZIP archive. Nothing is unpacked to disk.
 
 use std::{
+    ffi::OsStr,
     fs::File,
     io::{self, Read, Seek, SeekFrom},
     os::unix::fs::FileExt as _,
-    path::Path,
+    path::{Path, PathBuf},
     sync::Arc,
 };
 
-use zip::ZipArchive;
+use jiff::Timestamp;
+use zip::{CompressionMethod, ZipArchive};
 
-use super::{SourceFile, name_of, resolve_inside, walk::is_hidden};
+use super::{SourceFile, name_of, resolve_inside, skipped::Skipped, without_part_number};
 use crate::import::plan::Remarks;
 
 /// Videos hardly shrink in an archive, and tables to about a twentieth.
@@ -29,29 +31,36 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
     if archive.has_overlapping_files()? {
         return Err(io::Error::other("its files overlap, so it could unpack without end"));
     }
-    let root: Arc<Path> = path.into();
+    note_doubtful_names(&archive, path, remarks);
+    let root: Arc<Path> = first_part(path).into();
     let mut files = Vec::new();
     for index in 0..archive.len() {
         let entry = archive.by_index_data(index)?;
         // Many programs write UTF-8 without saying so.
         let name = str::from_utf8(entry.name_raw()).map(Into::into).or_else(|_| entry.name())?;
         let source = format!("{}/{name}", name_of(path));
-        let Some(inner) = resolve_inside(path, &name) else {
+        if entry.is_dir() {
+            continue;
+        }
+        let Some(inner) = resolve_inside(&root, &name) else {
             remarks.error(source, "Its path leaves the archive.");
             continue;
         };
-        if entry.is_dir() || name.split(['/', '\\']).any(is_hidden) {
+        if let Some(skipped) = name.split(['/', '\\']).find_map(Skipped::of) {
+            skipped.note(source, remarks);
             continue;
         }
         if entry.is_symlink() {
             remarks.error(source, "It is a link, which could leave the archive.");
         } else if entry.encrypted() {
             remarks.error(source, "It has a password. Unpack the archive first.");
+        } else if ![CompressionMethod::STORE, CompressionMethod::DEFLATE].contains(&entry.compression()) {
+            remarks.error(source, "It is packed with another method than Deflate. Unpack the archive first.");
         } else if entry.size() > entry.compressed_size().saturating_mul(RATIO_MAX).max(SMALL_FILE_BYTES) {
             remarks.error(source, format!("It would unpack to more than {RATIO_MAX} times its size."));
         } else {
             let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
-            files.push(SourceFile { entry: Some((archive.clone(), index)), ..file });
+            files.push(SourceFile { entry: Some((archive.clone(), index)), shown_path: source, ..file });
         }
     }
     let unpacked_bytes = files.iter().fold(0_u64, |sum, file| sum.saturating_add(file.len_bytes));
@@ -59,6 +68,30 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
         return Err(io::Error::other(format!("it would unpack to more than {RATIO_MAX} times its size")));
     }
     Ok(files)
+}
+
+fn note_doubtful_names(archive: &Archive, path: &Path, remarks: &mut Remarks) {
+    if archive.has_duplicate_names() {
+        let reason =
+            "Several of its files have the same name, and only one of them is read. Unpack it, and rename the others.";
+        remarks.note(name_of(path), reason);
+    }
+    if archive.file_names_raw().any(|name| str::from_utf8(name).is_err()) {
+        let reason = "Its names are not in Unicode, so titles may have wrong letters. To avoid that, unpack it on the \
+                      computer that made it.";
+        remarks.note(name_of(path), reason);
+    }
+}
+
+/// Google splits a download into `NAME-20260131T090012Z-001.zip` and further parts. All files count as files of the
+/// first part, because the parts share their folders.
+fn first_part(path: &Path) -> PathBuf {
+    let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
+    let has_time = |name: &&str| name.split('-').any(|word| word.ends_with('Z') && word.parse::<Timestamp>().is_ok());
+    match name.strip_suffix(".zip").and_then(without_part_number).filter(has_time) {
+        Some(name) => path.with_file_name(format!("{name}-001.zip")),
+        None => path.to_owned(),
+    }
 }
 
 /// An open file whose clones have their own positions. So all files of an archive share its table of contents.

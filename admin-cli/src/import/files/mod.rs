@@ -1,6 +1,7 @@
 //! The files in folders and ZIP archives, behind one type.
 
 mod archive;
+mod skipped;
 mod walk;
 
 use std::{
@@ -34,13 +35,17 @@ pub(super) struct SourceFile {
     pub(super) len_bytes: u64,
     /// The folder or archive in which the search began. `None` for a file that was named on the command line.
     pub(super) root: Option<Arc<Path>>,
+    /// The path in the report.
+    shown_path: String,
     /// The archive, and the index of the file in it.
     entry: Option<(Archive, usize)>,
 }
 
 impl SourceFile {
     pub(super) fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
-        Self { name: name_of(&path), path, len_bytes, root, entry: None }
+        let above_root = root.as_deref().and_then(Path::parent).or_else(|| path.parent()).unwrap_or(&path);
+        let shown_path = path.strip_prefix(above_root).unwrap_or(&path).display().to_string();
+        Self { name: name_of(&path), path, len_bytes, root, shown_path, entry: None }
     }
 
     pub(super) fn folder(&self) -> &Path {
@@ -103,14 +108,19 @@ impl SourceFile {
 
 impl fmt::Display for SourceFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let above_root = self.root.as_deref().and_then(Path::parent).unwrap_or_else(|| self.folder());
-        self.path.strip_prefix(above_root).unwrap_or(&self.path).display().fmt(f)
+        f.write_str(&self.shown_path)
     }
 }
 
 /// The last part of a path, with composed accents.
 pub(super) fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().nfc().collect()
+}
+
+/// The name in `NAME-002`.
+pub(super) fn without_part_number(stem: &str) -> Option<&str> {
+    let (name, number) = stem.rsplit_once('-')?;
+    (number.len() == 3 && number.parse::<u16>().is_ok()).then_some(name)
 }
 
 /// Resolves a path below `root` without asking the file system. Returns `None` if it leaves the root at any point.

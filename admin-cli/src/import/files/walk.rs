@@ -11,7 +11,7 @@ use icu_collator::{
     CollatorBorrowed, CollatorPreferences, options::CollatorOptions, preferences::CollationNumericOrdering,
 };
 
-use super::{SourceFile, archive, name_of};
+use super::{SourceFile, archive, name_of, skipped::Skipped};
 use crate::{failure::Failure, import::plan::Remarks};
 
 /// Maximum number of files in one import.
@@ -39,14 +39,6 @@ pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Resul
         by_folder.then_with(|| collator.compare(a.stem(), b.stem())).then_with(|| a.path.cmp(&b.path))
     });
     Ok(files)
-}
-
-/// Returns true for the notes and previews that systems keep beside files.
-pub(super) fn is_hidden(name: &str) -> bool {
-    // Titles can begin with a dot, too, as in `.NET for beginners`.
-    let is_title = name.contains(' ') && !["._", ".trashed-", ".pending-"].iter().any(|start| name.starts_with(start));
-    let is_dot_file = name.starts_with('.') && !name.starts_with("..") && name != "." && !is_title;
-    is_dot_file || ["__MACOSX", "@eaDir", "Thumbs.db", "desktop.ini"].contains(&name)
 }
 
 struct Walk<'a> {
@@ -96,7 +88,8 @@ impl Walk<'_> {
         for entry in fs::read_dir(folder)? {
             let entry = entry?;
             let (path, metadata) = (entry.path(), entry.metadata()?);
-            if is_hidden(&name_of(&path)) {
+            if let Some(skipped) = Skipped::of(&name_of(&path)) {
+                skipped.note(path.display(), self.remarks);
                 continue;
             }
             if metadata.is_dir() {
