@@ -20,6 +20,27 @@ use crate::quantities::{clock, counted};
 pub(super) struct Plan {
     pub(super) videos: Vec<PlannedVideo>,
     pub(super) playlists: Vec<Playlist>,
+    pub(super) listings: Vec<Listing>,
+}
+
+/// A video as an export lists it, with or without its file.
+#[derive(Debug)]
+pub(super) struct Listing {
+    /// Empty if it is unknown.
+    pub(super) id: String,
+    /// The title, or the name of the file without its extension.
+    pub(super) name: String,
+    pub(super) duration_ms: Option<u64>,
+    pub(super) visibility: Visibility,
+}
+
+/// The widest visibility that adds no viewer to either of these. "Unlisted" and "internal" do not include each other.
+pub(super) fn narrower(a: Visibility, b: Visibility) -> Visibility {
+    match (a, b) {
+        (Visibility::Public, other) | (other, Visibility::Public) => other,
+        _ if a == b => a,
+        _ => Visibility::Private,
+    }
 }
 
 impl Plan {
@@ -38,6 +59,10 @@ pub(super) struct PlannedVideo {
     pub(super) visibility: Visibility,
     /// Without it, the server takes the time from the file or its name.
     pub(super) recorded_at: Option<Timestamp>,
+    /// The year or month, such as `2019` or `2019-07`, if `recorded_at` only stands for that.
+    pub(super) recorded_in: Option<String>,
+    /// The id of its listing. `None` if no export describes it.
+    pub(super) listed_as: Option<String>,
     pub(super) tags: Vec<String>,
     pub(super) captions: Vec<PlannedCaption>,
     pub(super) downloads_off: bool,
@@ -52,10 +77,18 @@ impl PlannedVideo {
             description: String::new(),
             visibility: Visibility::Private,
             recorded_at: None,
+            recorded_in: None,
+            listed_as: None,
             tags: Vec::new(),
             captions: Vec::new(),
             downloads_off: false,
         }
+    }
+
+    /// `cause` is a sentence without its full stop.
+    pub(super) fn make_private(&mut self, cause: &str, remarks: &mut Remarks) {
+        self.visibility = Visibility::Private;
+        remarks.note(&self.file, format!("{cause}, so it is private."));
     }
 
     /// An empty title leaves the present one.

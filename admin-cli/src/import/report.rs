@@ -2,7 +2,10 @@
 
 use jiff::Timestamp;
 use serde::Serialize;
-use triton_api::{CollectionId, Language, VideoId, rest::video::Visibility};
+use triton_api::{
+    CollectionId, Language, VideoId,
+    rest::video::{Video, Visibility},
+};
 
 use super::plan::{PlannedVideo, Remark, Remarks};
 use crate::{
@@ -30,7 +33,7 @@ pub(super) enum Outcome {
     Present,
 }
 
-/// A video, with the details that its source has.
+/// A video, with the details that its source has. The visibility is the one on the server.
 #[derive(Debug, Serialize)]
 pub(super) struct VideoLine {
     source: String,
@@ -46,15 +49,16 @@ pub(super) struct VideoLine {
 }
 
 impl VideoLine {
-    pub(super) fn new(video: &PlannedVideo, outcome: Outcome, id: Option<VideoId>) -> Self {
+    pub(super) fn new(video: &PlannedVideo, outcome: Outcome, stored: Option<&Video>) -> Self {
+        let exact_time = stored.filter(|_| video.recorded_in.is_some()).and_then(|stored| stored.recorded_at);
         Self {
             source: video.file.to_string(),
             outcome,
-            id,
+            id: stored.map(|stored| stored.id),
             title: video.title.clone(),
             description: video.description.clone(),
-            visibility: video.visibility,
-            recorded_at: video.recorded_at,
+            visibility: stored.map_or(video.visibility, |stored| stored.visibility),
+            recorded_at: exact_time.or(video.recorded_at),
             tags: video.tags.clone(),
             captions: video.captions.iter().map(|caption| caption.language.clone()).collect(),
             len_bytes: video.file.len_bytes,

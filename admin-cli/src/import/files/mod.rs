@@ -1,6 +1,7 @@
 //! The files in folders and ZIP archives, behind one type.
 
 mod archive;
+mod duration;
 mod skipped;
 mod walk;
 
@@ -9,7 +10,7 @@ use std::{
     fs::File,
     io::{self, Read},
     path::{Component, Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
 
 use encoding_rs::{Encoding, WINDOWS_1252};
@@ -17,7 +18,7 @@ use serde_json::Value;
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::archive::Archive;
-pub(super) use self::walk::list;
+pub(super) use self::{skipped::IGNORE_FILES, walk::list};
 use crate::quantities::bytes;
 
 /// Maximum size of a table, a JSON file or a description.
@@ -37,6 +38,7 @@ pub(super) struct SourceFile {
     pub(super) root: Option<Arc<Path>>,
     /// The path in the report.
     shown_path: String,
+    duration_ms: OnceLock<Option<u64>>,
     /// The archive, and the index of the file in it.
     entry: Option<(Archive, usize)>,
 }
@@ -45,7 +47,7 @@ impl SourceFile {
     pub(super) fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
         let above_root = root.as_deref().and_then(Path::parent).or_else(|| path.parent()).unwrap_or(&path);
         let shown_path = path.strip_prefix(above_root).unwrap_or(&path).display().to_string();
-        Self { name: name_of(&path), path, len_bytes, root, shown_path, entry: None }
+        Self { name: name_of(&path), path, len_bytes, root, shown_path, duration_ms: OnceLock::new(), entry: None }
     }
 
     pub(super) fn folder(&self) -> &Path {
@@ -69,6 +71,11 @@ impl SourceFile {
 
     pub(super) fn is_media(&self) -> bool {
         self.has_extension(VIDEO_EXTENSIONS) || self.is_audio()
+    }
+
+    /// Returns true for the tables of iCloud Photos, which describe their whole folder.
+    pub(super) fn is_photo_table(&self) -> bool {
+        self.has_extension("csv") && self.name.to_lowercase().starts_with("photo details")
     }
 
     /// Lets `consume` read the content. The reader fails if the content is not exactly `len_bytes` long.
@@ -97,6 +104,9 @@ impl SourceFile {
             (None, Ok(text)) => text.into(),
             (None, Err(_)) => WINDOWS_1252.decode(&content).0,
         };
+        if text.trim_end_matches('\0').contains('\0') {
+            return Err(io::Error::other("it is not text, or UTF-16 without a byte order mark"));
+        }
         Ok(text.replace("\r\n", "\n").nfc().collect())
     }
 

@@ -66,7 +66,9 @@ impl Walk<'_> {
                 let metadata = entry.metadata().ok().filter(fs::Metadata::is_file);
                 let beside = metadata.map(|metadata| SourceFile::new(entry.path(), metadata.len(), None));
                 let is_wanted = |other: &SourceFile| !other.is_media() && !other.has_extension("zip");
-                if let Some(beside) = beside.filter(|other| other.name.starts_with(&prefix) && is_wanted(other)) {
+                if let Some(beside) = beside
+                    .filter(|other| other.is_photo_table() || (other.name.starts_with(&prefix) && is_wanted(other)))
+                {
                     self.add_file(beside);
                 }
             }

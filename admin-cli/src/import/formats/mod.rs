@@ -1,10 +1,13 @@
 //! Turns files into a plan. Each format takes the files that it knows, and leaves the others to the next one.
 
+mod audience;
 mod caption_files;
+mod dates;
 mod folders;
 mod meetings;
 mod nfo;
 mod peertube;
+mod photos;
 mod takeout;
 mod yt_dlp;
 
@@ -13,11 +16,6 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use jiff::{
-    Timestamp,
-    civil::{Date, DateTime},
-    tz::TimeZone,
-};
 use serde_json::Value;
 use triton_api::{
     Language,
@@ -25,6 +23,7 @@ use triton_api::{
 };
 use unicode_normalization::UnicodeNormalization as _;
 
+use self::dates::time_of;
 use super::{
     files::SourceFile,
     plan::{Plan, Remarks, cut},
@@ -41,7 +40,9 @@ pub(super) fn plan(files: Vec<SourceFile>, defaults: &Defaults, remarks: &mut Re
     let (mut pool, mut plan) = (Pool::new(files), Plan::default());
     peertube::read(&mut pool, &mut plan, remarks);
     takeout::read(&mut pool, &mut plan, remarks);
-    folders::read(&mut pool, &mut plan, defaults, remarks);
+    let without_playlist = folders::read(&mut pool, &mut plan, defaults, remarks);
+    audience::narrow(&mut pool, &mut plan, defaults.visibility, remarks);
+    folders::add_collections(&without_playlist, &mut plan, defaults);
     caption_files::attach(&mut pool, &mut plan, &defaults.language, remarks);
     for file in pool.take_all(|_| true) {
         let is_archive = file.has_extension("zip tgz tar gz 7z rar");
@@ -101,23 +102,6 @@ impl Pool {
     }
 }
 
-/// Reads an ISO 8601 time or date. Times without a zone count as UTC. A date stands for noon, which is the same day in
-/// nearly all zones. The first days of 1904 and 1970 mean "unknown".
-fn time_of(text: &str) -> Option<Timestamp> {
-    let text = text.trim().trim_end_matches(" UTC");
-    let civil = || {
-        if text.contains(':') {
-            text.parse::<DateTime>().ok()
-        } else {
-            Some(text.parse::<Date>().ok()?.at(12, 0, 0, 0))
-        }
-    };
-    let time = text.parse().ok().or_else(|| TimeZone::UTC.to_timestamp(civil()?).ok())?;
-    let date = TimeZone::UTC.to_datetime(time).date();
-    let is_unknown = matches!(date.year(), 1904 | 1970) && date.day_of_year() == 1;
-    ((1800..2200).contains(&date.year()) && !is_unknown).then_some(time)
-}
-
 /// A text, or a number as text. Everything else is empty.
 fn text_of(value: &Value) -> String {
     match value {
@@ -138,24 +122,4 @@ fn chapters_of(value: &Value, start: &str) -> Vec<(u64, String)> {
         Some((u64::try_from(start.as_millis()).ok()?, text_of(&chapter["title"])))
     };
     items_of(value).filter_map(chapter).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_read_in_the_forms_of_all_exports() {
-        for (text, time) in [
-            ("2024-03-01T09:30:00.123456789+01:00", Some("2024-03-01T08:30:00.123456789Z")),
-            ("2020-01-02 03:04:05 UTC", Some("2020-01-02T03:04:05Z")),
-            ("20240301", Some("2024-03-01T12:00:00Z")),
-            ("1965-07-12", Some("1965-07-12T12:00:00Z")),
-            ("1970-01-01T00:00:00+00:00", None),
-            ("0001-01-01", None),
-            ("01/02/2024", None),
-        ] {
-            assert_eq!(time_of(text).map(|time| time.to_string()).as_deref(), time, "{text}");
-        }
-    }
 }

@@ -2,11 +2,11 @@
 
 use quick_xml::{Reader, escape::unescape, events::Event};
 
-use super::time_of;
-use crate::import::plan::PlannedVideo;
+use super::dates;
+use crate::import::plan::{PlannedVideo, Remarks};
 
 /// Takes the details from the text of such a file. Returns false if it has none, for example only an address.
-pub(super) fn apply(text: &str, video: &mut PlannedVideo) -> bool {
+pub(super) fn apply(text: &str, video: &mut PlannedVideo, remarks: &mut Remarks) -> bool {
     let fields = fields(text);
     let all = |wanted: &'static str| {
         fields.iter().filter(move |(name, text)| name == wanted && !text.is_empty()).map(|(_, text)| text.clone())
@@ -14,8 +14,7 @@ pub(super) fn apply(text: &str, video: &mut PlannedVideo) -> bool {
     video.set_title(&all("title").next().unwrap_or_default());
     video.description = all("plot").next().unwrap_or_default();
     video.tags = all("tag").collect();
-    let mut dates = all("premiered").chain(all("aired")).chain(all("year").map(|year| format!("{year}-01-01")));
-    video.recorded_at = dates.find_map(|date| time_of(&date)).or(video.recorded_at);
+    dates::apply(all("premiered").chain(all("aired")).chain(all("releasedate")).chain(all("year")), video, remarks);
     !fields.is_empty()
 }
 
@@ -49,11 +48,11 @@ mod tests {
     #[test]
     fn details_are_read_despite_what_follows_the_xml() {
         let mut video = PlannedVideo::of(SourceFile::new("/a.mkv".into(), 1, None));
-        assert!(!apply("https://example.com/title/1?a&b", &mut video));
+        assert!(!apply("https://example.com/title/1?a&b", &mut video, &mut Remarks::default()));
         assert_eq!(video.title, "a");
         let text = "<?xml version=\"1.0\"?><movie><set><title>Series</title></set><title>Tom &amp; Tim</title>\
                     <tag>R & B</tag><plot><![CDATA[1 < 2]]></plot><year>1999</year><tag>b</tag></movie>\nhttps://example.com";
-        assert!(apply(text, &mut video));
+        assert!(apply(text, &mut video, &mut Remarks::default()));
         assert_eq!((video.title.as_str(), video.description.as_str()), ("Tom & Tim", "1 < 2"));
         assert_eq!(video.tags, ["R & B", "b"]);
         assert_eq!(video.recorded_at.unwrap().to_string(), "1999-01-01T12:00:00Z");

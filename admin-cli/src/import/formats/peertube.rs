@@ -8,7 +8,7 @@ use triton_api::rest::{caption::CaptionQuery, video::Visibility};
 use super::{Pool, chapters_of, items_of, text_of, time_of};
 use crate::import::{
     files::{SourceFile, resolve_inside},
-    plan::{Plan, PlannedCaption, PlannedVideo, Playlist, Remarks},
+    plan::{Listing, Plan, PlannedCaption, PlannedVideo, Playlist, Remarks},
 };
 
 const FOLDER: &str = "peertube";
@@ -52,6 +52,12 @@ impl Export<'_> {
 
     fn add_video(&mut self, entry: &Value, plan: &mut Plan) {
         let (title, files) = (text_of(&entry["name"]), &entry["archiveFiles"]);
+        plan.listings.push(Listing {
+            id: text_of(&entry["uuid"]),
+            name: title.clone(),
+            duration_ms: entry["duration"].as_u64().map(|seconds| seconds.saturating_mul(1000)),
+            visibility: visibility(&entry["privacy"]).unwrap_or(Visibility::Private),
+        });
         let Some(file) = self.take_file(&files["videoFile"], &title) else { return };
         let mut video = PlannedVideo {
             description: text_of(&entry["description"]),
@@ -60,6 +66,7 @@ impl Export<'_> {
                 .iter()
                 .find_map(|field| time_of(&text_of(&entry[field]))),
             tags: items_of(&entry["tags"]).map(text_of).collect(),
+            listed_as: Some(text_of(&entry["uuid"])),
             downloads_off: entry["downloadEnabled"] == false,
             ..PlannedVideo::of(file)
         };

@@ -2,6 +2,7 @@
 
 mod collections;
 mod history;
+mod scopes;
 mod videos;
 
 use std::{collections::HashSet, time::Duration};
@@ -23,6 +24,8 @@ struct Transfer<'a> {
     session: &'a Session,
     /// `None` without accounts, and with the cluster secret.
     user: Option<User>,
+    /// False if the API token lacks the scope `manage`.
+    can_manage: bool,
     history: History,
     /// The deleted videos, as soon as they are needed.
     trash: Option<HashSet<VideoId>>,
@@ -35,7 +38,7 @@ pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> 
     let user = caller.user.filter(|_| !caller.open);
     let history = History::open(session, user.as_ref(), report.dry_run);
     let bar = progress_bar::transfer(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
-    let mut transfer = Transfer { session, user, history, trash: None, report, bar };
+    let mut transfer = Transfer { session, user, can_manage: true, history, trash: None, report, bar };
     let result = transfer.run(plan).await;
     transfer.bar.finish_and_clear();
     result
@@ -43,6 +46,7 @@ pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> 
 
 impl Transfer<'_> {
     async fn run(&mut self, plan: &Plan) -> Result<(), Failure> {
+        self.check_scopes(plan).await?;
         let (mut arrivals, mut done_bytes) = (Vec::new(), 0);
         for (index, video) in plan.videos.iter().enumerate() {
             let count = format!("{} of {}", index + 1, plan.videos.len());

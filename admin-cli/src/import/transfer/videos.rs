@@ -16,7 +16,7 @@ use triton_api::{
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
-        video::{Video, VideoPatch, VideoQuery, VideoState, Visibility},
+        video::{Video, VideoPatch, VideoQuery, VideoState},
     },
 };
 
@@ -25,7 +25,7 @@ use crate::{
     failure::Failure,
     import::{
         files::SourceFile,
-        plan::{PlannedCaption, PlannedVideo},
+        plan::{PlannedCaption, PlannedVideo, narrower},
         report::{Outcome, VideoLine},
     },
 };
@@ -48,17 +48,20 @@ impl Transfer<'_> {
     pub(super) async fn import_video(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, Failure> {
         let result = self.find_or_upload(planned).await;
         let Some(arrival) = self.unless_refused(&planned.file, result)?.flatten() else { return Ok(None) };
-        let id = arrival.video.as_ref().map(|video| video.id);
-        self.report.videos.push(VideoLine::new(planned, arrival.outcome, id));
+        self.report.videos.push(VideoLine::new(planned, arrival.outcome, arrival.video.as_ref()));
         let Some(video) = &arrival.video else { return Ok(Some(arrival)) };
+        let is_wider = narrower(planned.visibility, video.visibility) != video.visibility;
+        if is_wider {
+            let reason = "Its video is already there, and keeps a wider audience than this import would give it. \
+                          `tritonctl video edit ID --visibility private` hides it.";
+            self.report.remarks.note(format!("{}: {}", planned.file, video.id), reason);
+        }
         if video.state == VideoState::Failed {
             let reason = video.reason.as_deref().unwrap_or_default();
             self.report
                 .remarks
                 .error(&planned.file, format!("It is uploaded, but its processing has failed. {reason}"));
         } else if video.can_manage && !self.report.dry_run {
-            let is_wider = planned.visibility != Visibility::Public
-                && ![Visibility::Private, planned.visibility].contains(&video.visibility);
             for caption in &planned.captions {
                 if is_wider && video.captions.iter().all(|own| own.automatic || own.language != caption.language) {
                     self.report.remarks.note(
@@ -79,7 +82,7 @@ impl Transfer<'_> {
         let start = part_hashes(file, 1)?.pop().ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))?;
         let step = Step::Upload(file.len_bytes, start);
         let earlier: Option<VideoId> = self.history.result(step);
-        let (outcome, video) = match self.find(file, start, earlier).await? {
+        let (outcome, mut video) = match self.find(file, start, earlier).await? {
             Some(video) => (Outcome::Present, video),
             None if self.is_deleted(earlier).await? => {
                 self.report.remarks.note(file, "Its video was deleted after an earlier import, and can be restored.");
@@ -102,9 +105,24 @@ impl Transfer<'_> {
                 let patch = VideoPatch { allow_download: Some(false), ..VideoPatch::default() };
                 self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
             }
+            if outcome == Outcome::New || video.recorded_at.is_none() {
+                self.fit_date(planned, &mut video).await?;
+            }
         }
         self.history.add(step, video.id)?;
         Ok(Some(Arrival { outcome, video: Some(video) }))
+    }
+
+    /// A year or month only replaces the time that the server has found if that lies outside of it.
+    async fn fit_date(&self, planned: &PlannedVideo, video: &mut Video) -> Result<(), StepError> {
+        let Some(period) = planned.recorded_in.as_deref() else { return Ok(()) };
+        let fits = video.recorded_at.is_some_and(|time| time.to_string().starts_with(period));
+        if !fits && video.can_manage && !self.report.dry_run {
+            let patch = VideoPatch { recorded_at: Some(planned.recorded_at), ..VideoPatch::default() };
+            self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
+            video.recorded_at = planned.recorded_at;
+        }
+        Ok(())
     }
 
     /// The caller's video with this file. The whole file is only read if a video has its size and its first part.
@@ -165,7 +183,7 @@ impl Transfer<'_> {
             description: Some(planned.description.clone()),
             visibility: Some(planned.visibility),
             tags: planned.tags.clone(),
-            recorded_at: planned.recorded_at,
+            recorded_at: planned.recorded_at.filter(|_| planned.recorded_in.is_none() || !self.can_manage),
             ..UploadDetails::default()
         };
         let (client, position) = (&self.session.client, self.bar.position());

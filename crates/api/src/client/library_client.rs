@@ -19,6 +19,7 @@ use crate::{
         library::{self, ChangedVideos, FileIdentity, SelectionPatch},
         share::{NewShareLink, ShareLink},
         video::{self, Video},
+        viewing::{self, WatchedVideo},
     },
 };
 
@@ -104,6 +105,11 @@ impl WebClient {
     /// Changes several videos. If one of them cannot be changed, none is.
     pub async fn edit_videos(&self, patch: &SelectionPatch) -> Result<ChangedVideos, ClientError> {
         self.call(Method::PATCH, video::route::VIDEOS, Some(patch)).await
+    }
+
+    /// The videos that the person has watched last.
+    pub async fn watch_history(&self) -> Result<Page<WatchedVideo>, ClientError> {
+        self.get(viewing::route::HISTORY).await
     }
 
     /// The videos with a file.

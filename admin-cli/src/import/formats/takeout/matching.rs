@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, HashMap};
 
 use unicode_normalization::UnicodeNormalization as _;
 
+use crate::import::formats::audience::DIFFERENCE_MS_MAX;
+
 /// Shorter names have not been cut.
 const CUT_BYTES_MIN: usize = 30;
-/// The table has whole seconds, and another encoder has measured them.
-const DIFFERENCE_MS_MAX: u64 = 2_000;
 /// Lengths only decide if the second best fit is at least this much worse.
 const LEAD_MS_MIN: u64 = 500;
 
@@ -21,13 +21,13 @@ pub(super) enum Match {
 }
 
 /// The rows of a table by their titles.
-pub(super) struct Titles {
+pub(in crate::import::formats) struct Titles {
     exact: HashMap<String, Vec<usize>>,
     loose: BTreeMap<String, Vec<usize>>,
 }
 
 impl Titles {
-    pub(super) fn new<'a>(titles: impl Iterator<Item = &'a str>) -> Self {
+    pub(in crate::import::formats) fn new<'a>(titles: impl Iterator<Item = &'a str>) -> Self {
         let mut index = Self { exact: HashMap::new(), loose: BTreeMap::new() };
         for (row, title) in titles.enumerate() {
             index.exact.entry(exact(title)).or_default().push(row);
@@ -37,7 +37,7 @@ impl Titles {
     }
 
     /// The rows that a file can belong to. `namesakes` files have this name, apart from their numbers.
-    pub(super) fn candidates(&self, stem: &str, namesakes: usize) -> Vec<usize> {
+    pub(in crate::import::formats) fn candidates(&self, stem: &str, namesakes: usize) -> Vec<usize> {
         let name = without_number(stem);
         let is_meaningful = !loose(name).is_empty();
         let by_exact = [stem, name].into_iter().find_map(|name| self.exact.get(&exact(name)));
@@ -119,7 +119,7 @@ fn certain_pairs(
 }
 
 /// The name without an ending such as `(1)`.
-pub(super) fn without_number(stem: &str) -> &str {
+pub(in crate::import::formats) fn without_number(stem: &str) -> &str {
     let parts = stem.strip_suffix(')').and_then(|stem| stem.rsplit_once('('));
     parts.filter(|(_, number)| number.parse::<u16>().is_ok()).map_or(stem, |(name, _)| name)
 }

@@ -2,8 +2,6 @@
 
 use std::{collections::HashMap, path::PathBuf};
 
-use triton_api::rest::video::Visibility;
-
 use super::{
     matching::{Match, Titles, without_number},
     privacy,
@@ -11,7 +9,7 @@ use super::{
 };
 use crate::import::{
     files::SourceFile,
-    plan::{Plan, Playlist, Remarks},
+    plan::{Plan, Playlist, Remarks, narrower},
 };
 
 const TITLE: [&str; 4] = ["playlisttitleoriginal", "playlisttiteloriginal", "title", "titel"];
@@ -38,15 +36,21 @@ pub(super) fn read(
         let is_list = is_beside_overview || (table.header.len() == 2 && file.stem().contains('-'));
         is_list && has_entries(table)
     });
-    let stems: Vec<String> = lists.iter().map(|(file, _)| title_in_name(file.stem())).collect();
+    let overviews = others.iter().filter(|(_, table)| table.shaped(is_playlist_id).is_some());
+    let cells = Titles::new(overviews.flat_map(|(_, table)| table.rows.iter().flatten()).map(String::as_str));
+    let stems: Vec<String> = lists.iter().map(|(file, _)| title_in_name(file.stem(), &cells)).collect();
     let mut used: Vec<PathBuf> = lists.iter().map(|(file, _)| file.path.clone()).collect();
     let mut described: Vec<Playlist> = Vec::new();
     for (file, table) in others {
-        if let Some((playlist, entries)) = single_playlist(table) {
+        if let Some((playlist, entries)) = single_playlist(table, remarks) {
             add(playlist, entries, remarks);
-        } else if let Some(playlists) = playlists(table, &stems) {
-            let is_new = |new: &Playlist| described.iter().all(|old| old.key != new.key);
-            described.extend(playlists.into_iter().filter(is_new).collect::<Vec<_>>());
+        } else if let Some(playlists) = playlists(table, &stems, remarks) {
+            for new in playlists {
+                match described.iter_mut().find(|old| old.key == new.key) {
+                    Some(old) => old.visibility = narrower(old.visibility, new.visibility),
+                    None => described.push(new),
+                }
+            }
         } else {
             continue;
         }
@@ -72,24 +76,25 @@ fn has_entries(table: &Table) -> bool {
     !cells.clone().any(|cell| is_playlist_id(cell) && !is_video_id(cell)) && cells.any(|cell| is_video_id(cell))
 }
 
-/// The title in `TITLE-videos` or `TITLE-videos(1)`. The last word is translated.
-fn title_in_name(stem: &str) -> String {
+/// The title in `TITLE-videos`, `TITLE videos` or `TITLE-videos(1)`. The ending is translated, and can have spaces.
+fn title_in_name(stem: &str, known: &Titles) -> String {
     let name = without_number(stem);
-    let title = name.rsplit_once('-').map_or(name, |(title, _)| title);
+    let parts = name.rsplit_once([' ', '-']).filter(|(title, _)| !known.candidates(title, 1).is_empty());
+    let title = parts.or_else(|| name.rsplit_once('-')).map_or(name, |(title, _)| title);
     format!("{title}{}", &stem[name.len()..])
 }
 
 /// The rows of `playlists.csv`.
-fn playlists(table: &Table, stems: &[String]) -> Option<Vec<Playlist>> {
+fn playlists(table: &Table, stems: &[String], remarks: &mut Remarks) -> Option<Vec<Playlist>> {
     let id = table.shaped(is_playlist_id)?;
     let title = table.named(&TITLE).or_else(|| table.naming(stems))?;
     let description = table.with_same_brackets(title);
     let privacy = privacy::columns(table, &[Some(title), description]);
-    Some(table.rows.iter().map(|row| playlist(row, id, title, description, &privacy)).collect())
+    Some(table.rows.iter().map(|row| playlist(row, id, title, description, &privacy, remarks)).collect())
 }
 
 /// Reads a file from before 2024: one row about the playlist, then a second header, and the entries.
-fn single_playlist(table: &Table) -> Option<(Playlist, &[Vec<String>])> {
+fn single_playlist<'a>(table: &'a Table, remarks: &mut Remarks) -> Option<(Playlist, &'a [Vec<String>])> {
     let [row, second_header, entries @ ..] = table.rows.as_slice() else { return None };
     if !is_playlist_id(cell(row, Some(0))) || second_header.iter().filter(|name| !name.is_empty()).count() != 2 {
         return None;
@@ -99,13 +104,20 @@ fn single_playlist(table: &Table) -> Option<(Playlist, &[Vec<String>])> {
     let title = head.named(&TITLE).or_else(|| head.columns().skip(1).find(is_text))?;
     let description = head.named(&DESCRIPTION).or((title + 2 < head.header.len()).then_some(title + 1));
     let privacy = privacy::columns(&head, &[Some(title), description]);
-    Some((playlist(row, 0, title, description, &privacy), entries))
+    Some((playlist(row, 0, title, description, &privacy, remarks), entries))
 }
 
-fn playlist(row: &[String], id: usize, title: usize, description: Option<usize>, privacy: &[usize]) -> Playlist {
+fn playlist(
+    row: &[String],
+    id: usize,
+    title: usize,
+    description: Option<usize>,
+    privacy: &[usize],
+    remarks: &mut Remarks,
+) -> Playlist {
     Playlist {
         description: cell(row, description).to_owned(),
-        visibility: privacy::of_row(row, privacy).unwrap_or(Visibility::Private),
+        visibility: remarks.privacy(cell(row, Some(title)), privacy::of_row(row, privacy)),
         ..Playlist::private(format!("playlist {}", cell(row, Some(id))), cell(row, Some(title)).to_owned())
     }
 }

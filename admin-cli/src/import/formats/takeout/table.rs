@@ -6,17 +6,20 @@ use super::{super::time_of, matching::Titles};
 const SAMPLED_ROWS: usize = 20;
 
 #[derive(Debug, Default)]
-pub(super) struct Table {
+pub(in crate::import::formats) struct Table {
     pub(super) header: Vec<String>,
-    pub(super) rows: Vec<Vec<String>>,
+    pub(in crate::import::formats) rows: Vec<Vec<String>>,
 }
 
 impl Table {
     /// Also reads a table that a spreadsheet has saved again: with another delimiter, a title or empty rows.
-    pub(super) fn parse(text: &str) -> Self {
+    pub(in crate::import::formats) fn parse(text: &str) -> Self {
         let known_cells = |delimiter: &u8| {
-            let cells = records(text, *delimiter).take(SAMPLED_ROWS).flatten();
-            cells.filter(|cell| is_video_id(cell) || is_playlist_id(cell) || is_time(cell)).count()
+            let cells: Vec<String> = records(text, *delimiter).take(SAMPLED_ROWS).flatten().collect();
+            (
+                cells.iter().filter(|cell| is_video_id(cell) || is_playlist_id(cell) || is_time(cell)).count(),
+                cells.len(),
+            )
         };
         let delimiter = [b'\t', b';', b','].into_iter().max_by_key(known_cells).unwrap_or(b',');
         let filled = |row: &Vec<String>| row.iter().filter(|cell| !cell.is_empty()).count();
@@ -34,7 +37,7 @@ impl Table {
     }
 
     /// The column with one of these names, which have only lower-case letters.
-    pub(super) fn named(&self, names: &[&str]) -> Option<usize> {
+    pub(in crate::import::formats) fn named(&self, names: &[&str]) -> Option<usize> {
         let letters = |name: &str| name.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
         self.header.iter().position(|name| names.contains(&letters(name).as_str()))
     }
@@ -76,7 +79,7 @@ impl Table {
     }
 }
 
-pub(super) fn cell(row: &[String], column: Option<usize>) -> &str {
+pub(in crate::import::formats) fn cell(row: &[String], column: Option<usize>) -> &str {
     column.and_then(|column| row.get(column)).map_or("", String::as_str)
 }
 

@@ -8,7 +8,7 @@ use super::{
     privacy,
     table::{Table, cell, is_channel_id, is_time, is_video_id},
 };
-use crate::import::plan::{PlannedVideo, Remarks};
+use crate::import::plan::{Listing, PlannedVideo, Remarks};
 
 const ID: [&str; 1] = ["videoid"];
 const TITLE: [&str; 4] = ["videotitleoriginal", "videotiteloriginal", "videotitle", "videotitel"];
@@ -31,10 +31,16 @@ pub(super) struct VideoRow {
 }
 
 impl VideoRow {
+    pub(super) fn listing(&self) -> Listing {
+        let visibility = self.visibility.unwrap_or(Visibility::Private);
+        Listing { id: self.id.clone(), name: self.title.clone(), duration_ms: self.duration_ms, visibility }
+    }
+
     pub(super) fn describe(&self, video: &mut PlannedVideo, remarks: &mut Remarks) {
         video.set_title(&self.title);
         video.description.clone_from(&self.description);
         video.tags.clone_from(&self.tags);
+        video.listed_as = Some(self.id.clone());
         video.recorded_at = self.created_at;
         video.visibility = remarks.privacy(&video.file, self.visibility);
         if self.created_at.is_none() {
@@ -46,7 +52,10 @@ impl VideoRow {
 /// Returns `None` for other tables. `stems` are the names of the videos' files.
 pub(super) fn rows(table: &Table, stems: &[String]) -> Option<Vec<VideoRow>> {
     let id = table.named(&ID).or_else(|| table.shaped(is_video_id))?;
-    let duration = table.shaped(|value| value.parse::<u64>().is_ok());
+    let is_duration =
+        |column: &usize| !table.is_numbered(*column) && table.has_shape(*column, |value| value.parse::<u64>().is_ok());
+    let duration = table.header.iter().position(|name| name.to_lowercase().ends_with("(ms)"));
+    let duration = duration.or_else(|| table.columns().find(is_duration));
     let channel = table.shaped(is_channel_id);
     // Other tables have the ids and the titles, too, but nothing else.
     let title = table.named(&TITLE).or_else(|| duration.or(channel).and_then(|_| table.naming(stems)))?;
@@ -74,7 +83,7 @@ pub(super) fn rows(table: &Table, stems: &[String]) -> Option<Vec<VideoRow>> {
         VideoRow {
             id: cell(row, Some(id)).to_owned(),
             title: cell(row, Some(title)).to_owned(),
-            duration_ms: cell(row, duration).parse().ok(),
+            duration_ms: whole_number(cell(row, duration)),
             visibility: privacy::of_row(row, &privacy),
             description: cell(row, description).to_owned(),
             tags: tags.iter().map(|column| cell(row, Some(*column)).to_owned()).filter(|tag| !tag.is_empty()).collect(),
@@ -82,6 +91,13 @@ pub(super) fn rows(table: &Table, stems: &[String]) -> Option<Vec<VideoRow>> {
         }
     };
     Some(table.rows.iter().map(read).filter(|row| !row.title.is_empty()).collect())
+}
+
+/// Spreadsheets add separators for thousands, and one or two decimals.
+fn whole_number(text: &str) -> Option<u64> {
+    let whole =
+        text.rsplit_once(['.', ',']).filter(|(_, decimals)| decimals.len() < 3).map_or(text, |(whole, _)| whole);
+    whole.replace(|letter: char| letter.is_whitespace() || ".,'’".contains(letter), "").parse().ok()
 }
 
 /// The column with sentences. Categories and states are short, and have no punctuation.

@@ -1,0 +1,130 @@
+//! Reads the length of a video from its header, in one pass, because files in an archive cannot seek.
+
+use std::{
+    fs::File,
+    io::{self, BufReader, Read},
+    time::Duration,
+};
+
+use super::SourceFile;
+
+/// Real files have a handful of boxes or elements before their length.
+const BOXES_MAX: usize = 100;
+const MATROSKA_SEGMENT: u64 = 0x1853_8067;
+const MATROSKA_INFO: u64 = 0x1549_A966;
+const MATROSKA_TICK: u64 = 0x002A_D7B1;
+const MATROSKA_DURATION: u64 = 0x4489;
+
+impl SourceFile {
+    /// `None` unless it is an MP4 or Matroska file that states its length.
+    pub(in crate::import) fn duration_ms(&self) -> Option<u64> {
+        *self.duration_ms.get_or_init(|| {
+            let found = if self.has_extension("mkv mka webm") {
+                self.read(of_matroska_ms)
+            } else if !self.has_extension("mp4 m4v m4a m4b mov qt 3gp 3g2 f4v") {
+                return None;
+            } else if self.entry.is_some() {
+                self.read(|mut content| of_mp4_ms(&mut content, discard))
+            } else {
+                File::open(&self.path).and_then(|file| of_mp4_ms(&mut BufReader::new(file), seek))
+            };
+            found.ok().filter(|ms| *ms > 0)
+        })
+    }
+}
+
+fn of_mp4_ms<R: Read>(file: &mut R, skip: fn(&mut R, u64) -> io::Result<()>) -> io::Result<u64> {
+    for _ in 0..BOXES_MAX {
+        let (size, kind) = (number(file, 4)?, number(file, 4)?);
+        let (size, header_bytes) = if size == 1 { (number(file, 8)?, 16) } else { (size, 8) };
+        match &kind.to_be_bytes()[4..] {
+            // The boxes inside of it follow.
+            b"moov" => {}
+            b"mvhd" => {
+                let time_bytes = if number(file, 4)? >> 24 == 1 { 8 } else { 4 };
+                skip(file, 2 * time_bytes)?;
+                let (per_second, duration) = (number(file, 4)?, number(file, time_bytes)?);
+                let duration_ms = duration.saturating_mul(1000).checked_div(per_second);
+                return duration_ms.ok_or_else(|| io::ErrorKind::InvalidData.into());
+            }
+            _ => skip(file, size.checked_sub(header_bytes).ok_or(io::ErrorKind::InvalidData)?)?,
+        }
+    }
+    Err(io::ErrorKind::InvalidData.into())
+}
+
+fn of_matroska_ms(file: &mut dyn Read) -> io::Result<u64> {
+    let mut file = file.take(u64::MAX);
+    let (mut tick_ns, mut ticks) = (1_000_000_u32, 0.0_f64);
+    let narrow = |number: u64| u32::try_from(number).map_err(io::Error::other);
+    for _ in 0..BOXES_MAX {
+        let ((id, _), (size, marker)) = (marked_number(&mut file)?, marked_number(&mut file)?);
+        match (id, size ^ marker) {
+            // The elements inside of these two follow.
+            (MATROSKA_SEGMENT, _) => {}
+            (MATROSKA_INFO, size) => file.set_limit(size),
+            (MATROSKA_TICK, size @ ..=8) => tick_ns = narrow(number(&mut file, size)?)?,
+            (MATROSKA_DURATION, 4) => ticks = f64::from(f32::from_bits(narrow(number(&mut file, 4)?)?)),
+            (MATROSKA_DURATION, 8) => ticks = f64::from_bits(number(&mut file, 8)?),
+            (_, size) => discard(&mut file, size)?,
+        }
+        if file.limit() == 0 {
+            break;
+        }
+    }
+    let duration = Duration::try_from_secs_f64(ticks * f64::from(tick_ns) / 1e9).map_err(io::Error::other)?;
+    u64::try_from(duration.as_millis()).map_err(io::Error::other)
+}
+
+/// A number whose highest set bit marks its length, and that bit.
+fn marked_number(file: &mut dyn Read) -> io::Result<(u64, u64)> {
+    let first = number(file, 1)?;
+    let rest_bytes = u64::from(7 - first.checked_ilog2().ok_or(io::ErrorKind::InvalidData)?);
+    Ok(((first << (8 * rest_bytes)) | number(file, rest_bytes)?, 1 << (7 * (rest_bytes + 1))))
+}
+
+fn number(file: &mut dyn Read, len_bytes: u64) -> io::Result<u64> {
+    (0..len_bytes).try_fold(0, |number, _| {
+        let mut byte = [0];
+        file.read_exact(&mut byte)?;
+        Ok(number << 8 | u64::from(byte[0]))
+    })
+}
+
+fn seek(file: &mut BufReader<File>, len_bytes: u64) -> io::Result<()> {
+    file.seek_relative(i64::try_from(len_bytes).map_err(io::Error::other)?)
+}
+
+fn discard<R: Read>(file: &mut R, len_bytes: u64) -> io::Result<()> {
+    io::copy(&mut file.by_ref().take(len_bytes), &mut io::sink()).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{prelude::*, test_runner::RngSeed};
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn length_is_found_after_any_content_and_not_in_a_cut_file(content: Vec<u8>, seconds in 1..100_000_u32, cut in 1..30_usize) {
+            let size = (content.len() as u64 + 16).to_be_bytes();
+            let times = [0, 0, 0, 600, seconds * 600].map(u32::to_be_bytes).concat();
+            let file = [&b"\0\0\0\x01mdat"[..], &size, &content, b"\0\0\0\x24moov\0\0\0\x1cmvhd", &times].concat();
+            prop_assert_eq!(of_mp4_ms(&mut &file[..], discard).unwrap(), u64::from(seconds) * 1000);
+            prop_assert!(of_mp4_ms(&mut &file[..file.len() - cut], discard).is_err());
+        }
+
+        #[test]
+        fn matroska_has_its_length_in_ticks(content: Vec<u8>, seconds in 1..100_000_u32, cut in 1..30_usize) {
+            let void = [0xEC, 0x40, u8::try_from(content.len()).unwrap()];
+            let ticks = f64::from(seconds * 100).to_be_bytes();
+            let (start, info) = (b"\x1A\x45\xDF\xA3\x80\x18\x53\x80\x67\xFF", b"\x15\x49\xA9\x66\x92\x44\x89\x88");
+            let file = [&start[..], &void, &content, info, &ticks, b"\x2A\xD7\xB1\x83\x98\x96\x80"].concat();
+            prop_assert_eq!(of_matroska_ms(&mut &file[..]).unwrap(), u64::from(seconds) * 1000);
+            prop_assert!(of_matroska_ms(&mut &file[..file.len() - cut]).is_err());
+        }
+    }
+}

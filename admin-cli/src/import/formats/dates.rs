@@ -1,0 +1,105 @@
+//! Reads the dates in tables, and in the files beside a video.
+
+use jiff::{
+    Timestamp,
+    civil::{Date, DateTime},
+    tz::TimeZone,
+};
+use serde_json::Value;
+
+use super::text_of;
+use crate::import::plan::{PlannedVideo, Remarks};
+
+pub(super) const WITHOUT_ZONE: &str = "Its time has no zone, and counts as UTC.";
+/// The form of iCloud Photos.
+const SPELLED_OUT: &str = "%A %B %d,%Y %I:%M %p GMT";
+
+/// Gives the video the first readable one of these dates.
+pub(super) fn apply(texts: impl IntoIterator<Item = String>, video: &mut PlannedVideo, remarks: &mut Remarks) {
+    for text in texts.into_iter().filter(|text| !text.is_empty()) {
+        let text = in_iso_form(text);
+        if let Some(start) = start_of_period(&text) {
+            if !video.recorded_at.is_some_and(|time| time.to_string().starts_with(&text)) {
+                let reason =
+                    "Its date has no day. It gets the first one, unless the video itself has a date that fits.";
+                remarks.note(&video.file, reason);
+                (video.recorded_at, video.recorded_in) = (Some(start), Some(text));
+            }
+            return;
+        }
+        if let Some(time) = time_of(&text) {
+            if text.contains(':') && text.parse::<Timestamp>().is_err() {
+                remarks.note(&video.file, WITHOUT_ZONE);
+            }
+            (video.recorded_at, video.recorded_in) = (Some(time), None);
+            return;
+        }
+        let source = format!("{}: {text:.40}", video.file);
+        remarks.note(source, "This date is left out. It is a placeholder, or not in the form 2024-03-01.");
+    }
+}
+
+/// The time for a number of seconds since 1970. It is empty for other values.
+pub(super) fn text_of_seconds(value: &Value) -> String {
+    let second = text_of(value).split('.').next().and_then(|whole| whole.parse().ok());
+    second.and_then(|second| Timestamp::from_second(second).ok()).map(|time| time.to_string()).unwrap_or_default()
+}
+
+/// Reads an ISO 8601 time or date. Times without a zone count as UTC. A date stands for noon, which is the same day in
+/// nearly all zones. The first days of 1904 and 1970 mean "unknown".
+pub(super) fn time_of(text: &str) -> Option<Timestamp> {
+    let text = text.trim().trim_end_matches(" UTC");
+    let civil = || {
+        if text.contains(':') {
+            text.parse::<DateTime>().ok()
+        } else {
+            Some(text.parse::<Date>().ok()?.at(12, 0, 0, 0))
+        }
+    };
+    let time = text.parse().ok().or_else(|| TimeZone::UTC.to_timestamp(civil()?).ok())?;
+    let date = TimeZone::UTC.to_datetime(time).date();
+    let is_unknown = matches!(date.year(), 1904 | 1970) && date.day_of_year() == 1;
+    ((1800..2200).contains(&date.year()) && !is_unknown).then_some(time)
+}
+
+fn in_iso_form(text: String) -> String {
+    if let Ok(time) = DateTime::strptime(SPELLED_OUT, &text) {
+        return format!("{time}Z");
+    }
+    // Exif has colons in the date. The order is certain if the year comes first.
+    match text.chars().nth(4) {
+        Some(separator @ (':' | '/' | '.')) => text.replacen(separator, "-", 2),
+        _ => text,
+    }
+}
+
+/// Noon on the first day of a year or month.
+fn start_of_period(text: &str) -> Option<Timestamp> {
+    let first_day = match text.len() {
+        4 => format!("{text}-01-01"),
+        7 => format!("{text}-01"),
+        _ => return None,
+    };
+    let date = first_day.parse::<Date>().ok().filter(|date| (1800..2200).contains(&date.year()))?;
+    TimeZone::UTC.to_timestamp(date.at(12, 0, 0, 0)).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_read_in_the_forms_of_all_exports() {
+        for (text, time) in [
+            ("2024-03-01T09:30:00.123456789+01:00", Some("2024-03-01T08:30:00.123456789Z")),
+            ("2020-01-02 03:04:05 UTC", Some("2020-01-02T03:04:05Z")),
+            ("20240301", Some("2024-03-01T12:00:00Z")),
+            ("1965-07-12", Some("1965-07-12T12:00:00Z")),
+            ("1970-01-01T00:00:00+00:00", None),
+            ("0001-01-01", None),
+            ("01/02/2024", None),
+        ] {
+            assert_eq!(time_of(text).map(|time| time.to_string()).as_deref(), time, "{text}");
+        }
+    }
+}
