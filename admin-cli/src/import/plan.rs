@@ -134,6 +134,10 @@ pub(super) fn cut(text: &mut String, chars_max: usize) -> bool {
     end.is_some()
 }
 
+/// A video has one track per language tag. With this ending, captions for the deaf do not replace the main track,
+/// which may also be inside of the video's file.
+pub(super) const SDH_ENDING: &str = "-x-sdh";
+
 #[derive(Debug)]
 pub(super) struct PlannedCaption {
     pub(super) file: SourceFile,

@@ -4,16 +4,37 @@ use std::{collections::HashMap, path::PathBuf};
 
 use triton_api::{
     Language,
-    rest::caption::{CaptionKind, CaptionQuery},
+    rest::{
+        caption::{CaptionKind, CaptionQuery},
+        video::Visibility,
+    },
 };
 
-use super::{Pool, meetings::Meeting};
+use super::{
+    Pool,
+    meetings::{Meeting, trimmed_at},
+};
 use crate::import::{
     files::SourceFile,
-    plan::{Plan, PlannedCaption, Remarks},
+    plan::{Plan, PlannedCaption, Remarks, SDH_ENDING},
 };
 
 const EXTENSIONS: &str = "srt vtt ass ssa sbv ttml dfxp lrc";
+/// Words that programs add to the name of captions, and that say nothing about them.
+const NEUTRAL_WORDS: &str =
+    "auto caption captions cutfile default full sub subs subtitle subtitles transcript untertitel";
+/// Each tag, followed by its names in English, in German and in the language itself.
+const LANGUAGE_NAMES: &str = "ar arabic arabisch العربية|bg bulgarian bulgarisch български|bn bengali বাংলা|\
+    ca catalan katalanisch català|cs czech tschechisch čeština|da danish dänisch dansk|de german deutsch|\
+    el greek griechisch ελληνικά|en english englisch|es spanish spanisch español|et estonian estnisch eesti|\
+    fa persian persisch فارسی|fi finnish finnisch suomi|fr french französisch français|he hebrew hebräisch עברית|\
+    hi hindi हिन्दी|hr croatian kroatisch hrvatski|hu hungarian ungarisch magyar|id indonesian indonesisch|\
+    it italian italienisch italiano|ja japanese japanisch 日本語|ko korean koreanisch 한국어|\
+    lt lithuanian litauisch lietuvių|lv latvian lettisch latviešu|nl dutch niederländisch nederlands|\
+    no norwegian norwegisch norsk|pl polish polnisch polski|pt portuguese portugiesisch português|\
+    ro romanian rumänisch română|ru russian russisch русский|sk slovak slowakisch slovenčina|\
+    sl slovenian slowenisch slovenščina|sr serbian serbisch српски|sv swedish schwedisch svenska|th thai ไทย|\
+    tr turkish türkisch türkçe|uk ukrainian ukrainisch українська|vi vietnamese vietnamesisch|zh chinese chinesisch 中文";
 
 pub(super) fn attach(pool: &mut Pool, plan: &mut Plan, default: &Language, remarks: &mut Remarks) {
     let owners = owners(plan);
@@ -24,15 +45,33 @@ pub(super) fn attach(pool: &mut Pool, plan: &mut Plan, default: &Language, remar
             continue;
         };
         let name = Ending::parse(ending);
-        found.extend(videos.iter().map(|video| (name.clone(), *video, file.clone())));
+        for &index in videos {
+            let video = &plan.videos[index];
+            if trimmed_at(&file).is_some() != trimmed_at(&video.file).is_some() {
+                remarks.note(&file, "Either these captions or their video are trimmed, so they do not fit.");
+            } else if ending.starts_with(". ") || (name.may_be_title && video.visibility != Visibility::Private) {
+                remarks.note(
+                    &file,
+                    "These captions may belong to a video with a longer name. Rename them, as in NAME.en.srt.",
+                );
+            } else {
+                found.push((name.clone(), index, file.clone()));
+            }
+        }
     }
-    found.sort_by_key(|(name, ..)| name.is_second_choice);
-    for (Ending { language, query, .. }, video, file) in found {
-        let language = language.unwrap_or_else(|| default.clone());
+    found.sort_by_key(|(name, ..)| (name.may_be_title, name.is_second_choice));
+    for (Ending { language, query, may_be_title, .. }, video, file) in found {
+        let mut language = language.unwrap_or_else(|| default.clone());
+        if query.kind == Some(CaptionKind::Captions) {
+            language = format!("{language}{SDH_ENDING}").parse().unwrap_or(language);
+        }
         let captions = &mut plan.videos[video].captions;
         if captions.iter().any(|caption| caption.language == language) {
             remarks.note(file, "The video has other captions in this language.");
         } else {
+            if may_be_title {
+                remarks.note(&file, "Their name has an unknown word. Check that these captions fit their video.");
+            }
             captions.push(PlannedCaption { file, language, query });
         }
     }
@@ -82,24 +121,36 @@ struct Ending {
     query: CaptionQuery,
     /// True if other captions in the same language are more complete.
     is_second_choice: bool,
+    /// True if an unknown word comes before the language. It may be the rest of another video's title.
+    may_be_title: bool,
 }
 
 impl Ending {
     fn parse(text: &str) -> Self {
         let mut ending = Self::default();
-        for word in text.to_lowercase().split('.') {
+        for word in text.to_lowercase().split(['.', '(', ')', '[', ']']).map(str::trim) {
+            let is_neutral = !word.contains(char::is_alphabetic) || NEUTRAL_WORDS.split(' ').any(|known| known == word);
             let for_hard_of_hearing = matches!(word, "sdh" | "cc") || (word == "hi" && ending.language.is_some());
             if for_hard_of_hearing {
                 ending.query.kind = Some(CaptionKind::Captions);
+                ending.query.label = Some("SDH".to_owned());
             } else if word == "forced" {
                 ending.query.label = Some("Forced".to_owned());
-            } else if ending.language.is_none() {
-                ending.language = word.trim_end_matches("-orig").replace('_', "-").parse().ok();
+            } else if ending.language.is_none() && !is_neutral {
+                ending.language = language_of(word.trim_end_matches("-orig"));
+                ending.may_be_title |= ending.language.is_none();
             }
             ending.is_second_choice |= for_hard_of_hearing || word == "forced" || word.ends_with("-orig");
         }
         ending
     }
+}
+
+/// Reads a name or a tag. yt-dlp can add the id of a track to the tag.
+fn language_of(word: &str) -> Option<Language> {
+    let names = LANGUAGE_NAMES.split('|').find(|names| names.split(' ').any(|name| name == word));
+    let tag = names.and_then(|names| names.split(' ').next()).unwrap_or(word).replace('_', "-");
+    tag.parse().ok().or_else(|| tag.split_once('-').filter(|(code, _)| code.len() == 2)?.0.parse().ok())
 }
 
 #[cfg(test)]
@@ -117,6 +168,10 @@ mod tests {
             (".eng.hi", Some("en"), true),
             (".en.forced", Some("en"), true),
             (".en-orig", Some("en"), true),
+            (".German", Some("de"), false),
+            (".Français.default", Some("fr"), false),
+            (".English (SDH)", Some("en"), true),
+            (".en-nP7_2PuUl7oX1", Some("en"), false),
             (".cc", None, true),
         ] {
             let ending = Ending::parse(text);

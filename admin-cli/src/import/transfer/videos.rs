@@ -11,10 +11,10 @@ use indicatif::ProgressBar;
 use reqwest::{Body, multipart::Part};
 use tokio::sync::mpsc;
 use triton_api::{
-    BlobHash, VideoId,
+    BlobHash, Language, VideoId,
     client::{ClientError, UploadDetails},
     rest::{
-        caption::{CAPTION_BYTES_MAX, CaptionOrigin},
+        caption::{CAPTION_BYTES_MAX, CaptionKind, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
         video::{Video, VideoPatch, VideoQuery, VideoState},
     },
@@ -25,7 +25,7 @@ use crate::{
     failure::Failure,
     import::{
         files::SourceFile,
-        plan::{PlannedCaption, PlannedVideo, narrower},
+        plan::{PlannedCaption, PlannedVideo, SDH_ENDING, narrower},
         report::{Outcome, VideoLine},
     },
 };
@@ -63,6 +63,9 @@ impl Transfer<'_> {
                 .error(&planned.file, format!("It is uploaded, but its processing has failed. {reason}"));
         } else if video.can_manage && !self.report.dry_run {
             for caption in &planned.captions {
+                if self.was_main_track(planned, video, caption) {
+                    continue;
+                }
                 if is_wider && video.captions.iter().all(|own| own.automatic || own.language != caption.language) {
                     self.report.remarks.note(
                         &caption.file,
@@ -205,6 +208,17 @@ impl Transfer<'_> {
             }
         };
         self.patiently(attempt).await?
+    }
+
+    /// Returns true for captions for the deaf that release 0.2.0 has imported under their plain language.
+    fn was_main_track(&self, planned: &PlannedVideo, video: &Video, caption: &PlannedCaption) -> bool {
+        let plain = caption.language.as_str().strip_suffix(SDH_ENDING).and_then(|tag| tag.parse::<Language>().ok());
+        plain.filter(|plain| planned.captions.iter().all(|other| other.language != *plain)).is_some_and(|plain| {
+            let mut uploaded =
+                video.captions.iter().filter(|own| own.origin == CaptionOrigin::Uploaded && !own.automatic);
+            self.history.has(Step::Captions(video.id, &plain))
+                || uploaded.any(|own| own.language == plain && own.kind == CaptionKind::Captions)
+        })
     }
 
     async fn add_captions(&mut self, video: &Video, caption: &PlannedCaption) -> Result<(), StepError> {
