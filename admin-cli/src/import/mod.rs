@@ -6,6 +6,8 @@ mod files;
 mod formats;
 mod plan;
 mod report;
+#[cfg(test)]
+mod tests;
 mod transfer;
 
 use std::path::PathBuf;

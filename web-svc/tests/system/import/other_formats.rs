@@ -17,6 +17,9 @@ async fn folder_becomes_a_private_collection_in_natural_order() {
         "Biology/Lesson 10.nfo",
         "<movie><title>Plants</title><plot>Green</plot><aired>2001-02-03</aired><tag>a</tag></movie>",
     );
+    for name in ["lesson 1", "Single/movie"] {
+        shell.write(&format!("Biology/{name}.nfo"), "<movie><year>2025</year></movie>");
+    }
     shell.write("Biology/notes.pdf", "text");
     shell.write("Biology/Letter.mp4", "This is a letter.\n".repeat(200));
     let output = shell.run(&["import", &shell.path("Biology"), "--language", "fr"], 1);
@@ -43,12 +46,14 @@ async fn folder_becomes_a_private_collection_in_natural_order() {
         &json!({"description": "Green", "tags": ["a"], "recorded_at": "2001-02-03T12:00:00Z"}),
     );
     assert_eq!(shell.video(&titles[4]).await["recorded_at"], "2025-07-12T14:12:13Z");
+    assert_eq!(shell.video("lesson 1").await["recorded_at"], "2025-01-01T12:00:00Z");
 
     shell.write("Talk.en.srt", SRT);
+    shell.write("Talk.en.sdh.srt", SRT);
     shell.run(&["import", &shell.write("Talk.mp4", shell.clip(1)), "--visibility", "unlisted"], 0);
     let talk = shell.video("Talk").await;
     assert_fields(&talk, &json!({"visibility": "unlisted", "collection": null}));
-    assert_eq!(languages(&talk), ["en"]);
+    assert_eq!(languages(&talk), ["en", "en-x-sdh"]);
 }
 
 #[tokio::test]

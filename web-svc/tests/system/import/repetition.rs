@@ -32,6 +32,8 @@ async fn second_run_completes_captions_and_playlists_and_keeps_later_edits() {
     shell.write("Course/3.mp4", shell.clip(1));
     let report = shell.json(&import, 0);
     assert_eq!(new_videos(&report), 1);
+    assert_remark(&report, "2.mp4", "keeps a wider audience");
+    assert_eq!(report["videos"][1]["visibility"], "internal");
     assert_remark(&report, "5.mp4", "was deleted");
     assert_remark(&report, "Course", "shortcuts");
     assert_eq!(shell.collection("Biology").await.1, ["6", "Two", "3", "4"]);
@@ -98,4 +100,23 @@ async fn second_run_brings_back_nothing_that_was_cut_or_replaced() {
     let replaced = shell.json(&["video", "replace", video, &shell.write("new.mp4", shell.clip(2))], 0);
     shell.run(&["video", "files", video, "--delete", id(&replaced["files"]["former"][0])], 0);
     assert_left_out("talk.mp4", "has another file");
+}
+
+#[tokio::test]
+async fn token_that_cannot_finish_an_import_does_not_begin_it() {
+    let mut shell = Shell::start().await;
+    shell.sign_in().await;
+    let file = shell.write("in/a.mp4", shell.clip(1));
+    for (scopes, path, code, message) in [
+        ("read,manage", shell.path("in"), 1, "lacks `upload`."),
+        ("read,upload", shell.path("in"), 1, "lacks `manage`."),
+        ("upload", file, 0, "lacks `read` and `manage`."),
+    ] {
+        shell.token.clear();
+        let created = shell.json(&["token", "create", scopes, "--scope", scopes], 0);
+        shell.token.push_str(created["secret"].as_str().unwrap());
+        let output = shell.run(&["import", &path], code);
+        assert!(output.contains(message), "{output}");
+        assert_eq!(shell.videos().await.len(), usize::from(code == 0));
+    }
 }

@@ -34,6 +34,8 @@ pub(crate) struct Shell {
     pub(crate) web: TestApp,
     /// The person for whom the commands act.
     pub(crate) me: Caller,
+    /// An API token that replaces the sign-in, unless it is empty.
+    pub(crate) token: String,
     dir: TempDir,
     count: AtomicU32,
 }
@@ -50,7 +52,7 @@ impl Shell {
 
     pub(crate) fn of(web: TestApp) -> Self {
         let me = Caller::anonymous(&web.origin);
-        Self { web, me, dir: tempfile::tempdir().unwrap(), count: AtomicU32::new(0) }
+        Self { web, me, token: String::new(), dir: tempfile::tempdir().unwrap(), count: AtomicU32::new(0) }
     }
 
     /// Creates accounts, and signs in as the creator `owner`.
@@ -86,6 +88,7 @@ impl Shell {
     pub(crate) fn spawn(&self, args: &[&str]) -> Process {
         let log = self.path(&format!("command-{}", self.count.fetch_add(1, Ordering::Relaxed)));
         let program = Program::ours("tritonctl", log).args(["--server", &self.web.origin]).args(args).env("TZ", "UTC");
+        let program = program.env("TRITON_TOKEN", self.token.as_str());
         program.env("XDG_CONFIG_HOME", self.path("config")).env("XDG_STATE_HOME", self.path("state")).start()
     }
 

@@ -1,0 +1,89 @@
+//! Files that belong together: in archives, meetings and playlists.
+
+use std::io::{Cursor, Write as _};
+
+use triton_api::rest::video::Visibility;
+use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
+
+use super::{Entry, clip, file, plan_of, table};
+
+fn packed(path: &str, names: &[&str]) -> Entry {
+    let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
+    for name in names {
+        writer.start_file(*name, SimpleFileOptions::default().compression_method(CompressionMethod::Stored)).unwrap();
+        writer.write_all(b"content").unwrap();
+    }
+    file(path, writer.finish().unwrap().into_inner())
+}
+
+#[test]
+fn parts_of_a_download_share_their_folders() {
+    let (plan, remarks) = plan_of(&[
+        packed("B-20250101T080000Z-1-001.zip", &["B/1.mp4", "B/3.mp4"]),
+        packed("B-20250101T080000Z-1-002.zip", &["B/2.mp4", "B/1.en.srt"]),
+    ]);
+    assert_eq!((plan.playlists.len(), plan.videos[0].captions.len()), (1, 1), "{remarks}");
+    assert_eq!(plan.videos[1].file.to_string(), "B-20250101T080000Z-1-002.zip/B/2.mp4");
+    assert_eq!(plan_of(&[packed("B-001.zip", &["1.mp4"]), packed("B-002.zip", &["1.mp4"])]).0.playlists.len(), 2);
+}
+
+#[test]
+fn unusual_archives_are_read_or_explained() {
+    // The offsets of the name and of the method in an entry of the table of contents.
+    for (name, offset, byte, reason) in [
+        ("x", 46, b'/', ""),
+        ("b.mp4", 46, b'a', "same name"),
+        ("b.mp4", 46, 0x89, "Unicode"),
+        ("b.mp4", 10, 9, "Deflate"),
+    ] {
+        let (path, mut content) = packed("a.zip", &["a.mp4", name]);
+        let last_entry = content.windows(4).rposition(|window| window == b"PK\x01\x02").unwrap();
+        content[last_entry + offset] = byte;
+        let (plan, remarks) = plan_of(&[(path, content)]);
+        assert!(plan.videos.iter().any(|video| video.title == "a"), "{remarks}");
+        assert!(remarks.contains(reason) && remarks.is_empty() == reason.is_empty(), "{remarks}");
+    }
+}
+
+#[test]
+fn trimmed_meeting_shows_nothing_that_was_cut() {
+    let (plan, _) = plan_of(&[
+        file("GMT20250131-090012_Recording_640x360.mp4", "the whole meeting"),
+        file("GMT20250131-090012_Recording.transcript.vtt", "all words"),
+        file("GMT20250131-090012_Recording.cutfile.20250131120501123_640x360.mp4", "part"),
+    ]);
+    assert_eq!((plan.videos.len(), plan.videos[0].file.len_bytes, plan.videos[0].captions.len()), (1, 4, 0));
+}
+
+#[test]
+fn meeting_on_a_computer_keeps_its_videos_and_is_named_after_its_folder() {
+    let names = ["video1846.mp4", "zoom_1.mp4", "audio1846.m4a", "audio_only.m4a", "Audio Record/audioIda11846.m4a"];
+    let (plan, _) = plan_of(&names.map(|name| clip(&format!("2025-01-31 09.00.12 Biology 7 81234567890/{name}"), 1)));
+    let found: Vec<String> =
+        plan.videos.iter().map(|video| format!("{} {}", video.title, video.recorded_at.unwrap())).collect();
+    assert_eq!(found, ["Biology 7 2025-01-31T09:00:12Z"; 2]);
+}
+
+#[test]
+fn video_gets_both_kinds_of_its_captions_and_none_of_a_longer_title() {
+    let names = ["Day.mp4", "Day.en.hi.srt", "Day.English.srt", "Day. Bob.en.srt", "Day.Briefing.de.srt"];
+    let (plan, _) = plan_of(&names.map(|name| file(name, "content")));
+    let captions = plan.videos[0].captions.iter();
+    let found: Vec<String> = captions.map(|caption| format!("{} {}", caption.language, caption.file.name)).collect();
+    assert_eq!(found, ["en Day.English.srt", "en-x-sdh Day.en.hi.srt"]);
+}
+
+#[test]
+fn playlist_is_found_whatever_follows_its_title() {
+    for ending in ["-videos", " videos", "-two words"] {
+        let (plan, _) = plan_of(&[
+            table("YouTube/m/videos.csv", "video-id-01,1000,a,Public"),
+            file("YouTube/p/playlists.csv", "Id,Title,Visibility\nPL1,Our warm-ups,Public\nPL1,Our warm-ups,Unlisted"),
+            file(&format!("YouTube/p/Our warm-ups{ending}.csv"), "Video ID,Time\nvideo-id-01,2023-03-04"),
+        ]);
+        assert_eq!(
+            (plan.playlists[0].title.as_str(), plan.playlists[0].visibility),
+            ("Our warm-ups", Visibility::Unlisted)
+        );
+    }
+}
