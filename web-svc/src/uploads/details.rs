@@ -30,6 +30,8 @@ pub(super) struct Details {
     available_from: Option<Timestamp>,
     /// The video whose file the upload replaces. All other details are ignored then.
     pub(super) replaces: Option<VideoId>,
+    /// True if `collection` or `replaces` was not an id. The sender may have relied on the audience of that target.
+    pub(super) has_unreadable_target: bool,
 }
 
 impl Details {
@@ -108,9 +110,9 @@ impl Details {
             *self = Self { replaces: self.replaces, visibility: Some(Visibility::Private), ..Self::default() };
         }
         if self.visibility.is_none() {
-            let is_at_home = self.collection.is_some();
+            let has_target = self.collection.is_some() || self.has_unreadable_target;
             self.visibility =
-                Some(if is_at_home { Visibility::Private } else { site::default_visibility(&app.store).await? });
+                Some(if has_target { Visibility::Private } else { site::default_visibility(&app.store).await? });
         }
         self.check(app, caller).await
     }

@@ -35,8 +35,13 @@ pub(super) fn parse(text: &str) -> Result<Metadata, TusError> {
         }
         // If a name is there in two spellings, the one in lower case counts.
         let lower_case = name.to_ascii_lowercase();
-        if !names.contains(&lower_case.as_str()) {
-            metadata.add_pair(&lower_case, value.trim())?;
+        if !names.contains(&lower_case.as_str())
+            && let Err(error) = metadata.add_pair(&lower_case, value.trim())
+        {
+            if must_be_readable(name) {
+                return Err(error);
+            }
+            metadata.details.has_unreadable_target |= matches!(lower_case.as_str(), "collection" | "replaces");
         }
         names.push(name);
         if metadata.returned_pairs.len() + 1 + pair.len() <= RETURNED_BYTES_MAX {
@@ -46,6 +51,13 @@ pub(super) fn parse(text: &str) -> Result<Metadata, TusError> {
         }
     }
     Ok(metadata)
+}
+
+/// Returns true if a bad value refuses the upload. Clients may use all other names for their own purposes, because the
+/// first releases ignored them. But ignoring a restriction could publish a video.
+fn must_be_readable(name: &str) -> bool {
+    matches!(name, "filename" | "name" | "title" | "description")
+        || matches!(name.to_ascii_lowercase().as_str(), "visibility" | "available_from")
 }
 
 impl Metadata {
@@ -103,6 +115,28 @@ mod tests {
         assert_eq!(visibility("visibility cHJpdmF0ZQ==,VISIBILITY cHVibGlj"), Some(Visibility::Private));
         assert_eq!(visibility("VISIBILITY cHVibGlj,visibility cHJpdmF0ZQ=="), Some(Visibility::Private));
         assert_eq!(parse("fileName Y2xpcC5tcDQ=").unwrap().file_name, "clip.mp4");
+    }
+
+    #[test]
+    fn unreadable_values_are_ignored_unless_they_restrict_the_audience() {
+        let long = "x".repeat(301);
+        // `None` is a refusal. True makes the video private.
+        for (name, value, expected) in [
+            ("collection", "Biology", Some(true)),
+            ("Collection", "Biology", Some(true)),
+            ("collection", "", Some(false)),
+            ("replaces", "old.mp4", Some(true)),
+            ("recorded_at", "2026-07-12", Some(false)),
+            ("recorded_at", "0001-01-01T00:00:00Z", Some(false)),
+            ("tags", long.as_str(), Some(false)),
+            ("Title", long.as_str(), Some(false)),
+            ("available_from", "2026-07-12T10:00:00", None),
+            ("Visibility", "hidden", None),
+        ] {
+            let parsed = parse(&format!("{name} {}", STANDARD.encode(value))).ok();
+            assert_eq!(parsed.map(|metadata| metadata.details.has_unreadable_target), expected, "{name} {value}");
+        }
+        assert_eq!(parse("tags !,FileName /w==,name YQ==").unwrap().file_name, "a");
     }
 
     #[test]

@@ -17,13 +17,15 @@ async fn visibility_counts_wherever_an_upload_names_it() {
         let form = Form::new().file("file", &clip).await.unwrap();
         assert_eq!(request.multipart(form).send().await.unwrap().status(), status);
     }
-    for (query, metadata) in [("?visibility=private", "filename YS5tcDQ="), ("", "Visibility cHJpdmF0ZQ==")] {
+    for (query, metadata) in
+        [("?visibility=private", "filename YS5tcDQ="), ("", "Visibility cHJpdmF0ZQ=="), ("", "collection QmlvbG9neQ==")]
+    {
         let request = http.post(format!("{}/api/v1/uploads{query}", web.origin)).header("tus-resumable", "1.0.0");
         let request = request.header("upload-length", 10).header("upload-metadata", metadata);
         assert_eq!(request.send().await.unwrap().status(), 201);
     }
     let visibilities: Vec<_> = web.videos().await.iter().map(|video| video.visibility).collect();
-    assert_eq!(visibilities, [Visibility::Private; 3]);
+    assert_eq!(visibilities, [Visibility::Private; 4]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
