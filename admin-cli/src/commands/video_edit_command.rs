@@ -64,10 +64,10 @@ pub(crate) struct EditCommand {
     /// Keep the videos from their audience until this time, or `none`
     #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::start_time))]
     available_from: Option<NewTime>,
-    /// Release handed-in or recovered videos to their audience
+    /// Release recorded, handed-in or recovered videos to their audience
     #[arg(long)]
     release: bool,
-    /// Take the release of handed-in videos back
+    /// Take the release of recorded or handed-in videos back
     #[arg(long, conflicts_with = "release")]
     withhold: bool,
 }

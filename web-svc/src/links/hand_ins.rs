@@ -33,12 +33,16 @@ pub(crate) async fn create(
     new: NewHandInLink,
 ) -> Result<LinkRecord, ApiError> {
     app.membership.require(Feature::WithheldVideos)?;
+    let downloads_off = new.allow_download == Some(false);
+    if downloads_off {
+        app.membership.require(Feature::HandInDownloads)?;
+    }
     if new.quota_bytes == Some(0) {
         return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
     }
     let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
-    let link = LinkRecord { quota_bytes: Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT)), ..link };
+    let link = LinkRecord { quota_bytes: Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT)), downloads_off, ..link };
     Links::HandIn(id).add(app, caller, link).await
 }
 

@@ -171,6 +171,7 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         created_by: caller.user_id(),
         ended_at: None,
         quota_bytes: None,
+        downloads_off: false,
     })
 }
 

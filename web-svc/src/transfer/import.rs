@@ -103,6 +103,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     if RecordKind::of(&record.key) == RecordKind::Collection {
         let collection: CollectionRecord = serde_json::from_str(record.value.get()).ok()?;
+        if collection.hand_in_links.iter().any(|link| link.downloads_off) {
+            return Some(Feature::HandInDownloads);
+        }
         return collection.attendance_since.map(|_| Feature::Attendance);
     }
     if record.key == RecordKey::site_settings().as_str() {
@@ -112,6 +115,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
+    if video.is_draft() {
+        return Some(Feature::Drafts);
+    }
     if video.needs_review {
         return Some(Feature::Reviews);
     }

@@ -28,6 +28,8 @@ pub(super) struct Details {
     tags: Vec<String>,
     recorded_at: Option<Timestamp>,
     available_from: Option<Timestamp>,
+    /// True if the video waits for its release.
+    pub(super) is_draft: bool,
     /// The video whose file the upload replaces. All other details are ignored then.
     pub(super) replaces: Option<VideoId>,
     /// True if `collection` or `replaces` was not an id. The sender may have relied on the audience of that target.
@@ -92,6 +94,9 @@ impl Details {
         if self.available_from.is_some() {
             app.membership.require(Feature::WithheldVideos)?;
         }
+        if self.is_draft {
+            app.membership.require(Feature::Drafts)?;
+        }
         let Some(id) = self.collection else { return Ok(()) };
         match find_collection(app, id).await?.map(|found| found.value) {
             Some(home) if may_upload_into(caller, &home) => Ok(entries::check_room(app, &home, 1).await??),
@@ -133,6 +138,7 @@ impl Details {
         record.tags.clone_from(&self.tags);
         record.recorded_at = self.recorded_at;
         record.available_from = self.available_from;
+        record.is_released = self.is_draft.then_some(false);
         record.replaces = self.replaces;
         record.apply(Event::Described(self.description.clone().unwrap_or_default()))
     }

@@ -54,6 +54,9 @@ pub(crate) enum LinkCommand {
         /// The maximum size of all files, such as 500M or 50G [default: 20 GB]
         #[arg(long, value_name = "SIZE", value_parser = quota)]
         quota: Option<u64>,
+        /// Turn downloads off for the videos that arrive. Files from phones often say where they were recorded
+        #[arg(long)]
+        no_download: bool,
     },
     /// List the guest links and the hand-in links
     Links(Chosen),
@@ -86,8 +89,13 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             let new = NewShareLink { name, expires_at: end(expires), password, download };
             session.output.show(&client.share_collection(collection.id, &new).await?, |link| link.url.clone())
         }
-        LinkCommand::HandIn { collection, name, expires, quota } => {
-            let new = NewHandInLink { name, expires_at: end(expires), quota_bytes: quota };
+        LinkCommand::HandIn { collection, name, expires, quota, no_download } => {
+            let new = NewHandInLink {
+                name,
+                expires_at: end(expires),
+                quota_bytes: quota,
+                allow_download: no_download.then_some(false),
+            };
             session.output.show(&client.create_hand_in_link(collection.id, &new).await?, |link| link.url.clone())
         }
         LinkCommand::Links(Chosen { id }) => {

@@ -113,7 +113,7 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&C
         Identity::Person(known) => person(known.id, Role::Viewer, known.groups.clone(), known.scopes.clone()),
     };
     let mut plain = video.clone();
-    (plain.available_from, plain.hand_in) = (None, None);
+    (plain.available_from, plain.hand_in, plain.is_released) = (None, None, None);
     let mut listed_home = home.filter(|home| home.visibility != Visibility::Unlisted).cloned();
     plain.access.owner = None;
     if let Some(home) = &mut listed_home {
@@ -161,6 +161,7 @@ impl Random {
         let is_released = self.rng.random_bool(0.5);
         let hand_in = HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender: None, is_released };
         video.hand_in = self.rng.random_bool(0.2).then_some(hand_in);
+        video.is_released = self.one_of(&[None, None, None, None, Some(true), Some(false)]);
         let mut json = serde_json::json!(video);
         (json["state"], json["deleted_at"]) = (serde_json::json!(state), serde_json::json!(deleted_at));
         serde_json::from_value(json).unwrap()

@@ -23,11 +23,15 @@ pub enum Feature {
     Attendance,
     /// Recovered videos that wait until somebody has looked at them.
     Reviews,
+    /// Uploads that wait until their maker releases them.
+    Drafts,
+    /// Hand-in links whose videos begin with downloads off.
+    HandInDownloads,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 12] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -38,6 +42,8 @@ impl Feature {
         Self::EditedVideos,
         Self::Attendance,
         Self::Reviews,
+        Self::Drafts,
+        Self::HandInDownloads,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -53,6 +59,8 @@ impl Feature {
             Self::EditedVideos => "edited-videos",
             Self::Attendance => "attendance",
             Self::Reviews => "reviews",
+            Self::Drafts => "drafts",
+            Self::HandInDownloads => "hand-in-downloads",
         }
     }
 
@@ -69,6 +77,8 @@ impl Feature {
             Self::EditedVideos => "show removed parts, and delete replaced files",
             Self::Attendance => "miss viewers, and keep the records of deleted people",
             Self::Reviews => "show recovered videos that nobody has checked",
+            Self::Drafts => "show recordings before their release",
+            Self::HandInDownloads => "offer handed-in files for download",
         }
     }
 
@@ -85,6 +95,8 @@ impl Feature {
             Self::EditedVideos => "Cutting videos and replacing their files",
             Self::Attendance => "Recording who has watched",
             Self::Reviews => "Importing recovered videos",
+            Self::Drafts => "Recording on the page",
+            Self::HandInDownloads => "Collecting videos with downloads off",
         }
     }
 }

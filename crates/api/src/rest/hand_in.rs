@@ -38,6 +38,9 @@ pub struct HandInLink {
     pub quota_bytes: u64,
     /// The size of the files that have arrived or are arriving, in bytes. Deleted videos do not count.
     pub used_bytes: u64,
+    /// False if its videos begin with downloads off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_download: Option<bool>,
     /// The time at which the link was created.
     pub created_at: Timestamp,
 }
@@ -57,6 +60,9 @@ pub struct NewHandInLink {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1)]
     pub quota_bytes: Option<u64>,
+    /// False if its videos begin with downloads off. Files from phones often contain a location. The default is true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_download: Option<bool>,
 }
 
 /// A hand-in link, as the people who upload see it.
@@ -74,6 +80,9 @@ pub struct OpenHandInLink {
     pub expires_at: Timestamp,
     /// The size of the largest file that still fits, in bytes.
     pub bytes_left: u64,
+    /// False if its videos begin with downloads off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_download: Option<bool>,
 }
 
 /// The origin of a handed-in video.

@@ -57,6 +57,9 @@ pub struct VideoRecord {
     /// Its origin, if it arrived through a hand-in link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hand_in: Option<HandIn>,
+    /// Set if its upload asked to wait for a release. A hand-in has its own mark.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_released: Option<bool>,
     /// The process that is receiving the upload.
     #[serde(default, rename = "uploader")]
     pub receiving_process: Option<String>,
@@ -141,6 +144,9 @@ pub struct LinkRecord {
     /// For a hand-in link, the maximum size of all its files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quota_bytes: Option<u64>,
+    /// For a hand-in link, true if its videos begin with downloads off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub downloads_off: bool,
 }
 
 impl LinkRecord {
@@ -236,6 +242,7 @@ impl VideoRecord {
             recorded_at: None,
             available_from: None,
             hand_in: None,
+            is_released: None,
             receiving_process: None,
             rest: UnknownFields::new(),
         }
@@ -243,12 +250,22 @@ impl VideoRecord {
 
     /// The time until which only the people in charge of it may watch it, whatever its audience and its links are.
     pub fn withheld_until(&self) -> Option<Timestamp> {
-        if self.is_unreleased() || self.needs_review { Some(Timestamp::MAX) } else { self.available_from }
+        if self.awaits_release() { Some(Timestamp::MAX) } else { self.available_from }
     }
 
     /// Returns true if only the people in charge of it may watch it now.
     pub fn is_withheld(&self) -> bool {
         self.withheld_until().is_some_and(|until| until > clock::now())
+    }
+
+    /// Returns true if it is withheld until somebody releases it.
+    pub fn awaits_release(&self) -> bool {
+        self.is_draft() || self.is_unreleased() || self.needs_review
+    }
+
+    /// Returns true if its maker wants to see it first, and has not released it.
+    pub fn is_draft(&self) -> bool {
+        self.is_released == Some(false)
     }
 
     /// Returns true if it was handed in, and waits for its release.

@@ -29,6 +29,7 @@ async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandI
         expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
         quota_bytes: link.quota_bytes.unwrap_or_default(),
         used_bytes: app.store.handed_in_bytes(link.id).await?,
+        allow_download: Some(!link.downloads_off),
         created_at: link.created_at,
     })
 }
@@ -120,5 +121,13 @@ pub(super) async fn open(State(app): State<App>, Path(token): Path<String>) -> R
         None => None,
     };
     let (bytes_left, expires_at) = (open.bytes_left(&app).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
-    Ok(Json(OpenHandInLink { title: open.collection.title, name: open.link.name, owner, expires_at, bytes_left }))
+    let allow_download = Some(!open.link.downloads_off);
+    Ok(Json(OpenHandInLink {
+        title: open.collection.title,
+        name: open.link.name,
+        owner,
+        expires_at,
+        bytes_left,
+        allow_download,
+    }))
 }

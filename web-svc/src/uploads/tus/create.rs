@@ -106,6 +106,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     if record.kind != UploadKind::Partial {
         let mut video = VideoRecord::uploading(id, owner, &metadata.file_name);
         metadata.details.apply(&mut video).map_err(UploadError::from)?;
+        video.downloads_off = new.hand_in.as_ref().is_some_and(|open| open.link.downloads_off);
         video.hand_in = record.hand_in_link.map(|link| {
             let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));
             HandIn { link, len_bytes, from, sender, is_released: false }

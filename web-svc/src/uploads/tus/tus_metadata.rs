@@ -73,6 +73,7 @@ impl Metadata {
             // Some clients send `name` instead of `filename`. If both are present, `filename` wins.
             "name" if self.file_name.is_empty() => self.file_name = value()?,
             "from" => self.sender = value().unwrap_or_default(),
+            "released" => self.details.is_draft = value()?.trim().eq_ignore_ascii_case("false"),
             "replaces" => {
                 let invalid = |_| TusError::Header("Upload-Metadata: `replaces` must be the id of a video.".to_owned());
                 self.details.replaces = Some(value()?.trim().parse().map_err(invalid)?);

@@ -118,6 +118,7 @@ impl CheckedPatch {
         if let Some((hand_in, is_released)) = video.hand_in.as_mut().zip(patch.released) {
             hand_in.is_released = is_released;
         }
+        video.is_released = video.is_released.map(|is_released| patch.released.unwrap_or(is_released));
         let removed = checked_tags(patch.remove_tags.iter().flatten()).map_err(Refusal::invalid)?;
         let removed: Vec<String> = removed.iter().map(|tag| folded_tag(tag)).collect();
         let kept = patch.tags.as_ref().unwrap_or(&video.tags).iter().filter(|tag| !removed.contains(&folded_tag(tag)));
@@ -149,6 +150,7 @@ fn require_features(app: &App, before: &VideoRecord, after: &VideoRecord) -> Res
     for (is_used, feature) in [
         (after.visibility.is_restricted() && after.visibility != before.visibility, Feature::Accounts),
         (after.downloads_off && !before.downloads_off, Feature::DownloadSwitch),
+        (after.is_draft() && !before.is_draft(), Feature::Drafts),
         (
             after.withheld_until().is_some() && after.withheld_until() != before.withheld_until(),
             Feature::WithheldVideos,
@@ -172,7 +174,6 @@ fn noted_changes(
     let moved = |event, collection: Option<_>| {
         collection.filter(|_| has_moved).map(|_| NotedChange { collection, ..noted(event) })
     };
-    let waits = |video: &VideoRecord| video.is_unreleased() || video.needs_review;
     let changes = [
         has_new_audience.then(|| NotedChange {
             event: None,
@@ -190,7 +191,7 @@ fn noted_changes(
             detail: after.available_from.as_ref().map(AuditDetail::new),
             ..noted("video-scheduled")
         }),
-        (waits(before) && !waits(after)).then(|| noted("video-released")),
+        (before.awaits_release() && !after.awaits_release()).then(|| noted("video-released")),
     ];
     changes.into_iter().flatten().collect()
 }

@@ -87,3 +87,19 @@ async fn a_class_at_once_stays_within_both_quotas() {
     assert_eq!(owner.status(Method::DELETE, &format!("{links}/{}", id(&created))).await, 204);
     assert_eq!(append(guest, begun[1].as_ref().unwrap(), &link, b"x").await, 404);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn link_decides_if_classmates_can_download() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let (guest, file) = (&people.anonymous, std::fs::read(&school.clip).unwrap());
+    for (new, status) in [(json!({}), 200), (json!({"allow_download": false}), 403)] {
+        let link = token(&editor.send(Method::POST, &collection(course, "/hand-in-links"), new, 201).await);
+        assert_eq!(guest.json(&format!("/api/v1/hand-in-links/{link}")).await["allow_download"], status == 200);
+        let upload = begin(guest, &link, file.len()).await.unwrap();
+        assert_eq!(append(guest, &upload, &link, &file).await, 204);
+        let video = upload.replace("/api/v1/uploads", VIDEOS);
+        editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
+        assert_eq!(pupil.status(Method::GET, &format!("{video}/download")).await.as_u16(), status);
+    }
+}

@@ -68,6 +68,9 @@ async fn features_wait_until_every_process_knows_them() {
     let later = json!({"available_from": "2199-01-01T00:00:00Z"});
     let refused = owner.send(Method::PATCH, &path, later.clone(), 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("before their time"), "{refused}");
+    let draft = owner.request(Method::POST, "/api/v1/uploads").header("tus-resumable", "1.0.0");
+    let draft = draft.header("upload-length", 10).header("upload-metadata", "released ZmFsc2U=");
+    assert_eq!(draft.send().await.unwrap().status(), 409);
     let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");

@@ -63,7 +63,8 @@ pub struct VideoPatch {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Name>)]
     pub owner: Option<String>,
-    /// True releases a handed-in or recovered video to its audience. False takes a hand-in back. Other videos ignore it.
+    /// True releases a draft, a hand-in or a recovered video to its audience. False takes the first two back.
+    /// Other videos ignore it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub released: Option<bool>,
 }
