@@ -1,7 +1,7 @@
 //! The flags and words for the audience of videos and collections.
 
 use clap::Args;
-use triton_api::rest::video::{SharedWith, Visibility};
+use triton_api::rest::video::{Audience, SharedWith, Viewers, Visibility};
 
 use super::video_command::VisibilityName;
 
@@ -43,4 +43,48 @@ pub(crate) fn names(people: Option<&SharedWith>) -> String {
     let Some(SharedWith { users, groups }) = people else { return String::new() };
     let groups = groups.iter().map(|group| format!("{GROUP}{group}"));
     users.iter().cloned().chain(groups).collect::<Vec<_>>().join(", ")
+}
+
+/// Says who can watch, and why. Empty if the server does not tell.
+pub(crate) fn who_can_watch(audience: Option<&Audience>) -> String {
+    let Some(Audience { own, home, editors, withheld, .. }) = audience else { return String::new() };
+    let lists = [("", own), ("through the collection: ", home), ("editors: ", editors)];
+    let parts = lists.into_iter().filter(|(_, list)| !list.is_empty()).map(|(reason, list)| {
+        let names: Vec<String> = list.iter().map(viewers).collect();
+        format!("{reason}{}", names.join(", "))
+    });
+    let wait = withheld.as_ref().map(|reason| format!("withheld ({reason}), then ")).unwrap_or_default();
+    format!("{wait}{}", parts.collect::<Vec<_>>().join("; "))
+}
+
+fn viewers(viewers: &Viewers) -> String {
+    let name = viewers.name.as_deref().unwrap_or(&viewers.kind);
+    match viewers.kind.as_str() {
+        "public" => "everyone".to_owned(),
+        "unlisted" => "anyone with the link".to_owned(),
+        "internal" => "everyone with an account".to_owned(),
+        "guests" => "guests with a link".to_owned(),
+        "group" => format!("{GROUP}{name}"),
+        _ => name.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn audience_names_every_reason() {
+        let audience = json!({
+            "visibility": "private", "withheld": "draft", "wider_than_home": false, "own": [{"kind": "you"}],
+            "home": [{"kind": "group", "name": "7b"}, {"kind": "guests"}], "editors": [{"kind": "person", "name": "ben"}],
+        });
+        let audience: Audience = from_value(audience).unwrap();
+        assert_eq!(
+            who_can_watch(Some(&audience)),
+            "withheld (draft), then you; through the collection: group:7b, guests with a link; editors: ben"
+        );
+    }
 }

@@ -14,7 +14,7 @@ use triton_api::{
 };
 
 use super::{
-    audience_flags::names,
+    audience_flags::{names, who_can_watch},
     captions_command::{self, CaptionsCommand},
     collection::statistics_commands,
     download_command::{self, DownloadCommand},
@@ -285,10 +285,11 @@ async fn list(session: &Session, mut query: VideoQuery, all: bool) -> Result<(),
 type Column = (&'static str, fn(&Video) -> String);
 
 /// Columns that only appear if a video has a value for them.
-const OPTIONAL_COLUMNS: [Column; 3] = [
+const OPTIONAL_COLUMNS: [Column; 4] = [
     ("RECORDED", |video| video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default()),
     ("~COLLECTION", |video| video.home.as_ref().and_then(|home| home.title.clone()).unwrap_or_default()),
     ("~TAGS", |video| video.tags.join(", ")),
+    ("~AUDIENCE", |video| who_can_watch(video.audience.as_ref())),
 ];
 
 pub(crate) fn render_list(videos: &[Video]) -> String {
@@ -319,13 +320,9 @@ pub(crate) fn hand_in(video: &Video) -> String {
     format!("by {sender}, {}", if hand_in.released { "released" } else { "not released" })
 }
 
-/// The home of a video, and its audience.
 fn home(video: &Video) -> String {
-    let Some(home) = &video.home else { return String::new() };
-    let name = home.title.as_ref().zip(video.collection).map(|(title, id)| format!("{title} ({id})"));
-    let links = (home.has_links == Some(true)).then(|| "guest links".to_owned());
-    let parts = [name, Some(enum_name(&home.visibility)), Some(names(home.shared_with.as_ref())), links];
-    parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
+    let title = video.home.as_ref().and_then(|home| home.title.as_ref());
+    title.zip(video.collection).map(|(title, id)| format!("{title} ({id})")).unwrap_or_default()
 }
 
 pub(crate) fn state(video: &Video) -> String {
@@ -360,6 +357,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("New file", video.files.as_ref().and_then(|files| files.replacement.clone()).unwrap_or_default()),
         ("Qualities", renditions.join(", ")),
         ("Transcript", video.transcription.as_ref().map(transcribe_command::describe).unwrap_or_default()),
+        ("Audience", who_can_watch(video.audience.as_ref())),
         ("Visibility", enum_name(&video.visibility)),
         ("Shared with", names(video.shared_with.as_ref())),
         ("Collection", home(video)),

@@ -41,6 +41,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         deleted_at: None,
         owner: None,
         shared_with: None,
+        audience: None,
         can_manage: true,
         can_own: true,
         collection: None,

@@ -15,7 +15,10 @@ use http::{HeaderMap, Method, header::LOCATION, request::Parts};
 use tokio::sync::OnceCell;
 use triton_api::{
     ProblemType, UserId, VideoId, clock,
-    rest::account::User,
+    rest::{
+        account::{Role, User},
+        video::SharedWith,
+    },
     secret::{ClusterSecret, SignatureError},
 };
 use triton_http::{
@@ -28,6 +31,7 @@ use triton_http::{
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, RecordKey},
     membership::Membership,
+    records::People,
     store::{Store, StoreError},
 };
 
@@ -165,6 +169,15 @@ impl Accounts {
     /// A person with an account.
     pub async fn user(&self, id: UserId) -> Result<Option<UserRecord>, StoreError> {
         Ok(self.0.store.get::<UserRecord>(&RecordKey::user(id)).await?.map(|user| user.value))
+    }
+
+    /// The people among these who have the role viewer, and the groups with such members. Reads all people.
+    pub async fn viewers_among(&self, people: &People) -> Result<SharedWith, StoreError> {
+        let mut viewers = if *people == People::default() { Vec::new() } else { users::all(self).await? };
+        viewers.retain(|user| user.role == Role::Viewer);
+        let named = viewers.iter().filter(|user| people.users.contains(&user.id));
+        let groups = people.groups.iter().filter(|group| viewers.iter().any(|user| user.groups.contains(group)));
+        Ok(SharedWith { users: named.map(|user| user.name.clone()).collect(), groups: groups.cloned().collect() })
     }
 
     /// Converts a person to the API type.

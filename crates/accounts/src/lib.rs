@@ -26,5 +26,9 @@ pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
 pub use identity::{Identity, Person};
 pub use passwords::login_limits::Guesser;
-pub use permission::{Action, finds, is_visible, list_viewer, may, may_collection, may_upload_into, reaches_further};
+pub use permission::{
+    Action,
+    admitted::{Admitted, Watchable, Who, who_can_watch},
+    finds, is_visible, list_viewer, may, may_collection, may_upload_into, reaches_further,
+};
 pub use routes::{bulk::cell_text::write as text_cell, document_security, routes};

@@ -1,19 +1,21 @@
 //! Decides what an identity may do with a video or a collection.
 //!
-//! The rule of who may watch stands in five places, which have to change together:
+//! The rule of who may watch stands in six places, which have to change together:
 //!
 //! - `may` decides for one video and its home, and `may_collection` for a collection.
 //! - `list_viewer` turns the caller's role, scopes and groups into a `ListViewer`.
 //! - `ListViewer` in `crates/metadata` filters lists and searches in SQL.
 //! - `MediaAudience` in `crates/metadata` decides which media play without a grant.
+//! - `who_can_watch` lists the whole audience, for the page and `tritonctl`.
 //! - `is_narrowed` in `web-svc` decides if an edit narrows the audience, and so has to end earlier grants.
 //!
-//! The property test in `same_rule` compares the first four. Link previews, `oEmbed` and feeds ask `may` about a
+//! The property tests in `same_rule` compare the first five. Link previews, `oEmbed` and feeds ask `may` about a
 //! visitor without an account.
 //!
-//! A withheld video waits for `available_from`, or for its release after a hand-in. Every decision compares this time
+//! A withheld video waits for `available_from`, or for its release. Every decision compares this time
 //! with the clock, so no task has to publish the video.
 
+pub(crate) mod admitted;
 #[cfg(test)]
 mod same_rule;
 

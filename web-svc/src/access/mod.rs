@@ -1,6 +1,7 @@
 //! Permissions for videos and collections. Their handlers normally get them, and the proofs that other functions
 //! require, from here.
 
+mod audience_view;
 mod collection_access;
 mod download;
 mod own_upload;
@@ -24,6 +25,7 @@ use triton_metadata::{
 
 use self::playable::GrantInPath;
 pub(crate) use self::{
+    audience_view::audience,
     collection_access::{AuthorizedCollection, find_collection, no_collection, require_on_collection},
     download::{Downloader, collection_address},
     own_upload::{OwnUpload, hand_in_token},

@@ -1,7 +1,7 @@
 //! Shows a video to a caller: with addresses that work for them, and only what they may know.
 
 use triton_accounts::{
-    Action, Identity, finds,
+    Action, Identity, Watchable, finds,
     grant::{self, Reason},
     may, may_collection,
 };
@@ -20,7 +20,7 @@ use triton_metadata::{
     store::StoreError,
 };
 
-use super::download;
+use super::{audience, download};
 use crate::{app::App, collections::people};
 
 /// Converts a video to its API type for a caller who may watch it.
@@ -50,6 +50,9 @@ pub(crate) async fn view_through(
         let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
         video.notices.extend(record.needs_review.then(notice));
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
+        if record.deleted_at.is_none() {
+            video.audience = Some(audience(app, caller, Watchable::Video(record, home)).await?);
+        }
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
             from: hand_in.from.clone(),
             was_signed_in: hand_in.sender.is_some(),

@@ -1,6 +1,6 @@
 //! Shows a collection and its videos to a visitor.
 
-use triton_accounts::{Action, Identity, may_collection};
+use triton_accounts::{Action, Identity, Watchable, may_collection};
 use triton_api::{
     CollectionId, VideoId, clock,
     rest::{
@@ -16,7 +16,7 @@ use triton_metadata::{
 
 use super::{entries, people};
 use crate::{
-    access::{collection_address, view_through, view_with_link},
+    access::{self, collection_address, view_through, view_with_link},
     app::App,
     videos::watch_positions,
 };
@@ -39,10 +39,11 @@ impl Visit<'_> {
     ) -> Result<Collection, ApiError> {
         let Self { app, caller, collection, .. } = *self;
         let may = |action| collection.saver().is_none() && may_collection(caller, action, collection);
-        let (mut shared_with, mut editors) = (None, None);
+        let (mut shared_with, mut editors, mut audience) = (None, None, None);
         if may(Action::Manage) {
             shared_with = Some(people::names(app, People::of(&collection.access)).await?);
             editors = Some(people::names(app, collection.editors.clone()).await?);
+            audience = Some(access::audience(app, caller, Watchable::Collection(collection)).await?);
         }
         let cover = match videos.iter().find(|video| video.duration_ms.is_some()) {
             Some(first) => self.video(first.id).await?,
@@ -57,6 +58,8 @@ impl Visit<'_> {
             owner: people::owner_name(app, caller, &collection.access).await?,
             shared_with,
             editors,
+            audience,
+            editors_without_role: None,
             has_links: may(Action::Manage).then(|| collection.links.iter().any(|link| link.is_live(clock::now()))),
             can_manage: may(Action::Manage),
             can_own: may(Action::Own),
@@ -88,6 +91,9 @@ impl Visit<'_> {
         if link.is_none_or(|link| link.download) && videos.iter().any(|video| shown.can_manage || !video.downloads_off)
         {
             shown.download = Some(collection_address(app, collection.id, link).await?);
+        }
+        if shown.can_manage {
+            shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);
         }
         Ok(shown)
     }

@@ -6,14 +6,17 @@ use triton_api::{
 };
 
 use crate::{
-    commands::{audience_flags::names, video_command},
+    commands::{
+        audience_flags::{names, who_can_watch},
+        video_command,
+    },
     connection::Session,
     quantities::clock,
     table::{self, enum_name, fields},
 };
 
 pub(super) fn list(page: &Page<Collection>) -> String {
-    let mut rows = table::with_headings(&["ID", "~TITLE", "VISIBILITY", ">VIDEOS", ">LENGTH", "~OWNER"]);
+    let mut rows = table::with_headings(&["ID", "~TITLE", "VISIBILITY", ">VIDEOS", ">LENGTH", "~OWNER", "~AUDIENCE"]);
     for collection in &page.items {
         let cells = [
             collection.id.to_string(),
@@ -22,6 +25,7 @@ pub(super) fn list(page: &Page<Collection>) -> String {
             collection.video_count.to_string(),
             clock(collection.duration_ms),
             collection.owner.clone().unwrap_or_default(),
+            who_can_watch(collection.audience.as_ref()),
         ];
         table::add(&mut rows, cells);
     }
@@ -34,10 +38,12 @@ pub(super) fn details(session: &Session, collection: &Collection) -> String {
         ("Id", collection.id.to_string()),
         ("Title", collection.title.clone()),
         ("Description", collection.description.clone()),
+        ("Audience", who_can_watch(collection.audience.as_ref())),
         ("Visibility", enum_name(&collection.visibility)),
         ("Shared with", names(collection.shared_with.as_ref())),
         ("Owner", collection.owner.clone().unwrap_or_default()),
         ("Editors", names(collection.editors.as_ref())),
+        ("Lack role", names(collection.editors_without_role.as_ref())),
         ("Order", enum_name(&collection.order)),
         ("Attendance", if collection.takes_attendance { "recorded".to_owned() } else { String::new() }),
         ("Videos", collection.video_count.to_string()),
@@ -48,7 +54,7 @@ pub(super) fn details(session: &Session, collection: &Collection) -> String {
 }
 
 pub(super) fn videos(collection: CollectionId, videos: &[Video]) -> String {
-    let mut rows = table::with_headings(&["ID", "~TITLE", "STATE", ">LENGTH", "VISIBILITY", "NOTE"]);
+    let mut rows = table::with_headings(&["ID", "~TITLE", "STATE", ">LENGTH", "VISIBILITY", "NOTE", "~AUDIENCE"]);
     for video in videos {
         let notes = [
             (video.collection != Some(collection)).then(|| "shortcut".to_owned()),
@@ -62,6 +68,7 @@ pub(super) fn videos(collection: CollectionId, videos: &[Video]) -> String {
             video.duration_ms.map(clock).unwrap_or_default(),
             enum_name(&video.visibility),
             notes.into_iter().flatten().collect::<Vec<_>>().join(", "),
+            who_can_watch(video.audience.as_ref()),
         ];
         table::add(&mut rows, cells);
     }

@@ -1,4 +1,4 @@
-//! Compares [`may`] with the two types that repeat its rules, for random videos, collections and callers.
+//! Compares [`may`] with the code that repeats its rules, for random videos, collections and callers.
 
 use std::{collections::HashSet, sync::Arc};
 
@@ -18,7 +18,7 @@ use triton_metadata::{
 };
 
 use super::{Action, is_visible, list_viewer, may, may_collection};
-use crate::{Identity, Person};
+use crate::{Admitted, Identity, Person, Watchable, Who, who_can_watch};
 
 const SEED: u64 = 1;
 const VIDEOS: u32 = 200;
@@ -29,11 +29,7 @@ const ANONYMOUS: Identity = Identity::Anonymous { needs_setup: false };
 
 #[tokio::test]
 async fn lists_and_media_follow_the_rules_of_may() {
-    let mut random = Random {
-        rng: StdRng::seed_from_u64(SEED),
-        ids: [(); 4].map(|()| UserId::generate()),
-        collections: [(); 9].map(|()| CollectionId::generate()),
-    };
+    let mut random = Random::new();
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
     let journal = SqliteJournal::new(store.clone());
@@ -94,6 +90,44 @@ async fn lists_and_media_follow_the_rules_of_may() {
     }
 }
 
+#[test]
+fn audience_names_exactly_the_people_who_may_watch() {
+    let (mut random, now) = (Random::new(), Timestamp::now());
+    let (ids, homes) = (random.ids, random.collections);
+    for _ in 0..VIDEOS * 20 {
+        let video = random.video();
+        let home = random.collection(video.collection.unwrap_or(homes[0]));
+        let of_video = who_can_watch(Watchable::Video(&video, Some(&home)), now);
+        let of_home = who_can_watch(Watchable::Collection(&home), now);
+        let is_open = !of_video.visibility.is_restricted() && of_video.withheld.is_none();
+        assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, Some(&home)), "{video:?} {home:?}");
+        let (id, role) = (random.one_of(&ids), random.one_of(&[Role::Viewer, Role::Creator]));
+        for caller in [ANONYMOUS, person(id, role, random.groups(), Scope::ALL.to_vec())] {
+            let waits_for_owner =
+                of_video.withheld.is_some() && caller.user_id().is_some_and(|id| video.access.owner == Some(id));
+            assert_eq!(
+                [waits_for_owner || is_named(&caller, &of_video), is_named(&caller, &of_home)],
+                [may(&caller, Action::Watch, &video, Some(&home)), may_collection(&caller, Action::Watch, &home)],
+                "{caller:?} {video:?} {home:?}"
+            );
+        }
+    }
+}
+
+/// Reads an audience as a person would.
+fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
+    let includes = |who: &Who<'_>| match (*who, caller) {
+        (Who::Everyone | Who::AnyoneWithAddress, _) | (Who::Accounts, Identity::Person(_)) => true,
+        (Who::Owner(id) | Who::Person(id), Identity::Person(person)) => person.id == id,
+        (Who::Group(name), Identity::Person(person)) => person.groups.iter().any(|group| group == name),
+        _ => false,
+    };
+    let can_edit = matches!(caller, Identity::Person(person) if person.role != Role::Viewer);
+    let home_owner = admitted.editors.iter().filter(|who| matches!(who, Who::Owner(_)));
+    (can_edit && admitted.editors.iter().any(includes))
+        || (admitted.withheld.is_none() && admitted.own.iter().chain(&admitted.home).chain(home_owner).any(includes))
+}
+
 /// Returns true if a list should have this video, provided that the caller may watch it.
 fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
     // A token with the scope `manage` may watch some restricted videos, but only `read` lists them.
@@ -145,6 +179,14 @@ struct Random {
 }
 
 impl Random {
+    fn new() -> Self {
+        Self {
+            rng: StdRng::seed_from_u64(SEED),
+            ids: [(); 4].map(|()| UserId::generate()),
+            collections: [(); 9].map(|()| CollectionId::generate()),
+        }
+    }
+
     fn video(&mut self) -> VideoRecord {
         use {VideoState::*, Visibility::*};
         let ids = self.ids;

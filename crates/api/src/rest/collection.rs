@@ -6,7 +6,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::{
     schema::Name,
-    video::{SharedWith, Video, Visibility},
+    video::{Audience, SharedWith, Video, Visibility},
 };
 use crate::{CollectionId, VideoId, json_object};
 
@@ -79,6 +79,13 @@ pub struct Collection {
     /// The people and groups who may manage the collection and its videos. Null if the caller may not.
     #[schema(required)]
     pub editors: Option<SharedWith>,
+    /// Everybody who can watch the collection, and so a private video in it. Absent if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audience: Option<Audience>,
+    /// The editors who have the role `viewer`, and the groups of editors with such members. These people gain no rights.
+    /// Absent in lists of collections, and if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub editors_without_role: Option<SharedWith>,
     /// True if it has a guest link that works. Null if the caller may not manage it.
     #[schema(required)]
     pub has_links: Option<bool>,

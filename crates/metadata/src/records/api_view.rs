@@ -53,6 +53,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         visibility: record.visibility,
         owner: None,
         shared_with: None,
+        audience: None,
         can_manage: false,
         created_at: record.created_at,
         deleted_at: record.deleted_at,

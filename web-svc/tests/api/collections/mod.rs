@@ -1,6 +1,7 @@
 //! Collections: every way to reach a video through one, and what their editors can do.
 
 mod arranging;
+mod audiences;
 mod hand_ins;
 mod links;
 mod many_videos;

@@ -1,11 +1,13 @@
 //! The REST types of videos.
 
+mod audience;
 mod requests;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+pub use self::audience::{Audience, Viewers};
 pub use self::requests::{
     DeleteQuery, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery, VideoSort,
 };
@@ -231,6 +233,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub shared_with: Option<SharedWith>,
+    /// Everybody who can watch the video, and why. Absent if it is deleted, or if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audience: Option<Audience>,
     /// True if the caller may change and delete the video.
     #[serde(default)]
     #[schema(required)]

@@ -1,0 +1,64 @@
+//! Gives names to the people who can watch a video or a collection.
+
+use triton_accounts::{Action, Admitted, Identity, Watchable, Who, may_collection, who_can_watch};
+use triton_api::{
+    clock,
+    rest::{
+        account::Role,
+        video::{Audience, Viewers},
+    },
+};
+use triton_metadata::store::StoreError;
+
+use crate::app::App;
+
+/// The maximum number of names in each list. Lists of videos look up every name for every video.
+const NAMES_MAX: usize = 4;
+
+/// The audience of something that the caller manages.
+pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<'_>) -> Result<Audience, StoreError> {
+    let Admitted { visibility, own, home, editors, withheld, wider_than_home } = who_can_watch(watchable, clock::now());
+    // The owner of a video does not learn the names in a home that others manage.
+    let home_names_max = match watchable {
+        Watchable::Video(_, Some(home)) if !may_collection(caller, Action::Manage, home) => 0,
+        _ => NAMES_MAX,
+    };
+    let is_private = !matches!(own.first(), Some(Who::Everyone | Who::AnyoneWithAddress | Who::Accounts));
+    let mut own = named(app, caller, &own, NAMES_MAX, |_| true).await?;
+    if is_private {
+        own.insert(0, Viewers { kind: "you".to_owned(), name: None });
+    }
+    let home = named(app, caller, &home, home_names_max, |_| true).await?;
+    let editors = named(app, caller, &editors, home_names_max, |role| role != Role::Viewer).await?;
+    Ok(Audience { visibility, own, home, editors, withheld: withheld.map(str::to_owned), wider_than_home })
+}
+
+/// Leaves out the caller, removed people, and chosen people whose role does not count.
+async fn named(
+    app: &App,
+    caller: &Identity,
+    list: &[Who<'_>],
+    names_max: usize,
+    counts: fn(Role) -> bool,
+) -> Result<Vec<Viewers>, StoreError> {
+    let mut found = Vec::new();
+    for who in list {
+        let (kind, name) = match *who {
+            Who::Everyone => ("public", None),
+            Who::AnyoneWithAddress => ("unlisted", None),
+            Who::Accounts => ("internal", None),
+            Who::Guests => ("guests", None),
+            _ if found.len() > names_max => continue,
+            Who::Group(group) => ("group", Some(group.to_owned())),
+            Who::Owner(id) | Who::Person(id) if caller.user_id() == Some(id) => continue,
+            Who::Owner(id) | Who::Person(id) => match app.accounts.user(id).await? {
+                Some(user) if matches!(who, Who::Owner(_)) => ("owner", Some(user.display_name)),
+                Some(user) if counts(user.role) => ("person", Some(user.name)),
+                _ => continue,
+            },
+        };
+        let (kind, name) = if name.is_some() && found.len() == names_max { ("others", None) } else { (kind, name) };
+        found.push(Viewers { kind: kind.to_owned(), name });
+    }
+    Ok(found)
+}
