@@ -60,6 +60,18 @@ export function listCollectionVideos(id: string, query: EntryQuery = {}, signal?
   return bodyOf(api.GET('/api/v1/collections/{id}/videos', { params: { path: { id }, query }, signal }));
 }
 
+/** The items of all pages of a list. */
+export async function listAll<Item>(list: (cursor?: string) => Promise<{ items: Item[]; next_cursor?: string | null }>): Promise<Item[]> {
+  const items: Item[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await list(cursor);
+    items.push(...page.items);
+    cursor = page.next_cursor ?? undefined;
+  } while (cursor);
+  return items;
+}
+
 /** Puts videos before another one, or at the end. Videos that are not in the collection yet become shortcuts. */
 export function placeVideos(id: string, ids: string[], before?: string): Promise<Schemas['Placed']> {
   return bodyOf(api.POST('/api/v1/collections/{id}/videos', { params: { path: { id } }, body: { ids, before } }));
@@ -74,6 +86,12 @@ export async function changeVideos(ids: string[], set: VideoPatch, dry_run = fal
   const changed = await bodyOf(api.PATCH('/api/v1/videos', { body: { ids, set, dry_run } }));
   changed.items.forEach(announce);
   return changed;
+}
+
+/** Like `changeVideos`, for any number of videos. */
+export async function changeAllVideos(videos: { id: string }[], set: VideoPatch): Promise<void> {
+  const ids = videos.map(({ id }) => id);
+  for (let start = 0; start < ids.length; start += SELECTION_MAX) await changeVideos(ids.slice(start, start + SELECTION_MAX), set);
 }
 
 export async function listHandInLinks(id: string): Promise<HandInLink[]> {

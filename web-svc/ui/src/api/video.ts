@@ -4,6 +4,7 @@ import type { components } from './schema';
 
 type Schemas = components['schemas'];
 
+export type Viewers = Schemas['Viewers'];
 export type Caption = Schemas['Caption'];
 export type Playback = Schemas['Playback'];
 export type Rendition = Schemas['Rendition'];

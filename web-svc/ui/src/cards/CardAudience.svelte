@@ -1,34 +1,39 @@
 <script lang="ts">
-  import { Clock, Inbox, Link, Lock } from 'lucide';
+  import { Clock, Inbox, Link, Lock, Users } from 'lucide';
   import { audienceName } from '../api/audiences';
   import Icon from '../components/Icon.svelte';
   import { formatDate, formatList } from '../lib/format';
   import { m } from '../paraglide/messages';
-  import { awaitsRelease, chosenNames, isListed, widestVisibility, withheldUntil, type Shared } from '../sharing/reach';
-  import { whoCanOpen } from '../sharing/share-video';
+  import { awaitsRelease, exceedsHome, hasGuests, widestVisibility, withheldUntil, type Shared } from '../sharing/reach';
+  import { chosenNames, describeOwn, whoCanWatch } from '../sharing/who-can-watch';
 
   interface Props {
-    shared: Shared & { has_links?: boolean | null };
+    shared: Shared;
     /** True on the page of the video's home, which already says who can watch. */
     isAtHome?: boolean;
   }
   const { shared, isAtHome = false }: Props = $props();
 
-  // Only for videos that fewer people can find than the page that shows them.
+  // Only for videos whose audience differs from that of the page that shows them.
   const mark = $derived.by(() => {
     if (awaitsRelease(shared)) return { icon: Inbox, text: m.collections_unreleased() };
     const until = withheldUntil(shared);
     if (until) return { icon: Clock, text: m.collections_scheduled({ date: formatDate(until) }) };
-    if (isAtHome || isListed(shared)) return null;
-    if (widestVisibility(shared) === 'unlisted') return { icon: Link, text: '' };
+    if (isAtHome) {
+      const text = exceedsHome(shared) ? describeOwn(shared) : '';
+      return text ? { icon: Users, text } : null;
+    }
+    const visibility = widestVisibility(shared);
+    const guests = hasGuests(shared) ? [m.sharing_links()] : [];
+    if (visibility === 'unlisted') return { icon: Link, text: '' };
+    if (visibility !== 'private') return guests.length > 0 ? { icon: Link, text: formatList(guests) } : null;
     const names = chosenNames(shared);
-    const guests = shared.has_links || shared.home?.has_links ? [m.sharing_links()] : [];
     return { icon: Lock, text: names ? formatList([...names, ...guests]) || m.home_not_shared() : '' };
   });
 </script>
 
 {#if mark}
-  <span class={['audience', { chosen: mark.text }]} title={whoCanOpen(shared)}>
+  <span class={['audience', { chosen: mark.text }]} title={whoCanWatch(shared)}>
     <Icon icon={mark.icon} />
     {#if mark.text}{mark.text}{:else}<span class="visually-hidden">{audienceName(widestVisibility(shared))}</span>{/if}
   </span>

@@ -9,6 +9,7 @@
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import Audience from '../sharing/Audience.svelte';
+  import { whoCanWatch } from '../sharing/who-can-watch';
   import { DetailsForm } from './details-form.svelte';
   import TagsField from './TagsField.svelte';
   import TimeField from './TimeField.svelte';
@@ -82,6 +83,7 @@
       onChange={(available_from) => (form.facts = { ...form.facts, available_from })}
     />
   </div>
+  <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home}{m.sharing_home_adds()}{/if}</p>
   <Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />
   {#if form.newer}
     {@const { title, description, visibility, tags } = form.newer}

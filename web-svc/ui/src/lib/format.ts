@@ -156,6 +156,11 @@ export function formatDate(rfc3339: string, locale = regionalLocale()): string {
   return dateFormat(locale).format(date);
 }
 
+/** A date with its time of day. */
+export function formatMoment(rfc3339: string): string {
+  return new Date(rfc3339).toLocaleString(regionalLocale(), { dateStyle: 'medium', timeStyle: 'short' });
+}
+
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
 const DAY_S = 86_400;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { Clock, Layers } from 'lucide';
-  import { changeVideo } from '../api/client';
+  import { announce, changeVideo, getVideo } from '../api/client';
   import type { Video } from '../api/video';
   import { embedCode, isOpenToAll, linkRequests } from '../api/share-urls';
   import Dialog from '../components/Dialog.svelte';
@@ -23,23 +23,25 @@
     video: Video;
     onClose(): void;
   }
-  const { video, position_s, onChange, onClose }: Props = $props();
+  const { video, position_s, collection, onChange, onClose }: Props = $props();
 
   // The dialog is made anew for every video.
   // svelte-ignore state_referenced_locally
-  const changes = new AudienceChanges(video, async (choice) => {
-    const saved = await changeVideo(video.id, choice, null);
-    onChange?.(saved.video);
-  });
+  let current = $state.raw(video);
   // svelte-ignore state_referenced_locally
-  const links = new ShareLinks(linkRequests('videos', video.id));
+  const changes = new AudienceChanges(video, async (choice) => show((await changeVideo(video.id, choice, null)).video));
+  // svelte-ignore state_referenced_locally
+  const links = new ShareLinks(linkRequests('videos', video.id), async () => {
+    const fresh = (await getVideo(video.id, undefined, collection)).video;
+    announce(fresh);
+    show(fresh);
+  });
   // svelte-ignore state_referenced_locally
   let allowsDownload = $state(video.allow_download);
   const { path } = navigation;
   let open = $state(true);
   let tab = $state('people');
 
-  const current = $derived(video.can_manage ? { ...video, ...changes.current } : video);
   const isOpen = $derived(isOpenToAll(widestVisibility(current)));
   const isHomeOpen = $derived(video.home ? isOpenToAll(video.home.visibility) : false);
 
@@ -48,6 +50,11 @@
     if (navigation.path !== path) open = false;
     if (!open) onClose();
   });
+
+  function show(saved: Video): void {
+    current = saved;
+    onChange?.(saved);
+  }
 </script>
 
 <Dialog title={m.sharing_title({ title: video.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>

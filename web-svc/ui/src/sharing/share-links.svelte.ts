@@ -8,8 +8,11 @@ export class ShareLinks {
   ended: string[] = $state.raw([]);
 
   readonly #requests: LinkRequests;
+  readonly #onChange: () => void;
 
-  constructor(requests: LinkRequests) {
+  /** `refresh` loads the audience after a link has changed it. Its failure does not undo that change. */
+  constructor(requests: LinkRequests, refresh: () => Promise<void>) {
+    this.#onChange = () => void refresh().catch(() => undefined);
     this.#requests = requests;
   }
 
@@ -21,18 +24,21 @@ export class ShareLinks {
   async add(link: NewShareLink): Promise<ShareLink> {
     const added = await this.#requests.add(link);
     this.items = [added, ...this.items];
+    this.#onChange();
     return added;
   }
 
   async end(id: string): Promise<void> {
     await this.#requests.end(id);
     this.ended = [...this.ended, id];
+    this.#onChange();
   }
 
   async restore(id: string): Promise<void> {
     const restored = await this.#requests.restore(id);
     this.items = this.items.map((link) => (link.id === id ? restored : link));
     this.ended = this.ended.filter((other) => other !== id);
+    this.#onChange();
   }
 
   /** Drops a link that ended, when it is too late to undo that. */

@@ -9,7 +9,8 @@ import { watchPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
-import { chosenNames, isWithheld, widestVisibility, type Shared } from './reach';
+import { hasGuests, isWithheld, widestVisibility, type Shared } from './reach';
+import { chosenNames } from './who-can-watch';
 
 export interface ShareOptions {
   /** The current position of the player. The link can start there. */
@@ -41,7 +42,7 @@ export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => v
   const isCopied = await copyText(new URL(watchPath(video.id, start_s), location.origin).href);
   if (!isCopied) return toaster.show(m.home_link_not_copied());
   const text = `${m.sharing_copied()} ${whoCanOpen(video)}`;
-  if (!video.shared_with || session.open) return toaster.show(text);
+  if (!video.can_manage || session.open) return toaster.show(text);
   toaster.offer(text, m.sharing_change(), () => {
     // The message is gone when the dialog closes, so the focus returns to this button.
     if (button instanceof HTMLElement) button.focus();
@@ -54,6 +55,11 @@ export function whoCanOpen(shared: Shared): string {
   // Without accounts, only the computer itself can open the page.
   if (session.open) return m.sharing_opens_here();
   if (isWithheld(shared)) return m.sharing_opens_withheld();
+  const text = whoOpensAddress(shared);
+  return hasGuests(shared) ? `${text} ${m.sharing_opens_guests()}` : text;
+}
+
+function whoOpensAddress(shared: Shared): string {
   const visibility = widestVisibility(shared);
   if (visibility === 'public') return m.sharing_opens_public();
   if (visibility === 'unlisted') return m.sharing_opens_unlisted();

@@ -10,6 +10,7 @@
   import { formatAgo, formatBytes, formatVideoDate } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
+  import { widestVisibility } from '../sharing/reach';
   import { whoCanWatch } from '../sharing/who-can-watch';
   import { longPress } from './long-press';
   import { reportFailure, type VideoChanges } from './video-changes';
@@ -121,7 +122,7 @@
   </td>
   <td class="who">
     <button class="cell-button" type="button" title={who} aria-label={m.studio_audience_of({ who, title })} onclick={onAudience}>
-      <Icon icon={AUDIENCES[video.visibility].icon} small /><span class="names">{who}</span>
+      <Icon icon={AUDIENCES[widestVisibility(video)].icon} small /><span class="names">{who}</span>
       <span class="hint"><Icon icon={ChevronDown} small /></span>
     </button>
   </td>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Check, ListChecks, Pause, Pencil, Play, X } from 'lucide';
   import { tick, untrack } from 'svelte';
+  import { getVideo } from '../api/client';
   import { RequestFailed } from '../api/problem';
   import { isPlayable } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
@@ -11,6 +12,7 @@
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { describeOwn } from '../sharing/who-can-watch';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
   import CollectOffer from './collect/CollectOffer.svelte';
@@ -105,6 +107,11 @@
       await loadDestination(id);
     } catch (error) {
       if (error instanceof RequestFailed && [400, 403, 404].includes(error.problem.status)) missing = [...missing, id];
+    }
+    // The other videos show the audience of the collection itself.
+    for (const item of items) {
+      if (item.collection !== id || !item.latest || !describeOwn(item.latest)) continue;
+      item.latest = await getVideo(item.latest.id).then(({ video }) => video, () => null);
     }
   }
 

@@ -7,7 +7,7 @@
   import Audience from '../sharing/Audience.svelte';
   import { whoCanOpen } from '../sharing/share-video';
   import FileNotices from '../watch/FileNotices.svelte';
-  import { homeOf } from './collect/destinations.svelte';
+  import { homeOf, sharedOf } from './collect/destinations.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import type { Details } from './video-draft.svelte';
 
@@ -56,8 +56,8 @@
       />
     </label>
   {/if}
-  {#if single?.video}<FileNotices video={single.video} />{/if}
-  {#if home}<p class="hint">{m.collect_decides({ title: home.title ?? '' })}</p>{/if}
+  {#if single?.video}<FileNotices video={single.latest ?? single.video} />{/if}
+  {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
   <Audience value={audience} onChange={changeAudience} />
   <label class="field">
     {m.upload_description()}
@@ -74,7 +74,7 @@
   {#if single}
     <div>
       <CopyField label={m.upload_link()} value={link} />
-      <p class="hint">{whoCanOpen({ home, ...single.draft.details })}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>
+      <p class="hint">{whoCanOpen(sharedOf(single))}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>
     </div>
   {/if}
 </div>

@@ -8,8 +8,10 @@
   import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
+  import { widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
-  import { homeOf } from './collect/destinations.svelte';
+  import { whoCanWatch } from '../sharing/who-can-watch';
+  import { homeOf, sharedOf } from './collect/destinations.svelte';
   import { timeLeft } from './transfer';
   import type { UploadItem } from './upload-item.svelte';
   import UploadNotes from './UploadNotes.svelte';
@@ -42,10 +44,10 @@
   const hasFailed = $derived(video?.state === 'failed');
   const canRetry = $derived(hasFailed || (item.stage === 'stopped' && !item.isRefused));
   const home = $derived(homeOf(item));
-  const audience = $derived.by(() => {
-    const { visibility } = item.draft.details;
-    return home && visibility === 'private' ? { name: () => home.title ?? '', icon: Layers } : AUDIENCES[visibility];
-  });
+  const shared = $derived(sharedOf(item));
+  const audience = $derived(
+    home && shared === home ? { name: home.title, icon: Layers } : { name: whoCanWatch(shared), icon: AUDIENCES[widestVisibility(shared)].icon },
+  );
   const poster = $derived(thumbnailUrl(video?.playback));
 
   const status: Status = $derived.by(() => {
@@ -120,7 +122,7 @@
       <strong class="title">{item.name}</strong>
     {:else}
       <button class="title" type="button" aria-current={isSelected} onclick={onSelect}>{title}</button>
-      <p class="audience" title={m.upload_audience({ name: audience.name() })}><Icon icon={audience.icon} small />{audience.name()}</p>
+      <p class="audience" title={m.upload_audience({ name: whoCanWatch(shared) })}><Icon icon={audience.icon} small />{audience.name}</p>
     {/if}
     <p class="status number" role={item.stage === 'received' || status.tone ? 'status' : undefined}>
       {#if status.icon}<Icon icon={status.icon} small />{/if}
@@ -160,7 +162,7 @@
         {m.shell_try_again()}
       </button>
     {:else if item.id}
-      {@const { id, draft } = item}
+      {@const { id } = item}
       {#if video && isPlayable(video)}
         <a class="icon-button" href={watchPath(id)} title={m.upload_watch()} aria-label={m.upload_of({ action: m.upload_watch(), title })}><Icon icon={Play} /></a>
       {/if}
@@ -170,7 +172,7 @@
         type="button"
         aria-label={m.upload_of({ action: m.upload_copy_link(), title })}
         onclick={() => {
-          void copyLink({ id, home, ...draft.details }, () => void share(id));
+          void copyLink({ ...shared, id }, () => void share(id));
           onCopied();
         }}
       >

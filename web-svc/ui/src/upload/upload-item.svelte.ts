@@ -44,6 +44,8 @@ export class UploadItem {
   /** True if the server has refused the file itself, so that another try cannot help. */
   isRefused: boolean = $state(false);
   video: Video | null = $state.raw(null);
+  /** The server's last answer about the video, also after an edit and while the file is on its way. */
+  latest: Video | null = $state.raw(null);
   /** Milliseconds until all qualities are ready. */
   processing_ms: number | null = $state(null);
   /** From the file, until the server has a poster. */
@@ -89,6 +91,7 @@ export class UploadItem {
     item.#creation = Promise.resolve(upload.id);
     item.sent_bytes = sent_bytes;
     item.collection = video.collection ?? null;
+    item.latest = video;
     item.draft.load(video);
     if (video.state === 'uploading' && sent_bytes < upload.size_bytes) item.stage = 'interrupted';
     else item.#receive(video);
@@ -300,6 +303,7 @@ export class UploadItem {
 
   #update(video: Video): void {
     this.video = video;
+    this.latest = video;
     if (!isActive(video)) this.#unfollow?.();
     if (video.state !== 'processing') return;
     const now_ms = performance.now();

@@ -1,6 +1,6 @@
 /** All files of this visit. Lives as long as the tab, so that uploads continue while people look at other pages. */
 
-import { getVideo } from '../api/client';
+import { getVideo, whenVideoChanges } from '../api/client';
 import { explain, RequestFailed } from '../api/problem';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
@@ -251,6 +251,9 @@ async function findInterrupted(upload: UnfinishedUpload): Promise<UploadItem> {
 export const uploadQueue = new UploadQueue();
 
 answerOtherTabs(() => uploadQueue.items.flatMap((item) => item.id ?? []));
+whenVideoChanges((video) => {
+  for (const item of uploadQueue.items) if (item.id === video.id) item.latest = video;
+});
 addEventListener('online', () => uploadQueue.items.forEach((item) => item.reconnect()));
 // It is too late to undo, so cancelled uploads can be deleted.
 addEventListener('pagehide', () => toaster.hide());

@@ -16,7 +16,7 @@
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
-  import { isWithheld, widestVisibility } from '../sharing/reach';
+  import { hasGuests, isWithheld, widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
   import { whoCanWatch } from '../sharing/who-can-watch';
   import AttendanceNote from '../statistics/AttendanceNote.svelte';
@@ -38,10 +38,10 @@
 
   const deleting = new Attempt();
   /** The audience then needs a sentence, which gets a line of its own. */
-  const hasReasons = $derived(Boolean(video.home) || isWithheld(video));
+  const hasReasons = $derived(Boolean(video.home) || isWithheld(video) || hasGuests(video));
   const audience = $derived({
     icon: isWithheld(video) ? Clock : AUDIENCES[widestVisibility(video)].icon,
-    name: hasReasons ? whoCanWatch(video) : AUDIENCES[video.visibility].name(),
+    name: whoCanWatch(video),
   });
   const second = $derived(Math.floor(player.linkTime_s));
   let detailsOpen = $state(false);

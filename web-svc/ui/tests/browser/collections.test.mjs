@@ -247,6 +247,16 @@ describe('collections', () => {
     assert.deepEqual((await entries()).at(-1).hand_in, { from: 'Ben', was_signed_in: false, released: true });
   });
 
+  test('a video that reaches further than its collection is marked, and can be made private', async () => {
+    await send('PATCH', `/videos/${videos['Clip 1']}`, { visibility: 'public' });
+    await share('People');
+    const mark = owner.page.locator('.card .audience', { hasText: 'Everyone' });
+    await mark.waitFor({ state: 'attached' });
+    await button('Make it private, so that the collection decides').click();
+    await mark.waitFor({ state: 'detached' });
+    assert.equal((await entries())[0].visibility, 'private');
+  });
+
   test('a public collection has no locks, and deleting it keeps its videos', async () => {
     const { page } = owner;
     await send('PATCH', `/collections/${id}`, { visibility: 'public' });

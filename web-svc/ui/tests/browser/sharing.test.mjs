@@ -182,7 +182,7 @@ describe('sharing', () => {
     await dialog.getByRole('radio', { name: /^Only people I choose/ }).check();
     await dialog.getByText('Nobody else can open the link yet.').waitFor();
     await page.keyboard.press('Escape');
-    await card.getByText('Not shared').waitFor();
+    await card.getByText('Guest links').waitFor();
     assert.ok(await more.evaluate((button) => button === document.activeElement), 'the focus returns to the menu');
 
     await more.click();

@@ -1,54 +1,48 @@
-import { describe, expect, it } from 'vitest';
-import { chosenNames, isListed, widestVisibility, type Shared } from '../../src/sharing/reach';
+import { expect, it } from 'vitest';
+import { exceedsHome, type Shared } from '../../src/sharing/reach';
 import { whoCanOpen } from '../../src/sharing/share-video';
-import { whoCanWatch } from '../../src/sharing/who-can-watch';
+import { chosenNames, describeOwn, whoCanWatch } from '../../src/sharing/who-can-watch';
 
-const NOBODY = { users: [], groups: [] };
-const CLASS = { users: [], groups: ['Biology 101'] };
+const [YOU, GUESTS, EVERYONE] = [{ kind: 'you' }, { kind: 'guests' }, { kind: 'public' }];
+const [CLASS, STAFF] = ['Biology 101', 'staff'].map((name) => ({ kind: 'group', name }));
 
-function inHome(home: Partial<Shared['home']>, own: Partial<Shared> = {}): Shared {
-  const known = { title: 'Cells', visibility: 'private', shared_with: NOBODY, has_links: false, ...home } as const;
-  return { visibility: 'private', shared_with: NOBODY, home: known, ...own };
+function video(audience: Partial<Shared['audience']>): Shared {
+  const nobody = { visibility: 'private', own: [YOU], home: [], editors: [], withheld: null, wider_than_home: false };
+  return { visibility: 'private', available_from: '2100-01-02T12:00:00Z', audience: { ...nobody, ...audience } };
 }
 
-describe('a video in a collection', () => {
-  it.each([
-    [inHome({ shared_with: CLASS }), 'You, and Biology 101 through the collection'],
-    [inHome({ has_links: true }), 'You, and guests with a link through the collection'],
-    [inHome({ visibility: 'public' }), 'You, and everyone through the collection'],
-    [inHome({ shared_with: null }), 'You, and chosen people through the collection'],
-    [inHome({}, { shared_with: { users: ['ada'], groups: [] } }), 'You and ada, and any editors of the collection'],
-    [inHome({ shared_with: CLASS }, { visibility: 'public' }), 'Everyone'],
-    [inHome({ shared_with: CLASS }, { visibility: 'internal' }), 'Everyone with an account'],
-  ] as const)('says who can watch, and why: %#', (video, text) => {
-    expect(whoCanWatch(video)).toBe(text);
-  });
-
-  it('has no lock if it is open through its home', () => {
-    expect(isListed(inHome({ visibility: 'internal' }))).toBe(true);
-    expect(isListed(inHome({ visibility: 'unlisted' }))).toBe(false);
-    expect(widestVisibility(inHome({ visibility: 'unlisted' }, { visibility: 'internal' }))).toBe('unlisted');
-    expect(whoCanOpen(inHome({ visibility: 'public' }))).toBe('Everyone can open the link.');
-    expect(whoCanOpen(inHome({ shared_with: CLASS }))).toBe('The link works only for Biology 101.');
-  });
-
-  it('does not claim to be unshared if the audience of its home is unknown', () => {
-    expect(chosenNames(inHome({ shared_with: null }))).toBeNull();
-  });
+it.each([
+  [{ own: [YOU, GUESTS] }, 'You, and guests with a link'],
+  [{ own: [{ kind: 'internal' }, GUESTS] }, 'Everyone with an account, and guests with a link'],
+  [{ home: [CLASS, GUESTS] }, 'You, and Biology 101 and guests with a link through the collection'],
+  [{ home: [EVERYONE] }, 'You, and everyone through the collection'],
+  [{ home: [{ kind: 'of a later version' }] }, 'You, and other people through the collection'],
+  [{ editors: [STAFF] }, 'You. Editors: staff'],
+  [{ own: [EVERYONE], withheld: 'draft' }, 'Only the owner and the editors until it is released. Then: Everyone'],
+])('the page says who can watch, and why: %#', (audience, text) => {
+  expect(whoCanWatch(video(audience))).toBe(text);
 });
 
-describe('a withheld video', () => {
-  const scheduled = inHome({ visibility: 'public' }, { available_from: '2100-01-02T12:00:00Z' });
+it('a scheduled video names its time', () => {
+  expect(whoCanWatch(video({ withheld: 'scheduled' }))).toMatch(/^Only the owner and the editors until .*2100.*Then: You$/);
+});
 
-  it('names its audience only for the time after it appears', () => {
-    expect(whoCanWatch(scheduled)).toMatch(/^Only the owner and the editors until .*2100.*Then: You, and everyone/);
-    expect(whoCanWatch(scheduled, Date.parse('2100-01-03T00:00:00Z'))).toMatch(/^You, and everyone/);
-    expect(whoCanOpen(scheduled)).toMatch(/^For now, only/);
-  });
+it.each([
+  [{ visibility: 'public', home: [EVERYONE] }, 'Everyone can open the link.'],
+  [{ home: [CLASS], editors: [STAFF] }, 'The link works only for Biology 101 and staff.'],
+  [{ own: [YOU, GUESTS] }, 'Nobody else can open the link yet. Guests can watch with a guest link.'],
+  [{ visibility: 'public', withheld: 'hand-in' }, 'For now, only the owner and the editors can open the link.'],
+])('the page says who can open the address: %#', (audience, text) => {
+  expect(whoCanOpen(video(audience))).toBe(text);
+});
 
-  it('waits for its release after a hand-in', () => {
-    const hand_in = { from: 'Ada', was_signed_in: false, released: false };
-    expect(whoCanWatch(inHome({ shared_with: CLASS }, { hand_in }))).toMatch(/until it is released/);
-    expect(whoCanWatch(inHome({ shared_with: CLASS }, { hand_in: { ...hand_in, released: true } }))).toMatch(/^You/);
-  });
+it('a card at home names the people whom the collection lacks', () => {
+  const videos = [{ own: [EVERYONE], wider_than_home: true }, { own: [YOU, GUESTS] }, { home: [CLASS, GUESTS] }].map(video);
+  expect(videos.map((one) => exceedsHome(one) && describeOwn(one))).toEqual(['Everyone', 'Guests with a link', false]);
+});
+
+it('without an answer from the server, nothing claims to be unshared', () => {
+  expect(chosenNames({ visibility: 'private' })).toBeNull();
+  expect(whoCanWatch({ visibility: 'private' })).toBe('Chosen people');
+  expect(whoCanWatch({ visibility: 'private', home: { visibility: 'public' } })).toBe('Everyone');
 });

@@ -24,14 +24,13 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { copyText } from '../../lib/clipboard';
-  import { formatList, formatRough } from '../../lib/format';
+  import { formatRough } from '../../lib/format';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/navigation.svelte';
   import { collectionPath, statisticsPath, uploadPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
-  import { namesOf } from '../../sharing/who-can-watch';
   import Description from '../../watch/Description.svelte';
   import { saveAutoplay } from '../../watch/panel/autoplay';
   import CollectionAudience from '../CollectionAudience.svelte';
@@ -39,6 +38,7 @@
   import Cover from '../Cover.svelte';
   import { pins } from '../pins.svelte';
   import HandInLinks from '../share/HandInLinks.svelte';
+  import MissingRole from '../share/MissingRole.svelte';
   import type { OpenCollection } from './open-collection.svelte';
 
   interface Props {
@@ -60,15 +60,12 @@
   const first = $derived(page.videos?.items.find(isPlayable));
 
   const facts = $derived.by(() => {
-    const { video_count: count, duration_ms, editors, owner } = collection;
+    const { video_count: count, duration_ms, owner } = collection;
     const length = duration_ms > 0 ? `, ${formatRough(duration_ms)}` : '';
     const isMine = session.open || owner === session.user?.display_name;
-    const helpers = editors ? namesOf(editors) : [];
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());
-    else if (helpers.length > 0) {
-      parts.push(m.collections_editors({ names: formatList([isMine ? m.sharing_you() : (owner ?? []), helpers].flat()) }));
-    } else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
+    else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
     return parts.join(' · ');
   });
 
@@ -135,7 +132,8 @@
     <h1>{title}</h1>
     <p class="muted">{facts}</p>
     {#if can_manage && !is_saved}
-      <CollectionAudience {collection} isChanging={ShareCollection !== null} />
+      <CollectionAudience {collection} />
+      <MissingRole {collection} />
     {/if}
     <div class="chips">
       {#if page.resume}
@@ -170,7 +168,7 @@
 </header>
 
 {#if ShareCollection}
-  <ShareCollection {collection} onChange={page.show.bind(page)} onClose={() => (ShareCollection = null)} />
+  <ShareCollection {collection} onChange={page.showShared.bind(page)} onClose={() => (ShareCollection = null)} />
 {/if}
 {#if dialog === 'edit'}
   <CollectionForm {collection} onSave={(saved) => page.show(saved)} onClose={() => (dialog = null)} />

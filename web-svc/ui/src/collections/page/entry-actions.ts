@@ -1,14 +1,14 @@
 /** Actions on the videos of a collection, for its editors. */
 
 import { Check, FolderOutput, ListX } from 'lucide';
-import { changeVideos, listCollectionVideos, placeVideos, removeShortcut, SELECTION_MAX } from '../../api/collections';
+import { changeAllVideos, changeVideos, listAll, listCollectionVideos, placeVideos, removeShortcut } from '../../api/collections';
 import { explain } from '../../api/problem';
 import type { Video } from '../../api/video';
 import { removeWithUndo } from '../../cards/video-actions';
 import type { MenuEntry } from '../../components/Menu.svelte';
 import { toaster } from '../../lib/toast.svelte';
 import { m } from '../../paraglide/messages';
-import { awaitsRelease, awaitsReview } from '../../sharing/reach';
+import { awaitsRelease } from '../../sharing/reach';
 import type { OpenCollection } from './open-collection.svelte';
 
 /** The entries that the menu of a card has only on the page of a collection. */
@@ -19,7 +19,7 @@ export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
   const isShortcut = video.collection !== id;
   const entries: MenuEntry[] = [];
   if (awaitsRelease(video)) {
-    const onSelect = () => void release([video.id], page).catch((error) => toaster.show(explain(error).what));
+    const onSelect = () => void release([video], page).catch((error) => toaster.show(explain(error).what));
     entries.push({ label: m.collections_release(), icon: Check, onSelect });
   }
   if (isShortcut && (is_saved || can_manage)) {
@@ -33,27 +33,18 @@ export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
 
 /** Releases all handed-in videos of the collection, also those that the page has not loaded. */
 export async function releaseAll(id: string, page: OpenCollection): Promise<void> {
-  const waiting: string[] = [];
-  let cursor: string | undefined;
-  do {
-    const { items, next_cursor } = await listCollectionVideos(id, { cursor });
-    waiting.push(
-      ...items.filter((video) => video.collection === id && awaitsRelease(video) && !awaitsReview(video)).map((video) => video.id),
-    );
-    cursor = next_cursor ?? undefined;
-  } while (cursor);
+  const videos = await listAll((cursor) => listCollectionVideos(id, { cursor }));
+  const waiting = videos.filter((video) => video.collection === id && video.audience?.withheld === 'hand-in');
   await release(waiting, page);
 }
 
-async function release(ids: string[], page: OpenCollection): Promise<void> {
+async function release(videos: Video[], page: OpenCollection): Promise<void> {
   const set = async (released: boolean): Promise<void> => {
-    for (let start = 0; start < ids.length; start += SELECTION_MAX) {
-      await changeVideos(ids.slice(start, start + SELECTION_MAX), { released });
-    }
+    await changeAllVideos(videos, { released });
     await page.load();
   };
   await set(true);
-  toaster.show(m.collections_released({ count: ids.length }), () => set(false));
+  toaster.show(m.collections_released({ count: videos.length }), () => set(false));
 }
 
 function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> {

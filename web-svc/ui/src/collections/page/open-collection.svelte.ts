@@ -68,6 +68,12 @@ export class OpenCollection implements CardList {
     pins.replace(collection);
   }
 
+  /** A new audience of the collection also changes that of its videos. */
+  showShared(collection: Collection): void {
+    this.show(collection);
+    void this.load();
+  }
+
   remove(id: string): () => void {
     const video = this.videos?.items.find((known) => known.id === id);
     if (!video || !this.videos) return () => undefined;

@@ -9,6 +9,7 @@
   import { m } from '../../paraglide/messages';
   import PickField from '../../people/PickField.svelte';
   import SharedWith from '../../sharing/SharedWith.svelte';
+  import MissingRole from './MissingRole.svelte';
 
   interface Props {
     collection: Collection;
@@ -49,6 +50,7 @@
 <p class="muted">{m.sharing_editors_hint()}</p>
 {#if collection.can_own}
   <SharedWith value={editors} owner={collection.owner} areEditors onChange={(next) => void saveEditors(next)} />
+  <MissingRole {collection} />
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <PickField
     label={m.sharing_give()}

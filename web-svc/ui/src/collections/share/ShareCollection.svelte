@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { changeCollection, type Collection } from '../../api/collections';
+  import { changeCollection, getCollection, type Collection } from '../../api/collections';
   import { collectionEmbedCode, isOpenToAll, linkRequests } from '../../api/share-urls';
   import CopyField from '../../components/CopyField.svelte';
   import Dialog from '../../components/Dialog.svelte';
@@ -14,6 +14,7 @@
   import ShareFoot from '../../sharing/ShareFoot.svelte';
   import ShareWays from '../../sharing/ShareWays.svelte';
   import Editors from './Editors.svelte';
+  import WiderVideos from './WiderVideos.svelte';
 
   interface Props {
     collection: Collection;
@@ -27,12 +28,12 @@
   const [id, report] = [collection.id, onChange];
   // svelte-ignore state_referenced_locally
   const changes = new AudienceChanges(collection, async (choice) => report(await changeCollection(id, choice)));
-  const links = new ShareLinks(linkRequests('collections', id));
+  const refresh = async (): Promise<void> => report(await getCollection(id));
+  const links = new ShareLinks(linkRequests('collections', id), refresh);
   let open = $state(true);
   let tab = $state('people');
 
-  const current = $derived(collection.can_manage ? changes.current : collection);
-  const isOpen = $derived(isOpenToAll(current.visibility));
+  const isOpen = $derived(isOpenToAll(collection.visibility));
 
   $effect(() => {
     if (!open) onClose();
@@ -65,7 +66,8 @@
 {#snippet editors()}<Editors {collection} {onChange} />{/snippet}
 
 {#snippet foot()}
-  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(current)} onDone={() => (open = false)} />
+  {#if collection.can_manage}<WiderVideos {collection} onChange={refresh} />{/if}
+  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(collection)} onDone={() => (open = false)} />
 {/snippet}
 
 {#snippet done()}

@@ -1,10 +1,11 @@
 /** The collections into which this visit uploads. */
 
 import { SvelteMap } from 'svelte/reactivity';
-import { changeVideos, createCollection, getCollection, listCollectionVideos, type Collection } from '../../api/collections';
-import { TITLE_CHARS_MAX, type Video } from '../../api/video';
+import { changeVideos, createCollection, getCollection, listAll, listCollectionVideos, type Collection } from '../../api/collections';
+import { TITLE_CHARS_MAX } from '../../api/video';
 import { titleFromFileName } from '../../lib/format';
 import { m } from '../../paraglide/messages';
+import { exceedsHome, isWithheld, type Shared } from '../../sharing/reach';
 import type { UploadItem } from '../upload-item.svelte';
 import { compareNaturally } from './file-groups';
 
@@ -24,22 +25,22 @@ export async function createDestination(name: string): Promise<string> {
   return collection.id;
 }
 
-/** The home of an upload as it is now. Its video only knows how it was at the end of the upload. */
-export function homeOf({ collection, video }: UploadItem): Video['home'] {
-  const home = collection ? destinations.get(collection) : undefined;
-  if (!home) return null;
-  return { title: home.title, visibility: home.visibility, shared_with: home.shared_with, has_links: video?.home?.has_links ?? null };
+export function homeOf({ collection }: UploadItem): Collection | undefined {
+  return collection ? destinations.get(collection) : undefined;
+}
+
+/** The thing that says who can watch an upload. That is its home, unless the video admits further people. */
+export function sharedOf(item: UploadItem): Shared {
+  const [home, { visibility }] = [homeOf(item), item.draft.details];
+  const isCurrent = item.latest?.id === item.id && item.latest?.visibility === visibility;
+  const own: Shared = (isCurrent && item.latest) || { visibility, home, can_manage: true };
+  return home && visibility === 'private' && !exceedsHome(own) && !isWithheld(own) ? home : own;
 }
 
 /** Returns a test for files that the collection has already, by their title and their exact size. */
 export async function filesIn(id: string): Promise<(file: File) => boolean> {
-  const videos: Video[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await listCollectionVideos(id, { cursor });
-    videos.push(...page.items.filter(({ state }) => state !== 'uploading'));
-    cursor = page.next_cursor ?? undefined;
-  } while (cursor);
+  const listed = await listAll((cursor) => listCollectionVideos(id, { cursor }));
+  const videos = listed.filter(({ state }) => state !== 'uploading');
   return (file) => videos.some(({ title, original_bytes }) => original_bytes === file.size && title === titleFromFileName(file.name));
 }
 
