@@ -1,6 +1,7 @@
 /** One recording, from the click on Start until it has become a video. */
 
-import { explain, type Explanation } from '../api/problem';
+import { deleteUpload, getVideo } from '../api/client';
+import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Visibility } from '../api/video';
 import { formatDuration } from '../lib/format';
 import { m } from '../paraglide/messages';
@@ -73,6 +74,7 @@ export class Recording {
         title: this.#title,
         visibility: draft.details.visibility,
         collection: setup.collection ?? '',
+        released: 'false',
       }),
       onCreated: (id, { title, visibility }) => {
         draft.detach();
@@ -88,6 +90,7 @@ export class Recording {
   static async start(setup: Setup): Promise<Recording> {
     const recording = new Recording(setup);
     await recording.upload.create();
+    await requireDraft(recording.upload.id ?? '');
     recording.#record();
     return recording;
   }
@@ -195,6 +198,17 @@ export class Recording {
   #end(id: string | null): void {
     this.#stopClock();
     this.#setup.onEnded(id);
+  }
+}
+
+/** During an upgrade, an older web service may have created the upload. It ignores `released`, and would publish the recording. */
+async function requireDraft(id: string): Promise<void> {
+  try {
+    const { video } = await getVideo(id);
+    if (video.audience?.withheld !== 'draft') throw new RequestFailed({ type: 'about:blank', title: '', status: 503 });
+  } catch (error) {
+    await deleteUpload(id).catch(() => undefined);
+    throw error;
   }
 }
 

@@ -8,32 +8,34 @@
   import { m } from '../paraglide/messages';
 
   interface Props {
-    id: string;
-    handIn: NonNullable<Video['hand_in']>;
+    /** A draft or a hand-in. */
+    video: Video;
     onChange(video: Video): void;
   }
-  const { id, handIn, onChange }: Props = $props();
+  const { video, onChange }: Props = $props();
 
   const attempt = new Attempt();
-  const sender = $derived.by(() => {
-    const { from: name, was_signed_in } = handIn;
+  const isReleased = $derived(video.hand_in?.released ?? false);
+  const heading = $derived.by(() => {
+    if (!video.hand_in) return m.watch_draft();
+    const { from: name, was_signed_in } = video.hand_in;
     if (!name) return m.collections_handed_in();
     return was_signed_in ? m.collections_handed_in_by({ name }) : m.collections_handed_in_typed({ name });
   });
 
   async function toggle(): Promise<void> {
-    onChange((await changeVideo(id, { released: !handIn.released }, null)).video);
+    onChange((await changeVideo(video.id, { released: !isReleased }, null)).video);
   }
 </script>
 
 <div class="notice">
   <Icon icon={Inbox} />
   <div>
-    <strong>{sender}</strong>
-    {#if !handIn.released}<p>{m.collections_unreleased()}</p>{/if}
+    <strong>{heading}</strong>
+    {#if !isReleased}<p>{m.collections_unreleased()}</p>{/if}
   </div>
-  <button class={['button', { primary: !handIn.released }]} type="button" onclick={() => void attempt.run(toggle)}>
-    {handIn.released ? m.collections_unrelease() : m.collections_release()}
+  <button class={['button', { primary: !isReleased }]} type="button" onclick={() => void attempt.run(toggle)}>
+    {isReleased ? m.collections_unrelease() : m.collections_release()}
   </button>
 </div>
 {#if attempt.error}<Notice error={attempt.error} />{/if}

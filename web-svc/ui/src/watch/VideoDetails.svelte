@@ -132,7 +132,7 @@
   {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
   {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
-  {#if video.hand_in}<Release id={video.id} handIn={video.hand_in} onChange={(changed) => watched.replace(changed)} />{/if}
+  {#if video.hand_in || video.audience?.withheld === 'draft'}<Release {video} onChange={(changed) => watched.replace(changed)} />{/if}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
   {#if tagsOf(video).length > 0}

@@ -127,7 +127,8 @@ test('bytes from a short outage can be saved as a file, and are sent afterwards'
 
 test('the recording of the killed tab becomes a video that lacks at most the last three seconds', async (t) => {
   const { id, pieces } = waiting.killed;
-  const { duration_ms } = await whenChecked(id);
+  const { duration_ms, audience } = await whenChecked(id);
+  assert.equal(audience.withheld, 'draft');
   t.diagnostic(`the video has ${duration_ms} ms`);
   assert.ok(duration_ms >= (KILLED_AT_S - LOSS_MAX_S) * 1000, `${duration_ms} ms`);
   assert.ok(pieces >= Math.floor(KILLED_AT_S / LOSS_MAX_S), `only ${pieces} pieces were sent, so a later kill would lose more`);
@@ -169,7 +170,7 @@ test('closing the tab finishes its recording without waiting for the timer', asy
   await recordUntil(page, 1);
   await pauseAndSend(page);
   await page.close();
-  await whenChecked(id);
+  assert.equal((await whenChecked(id)).audience.withheld, 'draft');
   const log = await readFile(`${installation.dir}/web.log`, 'utf8');
   const abandoned = log.split('\n').filter((line) => line.includes('abandoned recording'));
   assert.deepEqual(
@@ -209,6 +210,8 @@ test('a recording in full size has its link at once, goes on at other pages, and
   const video = await getVideo(id);
   assert.equal(video.title, 'Fractions');
   assert.ok(video.duration_ms > (recorded_s - 2) * 1000, `${video.duration_ms} ms of ${recorded_s} s`);
+  await button(page, 'Release').click();
+  await button(page, 'Who can watch: Everyone').waitFor();
   await session.visit('/');
   await session.forget(id);
 });
