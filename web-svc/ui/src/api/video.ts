@@ -79,3 +79,8 @@ export function tagsOf({ tags = [] }: Partial<Video>): string[] {
 export function noticesOf({ notices = [] }: Partial<Video>): Video['notices'] {
   return notices;
 }
+
+/** Returns true if viewers can download a file that says where it was recorded. */
+export function revealsLocation(video: Video): boolean {
+  return video.allow_download && noticesOf(video).some(({ kind }) => kind === 'location');
+}

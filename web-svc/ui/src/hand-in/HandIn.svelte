@@ -82,6 +82,7 @@
       <p class="muted">{link.name ? m.hand_in_for({ title: link.title }) : m.hand_in_title()}</p>
       <h1 tabindex="-1" bind:this={heading}>{link.name ?? link.title}</h1>
       <p class="muted">{link.owner ? m.hand_in_seen_by({ name: link.owner }) : m.hand_in_seen()}</p>
+      <p class="muted">{link.allow_download === false ? m.hand_in_downloads_off() : m.hand_in_downloads_on()}</p>
       {#if !hasEnded}<p class="muted">{m.hand_in_until({ time: formatEnd(link.expires_at) })}</p>{/if}
     </div>
     {#if session.hasAccount}

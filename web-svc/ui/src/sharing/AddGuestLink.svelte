@@ -60,6 +60,7 @@
   </label>
   {#if allowsDownload}
     <label class="check-row"><input class="check" type="checkbox" bind:checked={download} />{m.sharing_link_download()}</label>
+    {#if download}<div class="notice warning" role="status"><div>{m.sharing_link_location()}</div></div>{/if}
   {/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div class="end">

@@ -6,7 +6,7 @@
   import { untrack } from 'svelte';
   import { foldedName, type Sharee } from '../api/accounts';
   import { audienceOf } from '../api/audiences';
-  import type { Video } from '../api/video';
+  import { revealsLocation, type Video } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
   import TagsField from '../edit/TagsField.svelte';
@@ -32,6 +32,7 @@
   const selected = untrack(() => videos);
   const count = selected.length;
   const formerAudience = commonAudience(selected);
+  const locatedCount = selected.filter(revealsLocation).length;
   const hasTag = (video: Video, tag: string): boolean => video.tags.some((other) => foldedName(other) === foldedName(tag));
   const allTags = [...new Set(selected.flatMap((video) => video.tags))];
   const commonTags = (selected[0]?.tags ?? []).filter((tag) => selected.every((video) => hasTag(video, tag)));
@@ -41,6 +42,7 @@
   const attempt = new Attempt();
   let open = $state(true);
   let audience = $state.raw(formerAudience);
+  let endsDownloads = $state(false);
   let tags = $state.raw(commonTags);
   let removedTags: string[] = $state([]);
   let owner: Sharee | null = $state.raw(null);
@@ -52,7 +54,13 @@
   async function save(): Promise<void> {
     const text = m.studio_changed({ count });
     if (part === 'audience') {
-      await changes.saveWithUndo(selected, (video) => audiencePatch(video, formerAudience, audience), audienceOf, text);
+      const allow_download = endsDownloads ? false : undefined;
+      await changes.saveWithUndo(
+        selected,
+        (video) => ({ ...audiencePatch(video, formerAudience, audience), allow_download }),
+        (video) => ({ ...audienceOf(video), allow_download: video.allow_download }),
+        text,
+      );
     } else if (part === 'tags') {
       const patch = { add_tags: tags, remove_tags: [...commonTags, ...removedTags].filter((tag) => !tags.includes(tag)) };
       await changes.saveWithUndo(
@@ -80,6 +88,10 @@
       <Audience value={audience} onChange={(value) => (audience = value)} />
       {#if !audience.visibility}<p class="muted">{m.studio_mixed()}</p>{/if}
       {#if selected.some((video) => video.home)}<p class="muted">{m.studio_collection_adds()}</p>{/if}
+      {#if selected.some((video) => video.allow_download)}
+        <label class="check-row"><input class="check" type="checkbox" bind:checked={endsDownloads} />{m.watch_downloads_off()}</label>
+        {#if locatedCount > 0}<p class="muted">{m.sharing_locations({ count: locatedCount })}</p>{/if}
+      {/if}
     {:else if part === 'tags'}
       <TagsField {tags} suggestions={knownTags} onChange={(next) => (tags = next)} />
       {#if partialTags.length > 0}

@@ -1,7 +1,8 @@
 <script lang="ts">
-  import { Copy, TriangleAlert } from 'lucide';
-  import { deleteVideo, restoreVideo } from '../api/client';
+  import { Copy, MapPin, TriangleAlert } from 'lucide';
+  import { changeVideo, deleteVideo, restoreVideo } from '../api/client';
   import { explain } from '../api/problem';
+  import { revealsLocation } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import { watchPath } from '../lib/route';
   import { toaster } from '../lib/toast.svelte';
@@ -20,6 +21,10 @@
       toaster.show(explain(error).what);
     }
   }
+
+  function turnDownloadsOff(id: string): void {
+    changeVideo(id, { allow_download: false }, null).catch((error) => toaster.show(explain(error).what));
+  }
 </script>
 
 {#if item.duplicateOf && item.id}
@@ -29,6 +34,14 @@
     <span>{m.collect_duplicate()}</span>
     <a href={watchPath(item.duplicateOf)}>{m.collect_duplicate_show()}</a>
     <button class="link-button" type="button" onclick={() => void deleteCopy(item, id)}>{m.collect_duplicate_delete()}</button>
+  </p>
+{/if}
+{#if item.video && revealsLocation(item.latest ?? item.video)}
+  {@const { id } = item.video}
+  <p class="note">
+    <Icon icon={MapPin} small />
+    <span>{m.sharing_download_location()}</span>
+    <button class="link-button" type="button" onclick={() => turnDownloadsOff(id)}>{m.watch_downloads_off()}</button>
   </p>
 {/if}
 {#each item.captionProblems as problem, index (index)}

@@ -245,6 +245,7 @@ describe('collections', () => {
     await button('Release all').click();
     await page.getByText('1 video is released.').waitFor();
     assert.deepEqual((await entries()).at(-1).hand_in, { from: 'Ben', was_signed_in: false, released: true });
+    assert.equal((await entries()).at(-1).allow_download, false);
   });
 
   test('a video that reaches further than its collection is marked, and can be made private', async () => {

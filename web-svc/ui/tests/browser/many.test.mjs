@@ -178,10 +178,14 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
   await dialog().getByRole('radio', { name: 'Only people I choose' }).check();
   await dialog().getByRole('combobox').click();
   await dialog().getByRole('option', { name: /^8b/ }).click();
+  await dialog().getByLabel('Turn downloads off').check();
   await button('Save').click();
   await eventually(audiences, ['private,8b', 'private,8b', 'public']);
+  const downloads = values((video) => video.allow_download);
+  await eventually(downloads, [false, false, true]);
   await button('Undo').click();
   await eventually(audiences, ['unlisted', 'public', 'public']);
+  await eventually(downloads, [true, true, true]);
 
   await button('Tags', selection()).click();
   await dialog().getByRole('combobox', { name: 'Tags' }).fill('holiday, family');

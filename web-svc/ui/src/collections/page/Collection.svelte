@@ -1,6 +1,7 @@
 <script lang="ts">
   import { ArrowUpDown, Bookmark, Film, Inbox, Layers, Lock, RotateCw } from 'lucide';
   import { untrack } from 'svelte';
+  import { revealsLocation } from '../../api/video';
   import LoadMore from '../../cards/LoadMore.svelte';
   import SkeletonCards from '../../cards/SkeletonCards.svelte';
   import { videoEntries } from '../../cards/video-actions';
@@ -13,6 +14,7 @@
   import { collectionPath, loginPath, savedPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { m } from '../../paraglide/messages';
+  import { whoCanWatch } from '../../sharing/who-can-watch';
   import { pageTitle } from '../../site/site.svelte';
   import { uploadStatus } from '../../upload/upload-status.svelte';
   import FindField from '../FindField.svelte';
@@ -39,6 +41,7 @@
   const page = $derived(navigation.keep(`collection ${key}`, () => new OpenCollection(key)));
   const { collection, videos } = $derived(page);
   const title = $derived(key ? (collection?.title ?? m.collections_one()) : m.collections_saved());
+  const located = $derived(videos?.items.filter((video) => video.audience?.withheld === 'hand-in' && revealsLocation(video)) ?? []);
   const releasing = new Attempt();
   let isArranging = $state(false);
 
@@ -92,7 +95,8 @@
       <Icon icon={Inbox} />
       <div>
         <strong>{m.collections_waiting({ count: collection.unreleased_count })}</strong>
-        <p>{m.collections_waiting_hint()}</p>
+        <p>{m.collections_waiting_hint({ who: whoCanWatch(collection) })}</p>
+        {#if located.length > 0}<p>{m.sharing_locations({ count: located.length })}</p>{/if}
       </div>
       <button
         class="button"

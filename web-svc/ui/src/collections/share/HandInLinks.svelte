@@ -39,6 +39,7 @@
         name: name.trim() || undefined,
         expires_at: endsInDays(days, Date.now()),
         quota_bytes: gigabytesToBytes(quota_gb),
+        allow_download: false,
       });
       links = [added, ...links];
       newest = added.id;
@@ -53,7 +54,7 @@
 </script>
 
 <Dialog title={m.collections_hand_in_title({ title: collection.title })} bind:open>
-  <p class="muted">{m.collections_hand_in_hint()}</p>
+  <p class="muted">{m.collections_hand_in_hint()} {m.collections_hand_in_downloads()}</p>
   {#if links.length > 0}
     <ul>
       {#each links as link (link.id)}<HandInLinkRow {link} isNew={link.id === newest} onEnd={() => end(link.id)} />{/each}
