@@ -1,6 +1,7 @@
 /** An installation without accounts is protected; people sign in, are added, and see only what they may. */
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
 import { Installation, prepared } from './installation.mjs';
 import { until, untilLoaded } from './playback.mjs';
@@ -57,8 +58,13 @@ describe('accounts', () => {
 
   test('an open installation is protected by its first account', async () => {
     const { page } = session;
+    const { request } = session.context;
+    const file = { name: 'old.mp4', mimeType: 'video/mp4', buffer: await readFile(prepared('short.mp4')) };
+    const uploaded = await request.post(`${session.base}/api/v1/videos`, { multipart: { file } });
+    const earlier = `${session.base}/api/v1/videos/${(await uploaded.json()).id}`;
     await session.visit('/');
     await pickFromMenu('Protect this site');
+    await page.getByText('Visitors can watch 1 video without signing in.').waitFor();
     await page.getByRole('heading', { name: 'Protect this site' }).waitFor();
     await session.picture('setup');
     await session.audit('setup');
@@ -66,6 +72,8 @@ describe('accounts', () => {
     await page.getByLabel('Password', { exact: true }).fill(PASSWORD);
     await page.getByRole('button', { name: 'Create account' }).click();
     await untilSignedIn('mira');
+    assert.equal((await fetch(earlier)).status, 404);
+    assert.ok((await request.delete(`${earlier}?now=true`)).ok());
     await page.getByRole('button', { name: 'Account: mira' }).click();
     await session.picture('account-menu');
     await page.keyboard.press('Escape');
