@@ -18,8 +18,6 @@ export type SharedVideo = Schemas['SharedVideo'];
 /** A collection and one page of its videos, as a guest sees them. */
 export type SharedCollection = Schemas['SharedCollection'];
 
-const DAY_MS = 86_400_000;
-
 /** The requests for the guest links of one video or collection. */
 export interface LinkRequests {
   list(): Promise<{ items: ShareLink[] }>;
@@ -59,9 +57,11 @@ export function tokenOf(link: ShareLink): string {
   return decodeURIComponent(new URL(link.url).pathname.split('/').pop() ?? '');
 }
 
-/** The end of something that works for so many days; undefined, which leaves the field out, if it never ends. */
+/** The end of the day in so many days, because pages name only the day. Undefined, which leaves the field out, stands for never. */
 export function endsInDays(days: number, now_ms: number): string | undefined {
-  return days > 0 ? new Date(now_ms + days * DAY_MS).toISOString() : undefined;
+  if (days <= 0) return undefined;
+  const now = new Date(now_ms);
+  return new Date(now.getFullYear(), now.getMonth(), now.getDate() + days, 23, 59, 59).toISOString();
 }
 
 /** For example "Password · until 20 December 2026 · can download". */

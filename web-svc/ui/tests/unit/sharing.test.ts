@@ -21,8 +21,8 @@ describe('a guest link', () => {
     expect(aboutLink({ ...link, has_password: false, download: true, expires_at: null })).toBe('Until you end it · can download');
   });
 
-  it('ends after some days, or never', () => {
-    expect(endsInDays(7, Date.parse('2026-12-01T00:00:00Z'))).toBe('2026-12-08T00:00:00.000Z');
+  it('ends with its last day, or never', () => {
+    expect(endsInDays(7, Date.parse('2026-12-27T15:23:00'))).toBe(new Date('2027-01-03T23:59:59').toISOString());
     expect(endsInDays(0, 0)).toBeUndefined();
   });
 

@@ -6,7 +6,7 @@
   import Notice from '../../components/Notice.svelte';
   import QrCode from '../../components/QrCode.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
-  import { formatDate, formatQuota } from '../../lib/format';
+  import { formatMoment, formatQuota } from '../../lib/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -23,7 +23,7 @@
 
   const name = $derived(link.name || m.collections_hand_in_link());
   const until = $derived.by(() => {
-    const date = formatDate(link.expires_at);
+    const date = formatMoment(link.expires_at);
     return Date.parse(link.expires_at) > Date.now() ? m.sharing_until({ date }) : m.collections_hand_in_ended({ date });
   });
 </script>
