@@ -349,7 +349,7 @@ describe('accounts', () => {
     await untilSignedIn('tom');
     assert.equal(await page.getByRole('link', { name: 'Upload' }).count(), 0);
     await session.visit(`/v/${id}`);
-    await page.getByRole('heading', { name: 'This video does not exist' }).waitFor();
+    await page.getByRole('heading', { name: 'This video is not available' }).waitFor();
 
     await signOut();
     await signInLink().click();

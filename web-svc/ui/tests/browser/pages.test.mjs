@@ -28,7 +28,7 @@ test('a search without results, an unknown page and an unknown video each offer 
   await page.getByRole('heading', { name: 'There is no such page' }).waitFor();
   await session.picture('unknown-page');
   await session.visit('/v/nosuchvideo');
-  await page.getByRole('heading', { name: 'This video does not exist' }).waitFor();
+  await page.getByRole('heading', { name: 'This video is not available' }).waitFor();
   await page.getByRole('main').getByRole('link', { name: 'Go to the home page' }).click();
   await page.getByRole('heading', { level: 1, name: 'Home' }).waitFor();
 });

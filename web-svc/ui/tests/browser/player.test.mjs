@@ -293,7 +293,7 @@ test('a deleted video is gone from the page and from the server', async () => {
   assert.equal(await page.locator(`li[data-video="${id}"]`).count(), 0);
   assert.equal((await fetch(`${session.base}/api/v1/videos/${id}`)).status, 404);
   await session.visit(`/v/${id}`);
-  await page.getByRole('heading', { name: 'This video does not exist' }).waitFor();
+  await page.getByRole('heading', { name: 'This video is not available' }).waitFor();
   await session.picture('watch-gone');
 });
 
