@@ -6,6 +6,7 @@
   import { uploadPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { takeDropped } from '../upload/dropped-files';
+  import { uploadStatus } from '../upload/upload-status.svelte';
 
   /** Browsers repeat `dragover` more often than this. They do not report every end of a drag. */
   const OVER_MS = 700;
@@ -37,9 +38,10 @@
     if (!isUpload(event) || event.defaultPrevented) return;
     event.preventDefault();
     const readFiles = takeDropped(event.dataTransfer);
+    const { route } = navigation;
+    const collection = route.page === 'upload' || route.page === 'record' ? route.collection : uploadStatus.destination?.id;
     const code = await loadOrExplain(() => import('../upload/upload-queue.svelte'));
     if (!code) return;
-    const collection = navigation.route.page === 'upload' ? navigation.route.collection : undefined;
     navigation.go(uploadPath(collection));
     const { files, paths, unreadable } = await readFiles();
     await code.uploadQueue.add(files, unreadable, { paths, collection });
@@ -53,7 +55,7 @@
     <div>
       <Icon icon={Upload} size_px={48} />
       <strong>{m.shell_drop()}</strong>
-      <span class="muted">{m.shell_drop_hint()}</span>
+      <span class="muted">{uploadStatus.destination ? m.shell_drop_into({ title: uploadStatus.destination.title }) : m.shell_drop_hint()}</span>
     </div>
   </div>
 {/if}

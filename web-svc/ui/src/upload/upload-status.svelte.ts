@@ -5,6 +5,8 @@ interface UploadStatus {
   sending: boolean;
   /** The share of all bytes that has been sent. */
   progress: number;
+  /** The collection whose page is open, if the person may upload into it. */
+  destination?: { id: string; title: string };
 }
 
 export const uploadStatus: UploadStatus = $state({ sending: false, progress: 0 });

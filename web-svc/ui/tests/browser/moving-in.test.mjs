@@ -143,6 +143,13 @@ describe('moving in', () => {
     await button(teacher, 'Delete this copy').click();
     await page.getByText('The copy is in the trash.').waitFor();
     assert.equal((await videosOf(teacher, id)).length, 1);
+
+    await teacher.visit(`/c/${id}`);
+    await page.getByRole('link', { name: 'Add videos' }).waitFor();
+    data.files = [await write('Day 2.mp4')];
+    for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 600, y: 300, data });
+    await page.getByRole('heading', { name: '1 video uploaded' }).waitFor({ timeout: UPLOADS_MS });
+    assert.equal((await videosOf(teacher, id)).at(-1).title, 'Day 2');
   });
 
   test('pupils hand videos in with and without an account, also after the page was closed', async () => {

@@ -50,6 +50,12 @@
     return untrack(() => opened.open());
   });
 
+  $effect(() => {
+    if (!collection?.can_manage) return;
+    uploadStatus.destination = { id: collection.id, title: collection.title };
+    return () => (uploadStatus.destination = undefined);
+  });
+
   let wasSending = false;
   $effect(() => {
     if (isArranging) return;
