@@ -35,7 +35,7 @@
     oninput={(event) => draft.change({ title: event.currentTarget.value })}
   />
 </label>
-<p class="hint">{m.record_draft_hint()}</p>
+<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>
 {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
 <Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
 
