@@ -39,6 +39,9 @@ pub(super) async fn run(session: &Session, UserImport { file, dry_run, links }: 
             session.output.note(&table::fields(&[(&format!("{label}:"), names.join(", "))]));
         }
     }
+    for note in &import.notes {
+        session.output.note(&note.detail);
+    }
     if !import.problems.is_empty() {
         let details: Vec<&str> = import.problems.iter().map(|problem| problem.detail.as_str()).collect();
         return Err(Failure::Failed(format!("The file cannot be imported.\n{}", details.join("\n"))));

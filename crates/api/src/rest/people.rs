@@ -106,10 +106,13 @@ pub struct PeopleImportQuery {
 /// The result or the preview of an import of people.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct PeopleImport {
-    /// The people, in the order of the file. Rows with a problem are missing.
+    /// The people, in the order of the file. Rows that have a problem or are left out are missing.
     pub people: Vec<ImportedPerson>,
     /// The first 100 problems. Only a preview can have any.
     pub problems: Vec<RowProblem>,
+    /// Everything that the import skips or guesses, apart from `ignored_columns`.
+    #[serde(default)]
+    pub notes: Vec<ImportNote>,
     /// The groups that did not exist before.
     pub new_groups: Vec<String>,
     /// The headers of the columns that the import does not read.
@@ -154,5 +157,21 @@ pub struct RowProblem {
     /// The beginning of the cell that causes the problem. It may be empty.
     pub value: String,
     /// The problem and its solution, in English.
+    pub detail: String,
+}
+
+/// A remark about a file. It does not stop the import.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ImportNote {
+    /// The row, as a spreadsheet counts it.
+    pub row: usize,
+    /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out` or `keeps-account`.
+    /// Later releases may add names.
+    pub reason: String,
+    /// The beginning of the header, the cell or the user name that the note is about.
+    pub value: String,
+    /// The guessed meaning, such as `user-name` or `viewer`, or the cause of the note. It may be empty.
+    pub context: String,
+    /// The note, in English.
     pub detail: String,
 }

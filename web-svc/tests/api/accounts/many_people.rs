@@ -42,8 +42,8 @@ async fn import_is_all_or_nothing_and_can_be_repeated() {
     // They need more than two commits.
     let pupils: Vec<String> = (0..120).map(|number| format!("pupil{number};;7b;\n")).collect();
     let file = format!("Benutzername;Name;Gruppe;Rolle\nanna;=1+1;7b;creator\nviewer;;7B;admin\n{}", pupils.concat());
-    let refused = import(&admin, &format!("{file}ben;;;teacher"), 422).await;
-    assert!(refused["detail"].as_str().unwrap().contains("Row 124: \"teacher\""), "{refused}");
+    let refused = import(&admin, &format!("{file}ben;;;soprano"), 422).await;
+    assert!(refused["detail"].as_str().unwrap().contains("Row 124: \"soprano\""), "{refused}");
     import(&admin, &"x".repeat(2 * 1024 * 1024 + 1), 413).await;
     assert_eq!(admin.json(USERS).await["items"].as_array().unwrap().len(), 4);
 
@@ -153,6 +153,7 @@ async fn tritonctl_imports_a_class_and_manages_its_group() {
     }
     let class = file("class.csv", b"Klasse 7b\r\n\r\nGruppe;Name;Benutzername\r\n7b;J\xfcrgen Gro\xdf;juergen\r\n");
     run(&format!("user import {class} --dry-run"), true, "Jürgen Groß");
+    run(&format!("user import {class} --dry-run"), true, "Row 1: \"Klasse 7b\" is skipped");
     run("user list juergen", true, "Nobody.");
     let links = home.path().join("links.csv");
     run(&format!("user import {class} --links {}", links.display()), true, "/password/");

@@ -10,6 +10,7 @@ type Schemas = components['schemas'];
 export type Group = Schemas['Group'];
 export type PeoplePatch = Schemas['PeoplePatch'];
 export type PeopleImport = Schemas['PeopleImport'];
+export type ImportNote = Schemas['ImportNote'];
 export type RowProblem = Schemas['RowProblem'];
 export type PasswordLink = Schemas['PasswordLink'];
 export type OpenPasswordLink = Schemas['OpenPasswordLink'];

@@ -8,7 +8,8 @@ use triton_api::rest::{
 };
 
 use super::{
-    people_file::{GroupCell, PeopleFile, PersonRow},
+    import_note::Note,
+    people_file::{GroupCell, LeftOut, PeopleFile, PersonRow},
     row_problem::Reason,
 };
 use crate::{
@@ -34,9 +35,17 @@ pub(super) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<Str
         groups,
         spellings: groups.iter().map(|group| (group_look(group), group.clone())).collect(),
         first_rows: HashMap::new(),
+        has_foreign_names: file.has_foreign_names,
         free_accounts: (USERS_MAX as usize).saturating_sub(users.len()),
     };
-    let mut import = PeopleImport { ignored_columns: file.ignored_columns, ..PeopleImport::default() };
+    let mut import =
+        PeopleImport { ignored_columns: file.ignored_columns, notes: file.notes, ..PeopleImport::default() };
+    for LeftOut { number, name, cause } in file.left_out {
+        let is_active = planner.users.get(&folded_name(&name)).is_some_and(|user| !user.disabled);
+        let note = if is_active { Note::KeepsAccount } else { Note::LeftOut };
+        import.notes.push(note.at(number, &name, &cause));
+    }
+    import.notes.sort_by_key(|note| note.row);
     for row in file.rows {
         match row.and_then(|row| planner.person(row)) {
             Ok(person) => import.people.push(person),
@@ -55,6 +64,7 @@ struct Planner<'a> {
     /// The first spelling of each group, so that `7B` and `7b` do not become two.
     spellings: HashMap<String, String>,
     first_rows: HashMap<String, usize>,
+    has_foreign_names: bool,
     free_accounts: usize,
 }
 
@@ -77,8 +87,9 @@ impl Planner<'_> {
             return Err(Reason::BadGroup.at(number, surplus));
         }
         let (name, display_name, role) = if let Some(user) = user {
+            let can_compare = !self.has_foreign_names || user.display_name != user.name;
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.
-            if display_name.is_some_and(|given| folded_name(&given) != folded_name(&user.display_name)) {
+            if can_compare && display_name.is_some_and(|given| folded_name(&given) != folded_name(&user.display_name)) {
                 return Err(Reason::OtherPerson.at(number, &name));
             }
             (user.name.clone(), user.display_name.clone(), user.role)
@@ -134,6 +145,34 @@ mod tests {
         assert_eq!((ben.is_new, ben.role, ben.groups), (true, Role::Viewer, vec!["Choir".to_owned()]));
         assert_eq!(cem.groups, ["Art, advanced"]);
         assert_eq!(import.new_groups, ["Choir"]);
+    }
+
+    #[test]
+    fn everything_that_is_skipped_or_guessed_has_a_note() {
+        let import = preview(
+            "Our school\nlogin_id;role;exitDate\nanna;;01.02.2020\nben;;01.02.2020\ncem;teacher;\ndan;teacher;soon\n\
+             eva;administrator;",
+        );
+        let notes: Vec<_> = import.notes.iter().map(|note| (note.row, &*note.reason, &*note.context)).collect();
+        let expected = [
+            (1, "skipped-row", ""),
+            (2, "guessed-column", "user-name"),
+            (2, "guessed-column", "account-status"),
+            (3, "keeps-account", "exitDate: 01.02.2020"),
+            (4, "left-out", "exitDate: 01.02.2020"),
+            (5, "guessed-role", "creator"),
+            (6, "unclear-date", "exitDate: soon"),
+            (7, "guessed-role", "creator"),
+        ];
+        assert_eq!(notes, expected);
+        assert_eq!(import.people.iter().map(|person| person.role).collect::<Vec<_>>(), [Role::Creator; 3]);
+    }
+
+    #[test]
+    fn file_that_once_gave_only_user_names_can_be_imported_again() {
+        let ida = UserRecord::new("BergIda".to_owned(), "BergIda".to_owned(), Role::Viewer, Vec::new());
+        let file = people_file::read(b"name,longName,foreName,klasse.name\nBergIda,Berg,Ida,7b").unwrap();
+        assert_eq!(plan(file, &[ida], &BTreeSet::new()).people[0].added_groups, ["7b"]);
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! The API for many people at once.
 
 pub(crate) mod cell_text;
-mod columns;
 pub(super) mod group_references;
+mod import_note;
 mod import_plan;
 pub(super) mod import_routes;
 mod links_file;

@@ -33,8 +33,7 @@ pub(super) enum Reason {
 impl Reason {
     /// The problem in a row. `value` is the cell that causes it.
     pub(super) fn at(self, row: usize, value: &str) -> RowProblem {
-        let printable = |letter: char| if letter.is_control() { ' ' } else { letter };
-        let value: String = value.chars().take(VALUE_CHARS_MAX).map(printable).collect();
+        let value = excerpt(value);
         RowProblem { row, reason: self.name().to_owned(), detail: format!("Row {row}: {}", self.text(&value)), value }
     }
 
@@ -97,4 +96,9 @@ impl Reason {
             ),
         }
     }
+}
+
+/// The beginning of a cell, on one line.
+pub(super) fn excerpt(cell: &str) -> String {
+    cell.chars().take(VALUE_CHARS_MAX).map(|letter| if letter.is_control() { ' ' } else { letter }).collect()
 }

@@ -8,7 +8,7 @@
   import { Attempt } from '../../lib/attempt.svelte';
   import { formatDate, formatList } from '../../lib/format';
   import { m } from '../../paraglide/messages';
-  import { explainRow } from './row-problems';
+  import { explainNote, explainRow } from './row-problems';
 
   interface Props {
     onImport(): void;
@@ -17,6 +17,8 @@
   const { onImport, onDone }: Props = $props();
 
   const SHOWN_STEP = 200;
+  /** More notes would push the button out of sight. */
+  const OPEN_NOTES_MAX = 10;
 
   const attempt = new Attempt();
   /** The import gets the same bytes as the preview, even if the file changes in between. */
@@ -27,6 +29,7 @@
   let shownMax = $state(SHOWN_STEP);
 
   const people = $derived(result?.people ?? []);
+  const notes = $derived(result?.notes ?? []);
   const newCount = $derived(people.filter((person) => person.is_new).length);
   const ends = $derived(people.flatMap(({ link }) => link?.expires_at ?? []).sort());
 
@@ -94,6 +97,12 @@
       {#if result.new_groups.length > 0}{m.people_import_groups({ names: formatList(result.new_groups) })}{/if}
       {#if result.ignored_columns.length > 0}{m.people_import_ignored({ names: formatList(result.ignored_columns) })}{/if}
     </p>
+    {#if notes.length > 0}
+      <details open={notes.length <= OPEN_NOTES_MAX}>
+        <summary>{m.people_import_notes({ count: notes.length })}</summary>
+        {#each notes as note (note)}<p class="muted">{explainNote(note)}</p>{/each}
+      </details>
+    {/if}
   {/if}
   <div class="form-buttons">
     {#if isImported}
@@ -105,7 +114,7 @@
         </button>
       {/if}
     {:else}
-      <button class="button primary" type="button" disabled={attempt.busy} onclick={importAll}>
+      <button class="button primary" type="button" disabled={attempt.busy || people.length === 0} onclick={importAll}>
         {m.people_import_all({ people: m.people_count({ count: people.length }) })}
       </button>
     {/if}
@@ -159,6 +168,11 @@
     overflow-wrap: anywhere;
   }
 
+  summary {
+    cursor: pointer;
+  }
+
+  details p,
   .notice p {
     margin-top: var(--space-2);
   }

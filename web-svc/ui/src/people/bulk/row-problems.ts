@@ -1,6 +1,7 @@
-/** The problems of an imported file, in the language of the page. */
+/** The problems and notes of an imported file, in the language of the page. */
 
-import type { RowProblem } from '../../api/people';
+import { roleName, type Role } from '../../api/accounts';
+import type { ImportNote, RowProblem } from '../../api/people';
 import { readsServerTexts } from '../../api/problem';
 import { m } from '../../paraglide/messages';
 
@@ -26,4 +27,27 @@ const REASONS: Record<string, ((inputs: { value: string }) => string) | undefine
 export function explainRow({ row, reason, value, detail }: RowProblem): string {
   const text = REASONS[reason]?.({ value });
   return readsServerTexts() || !text ? detail : m.people_row({ row, text });
+}
+
+const MEANINGS: Record<string, (() => string) | undefined> = {
+  'user-name': m.people_column_user_name,
+  'display-name': m.people_column_display_name,
+  'first-name': m.people_column_first_name,
+  'last-name': m.people_column_last_name,
+  'account-status': m.people_column_account_status,
+  group: m.people_group,
+};
+
+const NOTES: Record<string, ((inputs: { value: string; context: string }) => string) | undefined> = {
+  'skipped-row': m.people_note_skipped_row,
+  'guessed-column': ({ value, context }) => m.people_note_guessed_column({ value, context: MEANINGS[context]?.() ?? context }),
+  'guessed-role': ({ value, context }) => m.people_note_guessed_role({ value, context: roleName(context as Role) }),
+  'unclear-date': m.people_note_unclear_date,
+  'left-out': m.people_note_left_out,
+  'keeps-account': m.people_note_keeps_account,
+};
+
+export function explainNote({ row, reason, value, context, detail }: ImportNote): string {
+  const text = NOTES[reason]?.({ value, context });
+  return text ? m.people_row({ row, text }) : detail;
 }

@@ -1,17 +1,21 @@
-//! Reads people from the CSV file of a spreadsheet.
+//! Reads people from the CSV file of a spreadsheet, or of another system.
 
-use std::cmp::Reverse;
+mod cell_values;
+mod columns;
 
-use triton_api::rest::{
-    account::{Role, folded_name},
-    people::{IMPORTED_PEOPLE_MAX, RowProblem},
+use std::{cmp::Reverse, collections::HashSet};
+
+use jiff::tz::TimeZone;
+use triton_api::{
+    clock,
+    rest::{
+        account::{Role, folded_name},
+        people::{IMPORTED_PEOPLE_MAX, ImportNote, RowProblem},
+    },
 };
 
-use super::{
-    cell_text,
-    columns::{self, Column},
-    row_problem::Reason,
-};
+use self::columns::Column;
+use super::{cell_text, import_note::Note, row_problem::Reason};
 
 const SEPARATORS: [u8; 3] = *b"\t;,";
 /// The header is among the first rows that are not empty.
@@ -19,11 +23,24 @@ const HEADER_ROWS_MAX: usize = 50;
 /// The first words of rows that sum up a list.
 const SUMS: [&str; 6] = ["total", "sum", "count", "summe", "gesamt", "anzahl"];
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct PeopleFile {
     pub(super) separator: u8,
     pub(super) ignored_columns: Vec<String>,
     pub(super) rows: Vec<Result<PersonRow, RowProblem>>,
+    pub(super) left_out: Vec<LeftOut>,
+    pub(super) notes: Vec<ImportNote>,
+    /// True if release 0.2.0 ignored the first names in this file, and so made accounts without a display name.
+    pub(super) has_foreign_names: bool,
+}
+
+/// A person whom the file marks as inactive or external.
+#[derive(Debug)]
+pub(super) struct LeftOut {
+    pub(super) number: usize,
+    pub(super) name: String,
+    /// The header and the cell that say so.
+    pub(super) cause: String,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -55,6 +72,14 @@ struct Header {
     columns: Vec<Column>,
 }
 
+impl Header {
+    /// The filled cell of a row in such a column.
+    fn cell<'a>(&self, row: &'a Row, wanted: Column) -> Option<&'a str> {
+        let mut cells = self.columns.iter().zip(&row.cells);
+        cells.find(|(column, cell)| **column == wanted && !cell.is_empty()).map(|(_, cell)| cell.as_str())
+    }
+}
+
 /// Reads a file. Returns an error if the problem concerns all rows.
 pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
     let text = cell_text::decode(file);
@@ -63,17 +88,23 @@ pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
         return Err(Reason::NotCsv.at(1, ""));
     }
     let header = find_header(&text).ok_or_else(|| Reason::NoHeader.at(1, ""))?;
-    let mut ignored_columns = Vec::new();
+    let mut found = PeopleFile { separator: header.separator, ..PeopleFile::default() };
     for (index, (column, name)) in header.columns.iter().zip(&header.row.cells).enumerate() {
         if !column.may_repeat() && header.columns[..index].contains(column) {
             return Err(Reason::RepeatedColumn.at(header.row.number, name));
         }
         if *column == Column::Ignored && !name.is_empty() {
-            ignored_columns.push(name.clone());
+            found.ignored_columns.push(name.clone());
         }
+        let guess = column.guessed_meaning(name);
+        found.has_foreign_names |= *column == Column::FirstName && guess.is_some();
+        found.notes.extend(guess.map(|meaning| Note::GuessedColumn.at(header.row.number, name, meaning)));
     }
     // Lists that were pasted together repeat their header.
     let is_of_person = |row: &Row| row.number > header.row.number && row.cells != header.row.cells;
+    let headings = rows(&text, header.separator).filter(|row| !is_of_person(row) && row.number != header.row.number);
+    let skipped = |row: Row| Note::SkippedRow.at(row.number, row.cells.join(" ").trim(), "");
+    found.notes.extend(headings.take(IMPORTED_PEOPLE_MAX).map(skipped));
     let rows: Vec<Row> = rows(&text, header.separator).filter(is_of_person).take(IMPORTED_PEOPLE_MAX + 1).collect();
     if let Some(surplus) = rows.get(IMPORTED_PEOPLE_MAX) {
         return Err(Reason::TooManyPeople.at(surplus.number, ""));
@@ -82,8 +113,54 @@ pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
         let reason = if header.row.has_open_quote { Reason::OpenQuote } else { Reason::NoPeople };
         return Err(reason.at(header.row.number, ""));
     }
-    let rows = rows.iter().map(|row| person(&header, row)).collect();
-    Ok(PeopleFile { separator: header.separator, ignored_columns, rows })
+    found.add_people(&header, &rows);
+    Ok(found)
+}
+
+impl PeopleFile {
+    fn add_people(&mut self, header: &Header, rows: &[Row]) {
+        let has_school_roles =
+            rows.iter().any(|row| header.cell(row, Column::Role).and_then(cell_values::school_role).is_some());
+        let mut guessed_roles = HashSet::new();
+        for row in rows {
+            if check_shape(header, row).is_ok() && self.leave_out_if_marked(header, row) {
+                continue;
+            }
+            let mut person = person(header, row);
+            if let (Ok(person), Some(word)) = (&mut person, header.cell(row, Column::Role)) {
+                // The administrators of a school are its office, who must not get everybody's private videos.
+                if has_school_roles && person.role == Some(Role::Admin) {
+                    person.role = Some(Role::Creator);
+                }
+                if person.role != cell_values::own_role(word) && guessed_roles.insert(word) {
+                    let role = if person.role == Some(Role::Creator) { "creator" } else { "viewer" };
+                    self.notes.push(Note::GuessedRole.at(row.number, word, role));
+                }
+            }
+            self.rows.push(person);
+        }
+    }
+
+    /// Returns true if the row is left out.
+    fn leave_out_if_marked(&mut self, header: &Header, row: &Row) -> bool {
+        let today = TimeZone::UTC.to_datetime(clock::now()).date();
+        let name = header.cell(row, Column::UserName).unwrap_or("?");
+        let cells = header.columns.iter().zip(&header.row.cells).zip(&row.cells);
+        let mut unclear = None;
+        for ((column, title), cell) in cells.filter(|(_, cell)| !cell.is_empty()) {
+            let cause = || format!("{title}: {cell}");
+            match cell_values::excludes(*column, cell, today) {
+                Some(true) => {
+                    self.left_out.push(LeftOut { number: row.number, name: name.to_owned(), cause: cause() });
+                    return true;
+                }
+                Some(false) => {}
+                None => unclear = Some(Note::UnclearDate.at(row.number, name, &cause())),
+            }
+        }
+        self.notes.extend(unclear);
+        false
+    }
 }
 
 /// Finds the separator and the row that give the most known columns.
@@ -93,7 +170,7 @@ fn find_header(text: &str) -> Option<Header> {
         rows(text, separator).take(HEADER_ROWS_MAX).filter_map(header)
     });
     candidates.max_by_key(|Header { separator, row, columns }| {
-        let known = columns.iter().filter(|column| **column != Column::Ignored).count();
+        let known = columns.iter().filter(|column| column.is_stored()).count();
         (known, Reverse(row.number), columns.len(), text.matches(char::from(*separator)).count())
     })
 }
@@ -124,11 +201,10 @@ fn unquoted(cell: &str) -> String {
 fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     check_shape(header, row)?;
     let filled = || header.columns.iter().zip(&row.cells).filter(|(_, cell)| !cell.is_empty());
-    if let Some((_, cell)) = filled().find(|(column, cell)| **column != Column::Ignored && cell_text::is_damaged(cell))
-    {
+    if let Some((_, cell)) = filled().find(|(column, cell)| column.is_stored() && cell_text::is_damaged(cell)) {
         return Err(Reason::DamagedText.at(row.number, cell));
     }
-    let cell = |wanted: Column| filled().find(|(column, _)| **column == wanted).map(|(_, cell)| cell.as_str());
+    let cell = |wanted: Column| header.cell(row, wanted);
     let name = cell(Column::UserName).ok_or_else(|| Reason::NoUserName.at(row.number, ""))?;
     let is_sum = folded_name(name).split([' ', ':']).next().is_some_and(|word| SUMS.contains(&word));
     let has_only_numbers = filled().all(|(column, cell)| *column == Column::UserName || cell.parse::<f64>().is_ok());
@@ -136,7 +212,10 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     if is_note || (is_sum && has_only_numbers) {
         return Err(Reason::NotAPerson.at(row.number, name));
     }
-    let role = |name: &str| columns::role(name).ok_or_else(|| Reason::UnknownRole.at(row.number, name));
+    let role = |name: &str| {
+        let known = cell_values::own_role(name).or_else(|| cell_values::school_role(name));
+        known.ok_or_else(|| Reason::UnknownRole.at(row.number, name))
+    };
     let parts: Vec<&str> = [Column::FirstName, Column::LastName].into_iter().filter_map(cell).collect();
     let groups = filled().filter(|(column, _)| matches!(column, Column::Group | Column::Groups));
     let group =
@@ -167,104 +246,6 @@ fn check_shape(header: &Header, row: &Row) -> Result<(), RowProblem> {
 }
 
 #[cfg(test)]
-mod tests {
-    use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _, seq::SliceRandom as _};
-
-    use super::*;
-
-    fn people(file: &str) -> Vec<(String, Option<String>)> {
-        let rows = read(file.as_bytes()).unwrap().rows.into_iter().map(Result::unwrap);
-        rows.map(|row| (row.name, row.display_name)).collect()
-    }
-
-    #[test]
-    fn other_columns_decide_what_name_means() {
-        for (file, name, display_name) in [
-            ("Name\nAnna Berg", "Anna Berg", None),
-            ("Name,Login\nAnna Berg,anna", "anna", Some("Anna Berg")),
-            ("name,display_name\nanna,Anna Berg", "anna", Some("Anna Berg")),
-            ("Name;Vorname;Benutzername\nBerg;Anna;anna", "anna", Some("Anna Berg")),
-            ("User name, Name\nanna, \"Anna Berg\"", "anna", Some("Anna Berg")),
-        ] {
-            assert_eq!(people(file), [(name.to_owned(), display_name.map(str::to_owned))], "{file}");
-        }
-    }
-
-    #[test]
-    fn ambiguous_files_are_refused_with_the_row() {
-        let too_many = format!("user\n{}", "anna\n".repeat(IMPORTED_PEOPLE_MAX + 1));
-        for (file, reason, row) in [
-            ("PK\u{3}\u{4}", "not-csv", 1),
-            ("anna,7b\nben,7b", "no-header", 1),
-            ("Vorname;Name\nAnna;Berg", "no-header", 1),
-            ("7b\n\nLogin;Benutzername\na;b", "repeated-column", 3),
-            ("user,group\n,\n", "no-people", 1),
-            (&too_many, "too-many-people", IMPORTED_PEOPLE_MAX + 2),
-            ("user,note\nanna,\"new\nben,old\n", "open-quote", 2),
-            ("user,name,\n\nanna,Berg, Anna", "cell-count", 3),
-            ("user,group\nanna;7b", "cell-count", 2),
-            ("user,note\nanna,\"two\nlines\"\n,x", "no-user-name", 3),
-            ("user,role\r\n\r\nanna,teacher", "unknown-role", 3),
-            ("user,group\nanna,7b\nTotal,1", "not-a-person", 3),
-            ("user,group\nanna,7b\nPrinted on Monday", "not-a-person", 3),
-            ("user,group\nanna,7b\n---,---", "not-a-person", 3),
-            ("user\nJÃ¼rgen", "damaged-text", 2),
-        ] {
-            let rows = read(file.as_bytes()).and_then(|file| file.rows.into_iter().collect::<Result<Vec<_>, _>>());
-            let problem = rows.unwrap_err();
-            assert_eq!((problem.reason.as_str(), problem.row), (reason, row), "{file}");
-        }
-    }
-
-    /// A row in the way of a random spreadsheet.
-    fn line(cells: [&str; 4], order: [usize; 4], separator: &str, rng: &mut StdRng) -> String {
-        let cell = |index: usize| match cells[index] {
-            text if text.contains([',', ';', '"']) || rng.random() => format!("\"{}\"", text.replace('"', "\"\"")),
-            text => text.to_owned(),
-        };
-        order.map(cell).join(separator)
-    }
-
-    fn encoded(text: &str, rng: &mut StdRng) -> Vec<u8> {
-        let marked = format!("{}{text}", ["", "\u{feff}"].choose(rng).unwrap());
-        match rng.random_range(0..4) {
-            0 => marked.into_bytes(),
-            1 => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-            2 => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            _ => encoding_rs::WINDOWS_1252.encode(text).0.into_owned(),
-        }
-    }
-
-    #[test]
-    fn every_form_of_a_table_gives_the_same_people() {
-        let headers = [["User name", "Display name", "Group", "Role"], ["BENUTZERNAME", "Name", "gruppe", "Rolle"]];
-        let names = ["Jürgen Groß", "Berg, Anna", "Zoë \"Zo\" O’Neil", "a;b", "René"];
-        for seed in 0..500 {
-            let rng = &mut StdRng::seed_from_u64(seed);
-            let (separator, mut order) = (*[",", ";", "\t"].choose(rng).unwrap(), [0, 1, 2, 3]);
-            order.shuffle(rng);
-            let mut lines = ["Class 7b, autumn; names", ""].map(str::to_owned)[..rng.random_range(0..3)].to_vec();
-            lines.push(line(*headers.choose(rng).unwrap(), order, separator, rng));
-            let mut expected = Vec::new();
-            for index in 0..rng.random_range(1..6) {
-                lines.extend((0..rng.random_range(0..3)).map(|empty| separator.repeat(3 * empty)));
-                let (name, display_name) = (format!("pupil{index}"), *names.choose(rng).unwrap());
-                lines.push(line([&name, display_name, "7b", "Creator"], order, separator, rng));
-                let groups = vec![GroupCell { text: "7b".to_owned(), is_list: false }];
-                let (display_name, role) = (Some(display_name.to_owned()), Some(Role::Creator));
-                expected.push(Ok(PersonRow { number: lines.len(), name, display_name, role, groups }));
-            }
-            let text = lines.join(["\n", "\r\n", "\r"].choose(rng).unwrap());
-            let mut file = encoded(&text, rng);
-            assert_eq!(read(&file).unwrap().rows, expected, "seed {seed}: {text}");
-
-            // A damaged file never panics, and never yields a person without a name.
-            for _ in 0..3 {
-                let index = rng.random_range(0..file.len());
-                file[index] = *[b'"', b'\n', b',', 0, 0xff, rng.random()].choose(rng).unwrap();
-            }
-            let rows = read(&file).map(|file| file.rows).unwrap_or_default();
-            assert!(rows.iter().flatten().all(|row| !row.name.is_empty()), "seed {seed}");
-        }
-    }
-}
+mod other_systems;
+#[cfg(test)]
+mod tests;

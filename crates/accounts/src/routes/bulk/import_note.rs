@@ -1,0 +1,38 @@
+//! The lines in which a preview tells what the import skips or guesses.
+
+use triton_api::rest::people::ImportNote;
+
+use super::row_problem::excerpt;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Note {
+    SkippedRow,
+    GuessedColumn,
+    GuessedRole,
+    UnclearDate,
+    LeftOut,
+    KeepsAccount,
+}
+
+impl Note {
+    /// The note about a row; see [`ImportNote`].
+    pub(super) fn at(self, row: usize, value: &str, context: &str) -> ImportNote {
+        let (value, context) = (excerpt(value), excerpt(context));
+        let (reason, text) = match self {
+            Self::SkippedRow => ("skipped-row", format!("\"{value}\" is skipped as a heading.")),
+            Self::GuessedColumn => {
+                ("guessed-column", format!("The column \"{value}\" is read as the {}.", context.replace('-', " ")))
+            }
+            Self::GuessedRole => ("guessed-role", format!("\"{value}\" means the role {context}, also in later rows.")),
+            Self::UnclearDate => {
+                ("unclear-date", format!("{value} is imported, although a date is unclear ({context})."))
+            }
+            Self::LeftOut => ("left-out", format!("{value} is left out as inactive or external ({context}).")),
+            Self::KeepsAccount => (
+                "keeps-account",
+                format!("{value} is left out ({context}), but has an account here. Disable it if the person has left."),
+            ),
+        };
+        ImportNote { row, reason: reason.to_owned(), value, context, detail: format!("Row {row}: {text}") }
+    }
+}

@@ -1,0 +1,80 @@
+//! Recognises roles, and the marks of people who have left.
+
+use jiff::civil::Date;
+use triton_api::rest::account::{Role, folded_name};
+
+use super::columns::{Column, is_among, letters};
+
+const OWN_ROLES: [(Role, &str); 3] = [
+    (Role::Viewer, "viewer zusehen zuschauer zuschauerin betrachter betrachterin"),
+    (Role::Creator, "creator hochladen ersteller erstellerin"),
+    (Role::Admin, "admin administrator administratorin verwalten"),
+];
+const SCHOOL_ROLES: [(Role, &str); 2] = [
+    (Role::Viewer, "student pupil parent guardian relative aide proctor schüler schülerin studentin eltern"),
+    (Role::Creator, "teacher editingteacher lehrer lehrerin lehrkraft"),
+];
+const NO: &str = "0 - n no false nein falsch non faux falso nee nej não";
+const INACTIVE: &str = "suspended deleted tobedeleted archived disabled deactivated inactive blocked locked bot \
+                        gesperrt gelöscht archiviert deaktiviert inaktiv";
+const DATE_FORMATS: [&str; 5] = ["%Y-%m-%d", "%d.%m.%Y", "%d.%m.%y", "%d/%m/%Y", "%m/%d/%Y"];
+
+/// The role with this name in the API or on the page.
+pub(super) fn own_role(name: &str) -> Option<Role> {
+    role_in(&OWN_ROLES, name)
+}
+
+/// The nearest role to one in a school's system.
+pub(super) fn school_role(name: &str) -> Option<Role> {
+    role_in(&SCHOOL_ROLES, name)
+}
+
+fn role_in(roles: &[(Role, &str)], name: &str) -> Option<Role> {
+    let word = letters(name);
+    roles.iter().find(|(_, words)| is_among(&word, words)).map(|(role, _)| *role)
+}
+
+/// Returns true if a filled cell says that the person is no active member, and `None` for an unclear date.
+pub(super) fn excludes(column: Column, cell: &str, today: Date) -> Option<bool> {
+    let word = || folded_name(cell);
+    Some(match column {
+        Column::Enabled => is_among(&word(), NO) || is_among(&word(), INACTIVE),
+        Column::Locked => !is_among(&word(), NO) && !is_among(&word(), "null never active aktiv"),
+        Column::Status => is_among(&letters(cell), INACTIVE),
+        Column::ExitDate => is_past(cell, today)?,
+        // Microsoft's directories mark guests from other organisations in this way.
+        Column::UserName => cell.contains("#EXT#"),
+        _ => false,
+    })
+}
+
+/// The order of the day and the month matters only if the readings disagree.
+fn is_past(cell: &str, today: Date) -> Option<bool> {
+    let day = cell.split([' ', 'T']).next()?;
+    let dates = DATE_FORMATS.into_iter().filter_map(|format| Date::strptime(format, day).ok());
+    // Some systems write an early date for "never".
+    let mut readings = dates.filter(|date| date.year() >= 2000).map(|date| date < today);
+    let first = readings.next()?;
+    readings.all(|other| other == first).then_some(first)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn exit_dates_count_only_if_they_are_clear() {
+        for (cell, expected) in [
+            ("14.06.2026", Some(true)),
+            ("15.06.2026", Some(false)),
+            ("31.07.27", Some(false)),
+            ("2025-07-31T00:00:00Z", Some(true)),
+            ("01/02/2026", Some(true)),
+            ("01/12/2026", None),
+            ("1970-01-01", None),
+            ("summer", None),
+        ] {
+            assert_eq!(is_past(cell, jiff::civil::date(2026, 6, 15)), expected, "{cell}");
+        }
+    }
+}
