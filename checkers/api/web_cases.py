@@ -189,7 +189,7 @@ def complete(operation: str, case, kwargs: dict):
 
 
 def use_plain_names(body: dict):
-    """The service refuses invisible characters, and groups that differ only in case."""
+    """The service refuses invisible characters in user names, and other names that have only those."""
 
     def plain(name: str) -> str:
         return sha256(name.encode()).hexdigest()

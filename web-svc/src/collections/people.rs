@@ -19,15 +19,14 @@ use crate::app::App;
 /// The maximum number of people, and of groups, in an audience or among the editors.
 const NAMES_MAX: usize = 200;
 
-/// Looks up people, and checks the names of the groups that are not among those to be `kept`.
+/// Looks up people, and the spelling of the groups that are not among those to be `kept`.
 pub(crate) async fn look_up(app: &App, names: &SharedWith, kept: &[String]) -> Result<People, ApiError> {
     let SharedWith { users, groups } = names;
     if users.len() > NAMES_MAX || groups.len() > NAMES_MAX {
         let detail = format!("You can name at most {NAMES_MAX} people and {NAMES_MAX} groups.");
         return Err(ApiError::new(ProblemType::Unprocessable, detail));
     }
-    app.accounts.check_groups(groups, kept).await?;
-    let groups = groups.iter().map(|group| group.trim().to_owned()).collect();
+    let groups = app.accounts.meant_groups(groups, kept).await?;
     Ok(People { users: app.accounts.ids_of(users).await?, groups })
 }
 

@@ -2,7 +2,7 @@
 //!
 //! People and shares refer to a group by its name. A group without members has a record of its own.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
@@ -22,7 +22,7 @@ use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 use super::{
     bulk::group_references,
     invitation_routes::INVITATIONS_MAX,
-    names::{check_visible, checked_group, group_look},
+    names::{cleaned_group, group_look, spelled_groups},
     users,
 };
 use crate::{
@@ -71,7 +71,7 @@ pub(super) async fn create_group(
     identity: Identity,
     Json(new): Json<NewGroup>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let name = checked_group(&new.name)?;
+    let name = cleaned_group(&new.name)?;
     check_free(&accounts, &name, None).await?;
     accounts.journal().commit(Change::new().put(key(&name), Expect::Absent, &record(&name, None))?).await?;
     note(&accounts, &identity, "group-created", &name).await;
@@ -99,7 +99,7 @@ pub(super) async fn rename_group(
     Query(GroupQuery { name: old }): Query<GroupQuery>,
     Json(new): Json<NewGroup>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let new = checked_group(&new.name)?;
+    let new = cleaned_group(&new.name)?;
     let group = find(&accounts, &old).await?;
     if new != old {
         decide(accounts.journal(), || async {
@@ -207,7 +207,6 @@ async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
 
 /// Checks that another group can have this name. A group that is `renamed` may change its spelling.
 async fn check_free(accounts: &Accounts, name: &str, renamed: Option<&str>) -> Result<(), ApiError> {
-    check_visible(name, "name of a group")?;
     let (existing, look) = (accounts.existing_groups().await?, group_look(name));
     if let Some(other) = existing.iter().find(|other| Some(other.as_str()) != renamed && group_look(other) == look) {
         return Err(conflict(format!("There is a group \"{other}\" already. Choose another name.")));
@@ -248,28 +247,12 @@ fn conflict(detail: String) -> ApiError {
 }
 
 impl Accounts {
-    /// Checks the names of groups that somebody has typed, and refuses new ones that look like an existing one. A video
-    /// that is shared with such a group would reach nobody. `kept` are the groups that the person or the video already
-    /// has.
-    pub async fn check_groups(&self, groups: &[String], kept: &[String]) -> Result<(), ApiError> {
-        let mut added = groups.iter().map(|group| checked_group(group)).collect::<Result<BTreeSet<_>, _>>()?;
-        added.retain(|group| !kept.contains(group));
-        if added.is_empty() {
-            return Ok(());
-        }
-        let existing = self.existing_groups().await?;
-        let mut spellings: HashMap<String, &String> = existing.iter().map(|group| (group_look(group), group)).collect();
-        for group in added.difference(&existing) {
-            if let Some(other) = spellings.insert(group_look(group), group) {
-                let detail = format!(
-                    "The group \"{group}\" differs from \"{other}\" only in its spelling, so it would have other \
-                     members. Use \"{other}\", or choose a different name."
-                );
-                return Err(ApiError::new(ProblemType::Unprocessable, detail));
-            }
-            check_visible(group, "name of a group")?;
-        }
-        Ok(())
+    /// The groups that somebody means with these typed names. A video that is shared with another spelling of a group
+    /// would reach nobody. `kept` are the groups that the person or the video already has.
+    pub async fn meant_groups(&self, typed: &[String], kept: &[String]) -> Result<Vec<String>, ApiError> {
+        let has_new = typed.iter().any(|group| !kept.contains(group));
+        let existing = if has_new { self.existing_groups().await? } else { BTreeSet::new() };
+        spelled_groups(typed, kept, &existing)
     }
 
     /// The names of all groups.

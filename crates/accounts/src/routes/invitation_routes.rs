@@ -121,13 +121,13 @@ pub(super) async fn create_invitation(
             return Err(ApiError::new(ProblemType::Unprocessable, detail));
         }
     }
-    accounts.check_groups(&new.groups, &[]).await?;
+    let groups = accounts.meant_groups(&new.groups, &[]).await?;
     let record = InvitationRecord {
         v: 1,
         id: InvitationId::generate(),
         secret: links::new_secret(),
         role: new.role,
-        groups: checked_groups(&new.groups)?,
+        groups: checked_groups(&groups)?,
         uses_max: new.uses_max,
         uses: 0,
         created_by: identity.user_id(),

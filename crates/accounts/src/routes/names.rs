@@ -1,6 +1,6 @@
 //! Checks the names of people and groups.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use icu_properties::{CodePointSetData, props::DefaultIgnorableCodePoint};
 use triton_api::{
@@ -52,6 +52,52 @@ pub(super) fn checked_group(text: &str) -> Result<String, ApiError> {
     checked_line(text, "name of a group", GROUP_CHARS_MAX)
 }
 
+/// A display name without the invisible characters that pasted text brings along.
+pub(super) fn cleaned_name(text: &str) -> Result<String, ApiError> {
+    checked_name(&cleaned(checked_name(text, "name")?), "name")
+}
+
+/// Like [`cleaned_name`], for a group.
+pub(super) fn cleaned_group(text: &str) -> Result<String, ApiError> {
+    checked_group(&cleaned(checked_group(text)?))
+}
+
+/// A joiner can become invisible when the character before it goes.
+fn cleaned(mut name: String) -> String {
+    while with_visibility(&name).any(|(_, is_visible)| !is_visible) {
+        name = visible_form(&name);
+    }
+    name
+}
+
+/// Gives typed names the spelling of the `existing` groups, unless they are among those to be `kept`. A name that fits
+/// several groups stays separate, because a guess would give access to the wrong people.
+pub(super) fn spelled_groups(
+    typed: &[String],
+    kept: &[String],
+    existing: &BTreeSet<String>,
+) -> Result<Vec<String>, ApiError> {
+    let mut spellings: HashMap<String, Vec<String>> = HashMap::new();
+    for group in existing {
+        spellings.entry(group_look(group)).or_default().push(group.clone());
+    }
+    let (mut groups, mut seen) = (Vec::new(), BTreeSet::new());
+    for text in typed {
+        let mut name = checked_group(text)?;
+        if !kept.contains(&name) && !existing.contains(&name) {
+            name = cleaned_group(&name)?;
+            let known = spellings.entry(group_look(&name)).or_insert_with(|| vec![name.clone()]);
+            if let [only] = known.as_slice() {
+                name.clone_from(only);
+            }
+        }
+        if seen.insert(name.clone()) {
+            groups.push(name);
+        }
+    }
+    Ok(groups)
+}
+
 fn checked_line(text: &str, what: &str, chars_max: usize) -> Result<String, ApiError> {
     let name = text.trim();
     if !name.is_empty() && name.chars().count() <= chars_max && !name.chars().any(char::is_control) {
@@ -62,7 +108,7 @@ fn checked_line(text: &str, what: &str, chars_max: usize) -> Result<String, ApiE
 }
 
 /// Refuses characters with which a name looks like another one.
-pub(super) fn check_visible(name: &str, what: &str) -> Result<(), ApiError> {
+fn check_visible(name: &str, what: &str) -> Result<(), ApiError> {
     let Some((invisible, _)) = with_visibility(name).find(|(_, is_visible)| !is_visible) else { return Ok(()) };
     let code = u32::from(invisible);
     let detail = format!("The {what} contains an invisible character (U+{code:04X}). Type it instead of pasting it.");
@@ -164,6 +210,22 @@ mod tests {
         }
         assert_eq!(usable_name("\u{200e}Anna\u{a0}Berg\n").unwrap(), "Anna Berg");
         assert_eq!(usable_name("\u{200b}"), None);
+    }
+
+    #[test]
+    fn typed_groups_get_the_only_existing_spelling() {
+        let existing: BTreeSet<String> = ["Class 7b", "Choir", "choir", "a\u{a0}b"].map(str::to_owned).into();
+        for (typed, expected) in [
+            ("class\u{a0}7B,Class 7b", "Class 7b"),
+            ("CLASS 7B", "CLASS 7B"),
+            ("choir,Cho\u{ad}ir,CHOIR", "choir,Choir,CHOIR"),
+            ("a b", "a\u{a0}b"),
+            ("band\u{200e}\u{200d},Band", "band"),
+        ] {
+            let typed: Vec<String> = typed.split(',').map(str::to_owned).collect();
+            assert_eq!(spelled_groups(&typed, &["CLASS 7B".to_owned()], &existing).unwrap().join(","), expected);
+        }
+        assert!(cleaned_group("\u{200b}").is_err());
     }
 
     #[test]

@@ -96,9 +96,9 @@ pub(super) async fn list_users(
 pub(super) async fn create_user(
     State(accounts): State<Accounts>,
     _: Admin,
-    Json(new): Json<NewUser>,
+    Json(mut new): Json<NewUser>,
 ) -> Result<impl IntoResponse, ApiError> {
-    accounts.check_groups(&new.groups, &[]).await?;
+    new.groups = accounts.meant_groups(&new.groups, &[]).await?;
     let user = users::create(&accounts, new).await?;
     let location = route::USER.replace("{id}", &user.id.to_string());
     let role = Extension(AuditDetail::new(&user.role));
@@ -143,7 +143,7 @@ pub(super) async fn edit_user(
     OwnOrAdmin { id, identity }: OwnOrAdmin,
     client: ClientAddress,
     headers: HeaderMap,
-    Json(patch): Json<UserPatch>,
+    Json(mut patch): Json<UserPatch>,
 ) -> Result<Response, ApiError> {
     let is_self = identity.user_id() == Some(id);
     let is_personal =
@@ -160,7 +160,7 @@ pub(super) async fn edit_user(
     let has_new_password = patch.password.is_some();
     let before = accounts.user(id).await?;
     if let (Some(groups), Some(before)) = (&patch.groups, &before) {
-        accounts.check_groups(groups, &before.groups).await?;
+        patch.groups = Some(accounts.meant_groups(groups, &before.groups).await?);
     }
     let former_role = before.map(|user| user.role);
     // Another request may change the role at the same time, so only the role in this one counts.

@@ -17,7 +17,7 @@ use triton_metadata::{
 use super::{
     end_access::{delete_all, delete_attendance, end_sessions, with_end_of_sessions},
     invitation_routes,
-    names::{checked_groups, checked_visible_name, former_name_key, is_reserved, name_key},
+    names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
     Accounts, passwords,
@@ -93,7 +93,7 @@ pub(super) async fn create_with(
         return Err(conflict(format!("There are {USERS_MAX} people already, which is the maximum.")));
     }
     let name = checked_visible_name(&new.name, "user name")?;
-    let display_name = new.display_name.as_deref().map(|name| checked_visible_name(name, "name")).transpose()?;
+    let display_name = new.display_name.as_deref().map(cleaned_name).transpose()?;
     // Check the name before the slow hash. Otherwise, one open invitation could delay all sign-ins.
     if is_reserved(&name) || find_by_name(accounts, &name).await?.is_some() {
         return Err(name_taken(&name));
@@ -186,7 +186,7 @@ fn check_first(accounts: &Accounts, role: Role) -> Result<(), ApiError> {
 
 /// Changes a person. `patch.current_password` is ignored: the caller has to check it.
 pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> Result<UserRecord, ApiError> {
-    let display_name = patch.display_name.as_deref().map(|name| checked_visible_name(name, "name")).transpose()?;
+    let display_name = patch.display_name.as_deref().map(cleaned_name).transpose()?;
     let groups = patch.groups.as_deref().map(checked_groups).transpose()?;
     let password_hash = match &patch.password {
         Some(password) => Some(passwords::hash(password).await?),

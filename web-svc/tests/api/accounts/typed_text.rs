@@ -50,7 +50,7 @@ async fn new_name_cannot_look_like_another_one() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn new_group_cannot_differ_from_an_existing_one_only_in_case() {
+async fn another_spelling_of_a_group_means_the_existing_one() {
     let web = TestApp::start(NO_ENCODING).await;
     let People { admin, .. } = People::of(&web).await;
     let add = async |name: &str, groups: &[&str], expected| {
@@ -58,15 +58,16 @@ async fn new_group_cannot_differ_from_an_existing_one_only_in_case() {
     };
     add("anna", &["Équipe 7b"], 201).await;
     admin.send(Method::POST, "/api/v1/invitations", json!({"groups": ["Choir"]}), 201).await;
-    for groups in [&["équipe 7B"][..], &["E\u{301}quipe 7b"], &["Équipe\u{a0}7b"], &["choir"], &["band", "Band"]] {
-        add("ben", groups, 422).await;
-    }
-    let mut ben = add("ben", &["Équipe 7b", "Choir"], 201).await;
+    let mut ben = add("ben", &["E\u{301}quipe\u{a0}7B", "choir"], 201).await;
+    assert_eq!(ben["groups"], json!(["Choir", "Équipe 7b"]));
     let path = format!("/api/v1/users/{}", ben["id"].as_str().unwrap());
     for (method, path) in [(Method::PATCH, path.as_str()), (Method::POST, "/api/v1/invitations")] {
-        let problem = admin.send(method, path, json!({"groups": ["équipe 7b"]}), 422).await;
-        assert!(problem["detail"].as_str().unwrap().contains("Use \"Équipe 7b\""), "{problem}");
+        let status = if method == Method::POST { 201 } else { 200 };
+        let saved = admin.send(method, path, json!({"groups": ["équipe 7b"]}), status).await;
+        assert_eq!(saved["groups"], json!(["Équipe 7b"]));
     }
+    let pasted = json!({"display_name": "\u{200e}Ben\u{a0}Ro\u{ad}th"});
+    assert_eq!(admin.send(Method::PATCH, &path, pasted, 200).await["display_name"], "Ben Roth");
 
     // Older releases and identity providers can create both spellings. They stay two groups.
     (ben["v"], ben["groups"]) = (json!(1), json!(["équipe 7b"]));
@@ -88,8 +89,7 @@ async fn sharing_with_another_spelling_of_a_group_names_the_right_one() {
         let patch = json!({"shared_with": {"groups": [group]}});
         owner.send(Method::PATCH, &format!("/api/v1/videos/{id}"), patch, expected).await
     };
-    let problem = share("Class 7b", 422).await;
-    assert!(problem["detail"].as_str().unwrap().contains("Use \"class 7b\""), "{problem}");
+    assert_eq!(share("Class 7b", 200).await["shared_with"]["groups"], json!(["class 7b"]));
     for group in ["class 7b", &long] {
         assert_eq!(share(group, 200).await["shared_with"]["groups"], json!([group]));
     }

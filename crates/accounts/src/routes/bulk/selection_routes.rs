@@ -47,8 +47,8 @@ pub(crate) async fn edit_users(
     }
     let mut selected = HashSet::new();
     patch.ids.retain(|id| selected.insert(*id));
-    patch.remove_groups = checked_groups(&patch.remove_groups)?;
-    accounts.check_groups(&patch.add_groups, &[]).await?;
+    patch.remove_groups = checked_groups(&accounts.meant_groups(&patch.remove_groups, &[]).await?)?;
+    patch.add_groups = accounts.meant_groups(&patch.add_groups, &[]).await?;
     let before: HashMap<UserId, UserRecord> =
         users::all(&accounts).await?.into_iter().map(|user| (user.id, user)).collect();
     for id in &patch.ids {

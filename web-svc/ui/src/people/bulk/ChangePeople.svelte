@@ -31,13 +31,16 @@
     const ids = before.map(({ id }) => id);
     const patch = { ids, role: part === 'role' ? role : undefined, add_groups: [...joined], remove_groups: [...left] };
     const show = onChange;
-    show(await changeUsers(patch));
+    const changed = await changeUsers(patch);
+    show(changed);
     const undo = async (): Promise<void> => {
       // People who need the same change share a request.
       const undoing: Record<string, string[]> = {};
       for (const person of before) {
         const add_groups = patch.remove_groups.filter((group) => person.groups.includes(group));
-        const remove_groups = patch.add_groups.filter((group) => !person.groups.includes(group));
+        // The server may have corrected the spelling of a group.
+        const saved = patch.add_groups.length > 0 ? changed.find(({ id }) => id === person.id) : undefined;
+        const remove_groups = (saved?.groups ?? []).filter((group) => !person.groups.includes(group));
         const key = JSON.stringify({ role: patch.role && person.role, add_groups, remove_groups });
         (undoing[key] ??= []).push(person.id);
       }
