@@ -32,7 +32,7 @@ def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
     """Replaces invented ids, names and files."""
     if operation in ("createGroup", "renameGroup"):
         case.body["name"] = new_name()
-    if operation in ("renameGroup", "deleteGroup"):
+    if operation in ("renameGroup", "deleteGroup", "endGroupShares"):
         case.query["name"] = api.post("/api/v1/groups", json={"name": new_name()})["name"]
     if operation == "editUsers":
         case.body["ids"] = [new_person()]

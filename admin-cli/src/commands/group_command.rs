@@ -74,10 +74,11 @@ pub(crate) async fn run(session: &Session, command: GroupCommand) -> Result<(), 
 }
 
 fn render(page: &Page<Group>) -> String {
-    let mut rows = table::with_headings(&["~GROUP", ">MEMBERS", "FROM"]);
-    for Group { name, members, from_provider } in &page.items {
+    let mut rows = table::with_headings(&["~GROUP", ">MEMBERS", "FROM", ">UNUSED SHARES"]);
+    for Group { name, members, from_provider, shares } in &page.items {
         let origin = if *from_provider { "identity provider" } else { "" };
-        table::add(&mut rows, [name.clone(), members.to_string(), origin.to_owned()]);
+        let shares = shares.as_ref().map(|shares| shares.count.to_string()).unwrap_or_default();
+        table::add(&mut rows, [name.clone(), members.to_string(), origin.to_owned(), shares]);
     }
     table::render(&rows, "No groups.")
 }

@@ -1,6 +1,7 @@
 //! The API for groups, and the check of new ones.
 //!
-//! People and shares refer to a group by its name. A group without members has a record of its own.
+//! People and shares refer to a group by its name. A group without members has a record of its own, or only
+//! shares. In the second case, its name is free, and other spellings do not lead to it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +11,7 @@ use triton_api::{
     Page, Problem, ProblemType, clock,
     rest::{
         account::{Group, route},
-        people::{GroupQuery, NewGroup},
+        people::{self, GroupQuery, NewGroup},
     },
 };
 use triton_http::{
@@ -37,7 +38,7 @@ const GROUP_RECORDS_MAX: u32 = 10_000;
 
 /// List groups.
 ///
-/// Creators use this to share a video with a group.
+/// Creators use this to share a video with a group. Administrators also get the groups of which only shares are left.
 #[utoipa::path(
     get, path = route::GROUPS, tag = "accounts", operation_id = "listGroups",
     responses(
@@ -52,7 +53,16 @@ pub(super) async fn list_groups(
     identity.require_sharing()?;
     // A teacher shares with a class before its pupils have joined.
     let is_for_class = |invitation: &InvitationRecord| invitation.uses_max > Some(1);
-    Ok(Json(Page { items: groups_with(&accounts, is_for_class).await?.into_values().collect(), next_cursor: None }))
+    let mut groups = groups_with(&accounts, is_for_class).await?;
+    if identity.is_admin() {
+        for name in accounts.store().groups_with_shares().await? {
+            let group = groups.entry(name.clone()).or_insert_with(|| empty(name));
+            if group.members == 0 {
+                group.shares = group_references::shares(&accounts, &group.name).await?;
+            }
+        }
+    }
+    Ok(Json(Page { items: groups.into_values().collect(), next_cursor: None }))
 }
 
 /// Create a group without members.
@@ -75,7 +85,7 @@ pub(super) async fn create_group(
     check_free(&accounts, &name, None).await?;
     accounts.journal().commit(Change::new().put(key(&name), Expect::Absent, &record(&name, None))?).await?;
     note(&accounts, &identity, "group-created", &name).await;
-    Ok((StatusCode::CREATED, Extension(Unaudited), Json(Group { name, members: 0, from_provider: false })))
+    Ok((StatusCode::CREATED, Extension(Unaudited), Json(empty(name))))
 }
 
 /// Rename a group.
@@ -130,7 +140,7 @@ async fn begin_renaming(accounts: &Accounts, group: &Group, new: &str) -> Result
     if !accounts.store().records_shared_with(new, 1).await?.is_empty() {
         return Err(conflict(format!(
             "Videos or collections are still shared with an earlier group \"{new}\". Choose another name. To end these \
-             shares, create that group and delete it."
+             shares, delete that group."
         )));
     }
     let expected = stored.map_or(Expect::Absent, |stored| Expect::At(stored.revision));
@@ -167,6 +177,33 @@ pub(super) async fn delete_group(
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 
+/// End the shares of a group that has no active members.
+///
+/// Do this before a new class gets the name of an earlier one. Invitations and disabled members keep the group.
+#[utoipa::path(
+    delete, path = people::route::GROUP_SHARES, tag = "accounts", operation_id = "endGroupShares", params(GroupQuery),
+    responses(
+        (status = 204, description = "No video or collection names the group."),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The group has members, or its renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn end_group_shares(
+    State(accounts): State<Accounts>,
+    _: Admin,
+    identity: Identity,
+    Query(GroupQuery { name }): Query<GroupQuery>,
+) -> Result<impl IntoResponse, ApiError> {
+    check_settled(&accounts, &name).await?;
+    if find(&accounts, &name).await?.members > 0 {
+        return Err(conflict(format!("The group \"{name}\" has members. Take them out first.")));
+    }
+    group_references::end_shares(&accounts, &name).await?;
+    note(&accounts, &identity, "group-shares-ended", &name).await;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
+
 /// The groups that have a record, members or an open invitation.
 async fn all(accounts: &Accounts) -> Result<BTreeMap<String, Group>, ApiError> {
     groups_with(accounts, |_| true).await
@@ -177,17 +214,16 @@ async fn groups_with(
     accounts: &Accounts,
     counts: fn(&InvitationRecord) -> bool,
 ) -> Result<BTreeMap<String, Group>, ApiError> {
-    let empty = |name: &String| Group { name: name.clone(), members: 0, from_provider: false };
     let (invitations, now) =
         (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, clock::now());
     let open = invitations.into_iter().map(|(_, stored)| stored.value).filter(|record| record.expires_at > now);
     let names = records(accounts).await?.into_iter().map(|record| record.name);
     let names = names.chain(open.filter(counts).flat_map(|invitation| invitation.groups));
-    let mut groups: BTreeMap<String, Group> = names.map(|name| (name.clone(), empty(&name))).collect();
+    let mut groups: BTreeMap<String, Group> = names.map(|name| (name.clone(), empty(name))).collect();
     let provider_sets_groups = accounts.provider().is_some_and(Provider::sets_groups);
     for user in users::all(accounts).await? {
         for name in user.groups {
-            let group = groups.entry(name).or_insert_with_key(empty);
+            let group = groups.entry(name).or_insert_with_key(|name| empty(name.clone()));
             group.members += usize::from(!user.disabled);
             group.from_provider |= provider_sets_groups && user.provider_sign_in_at.is_some();
         }
@@ -196,7 +232,13 @@ async fn groups_with(
 }
 
 async fn find(accounts: &Accounts, name: &str) -> Result<Group, ApiError> {
-    all(accounts).await?.remove(name).ok_or_else(|| ApiError::not_found("There is no group with this name."))
+    let has_shares = !accounts.store().records_shared_with(name, 1).await?.is_empty();
+    let group = all(accounts).await?.remove(name).or_else(|| has_shares.then(|| empty(name.to_owned())));
+    group.ok_or_else(|| ApiError::not_found("There is no group with this name."))
+}
+
+fn empty(name: String) -> Group {
+    Group { name, members: 0, from_provider: false, shares: None }
 }
 
 async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
@@ -255,7 +297,7 @@ impl Accounts {
         spelled_groups(typed, kept, &existing)
     }
 
-    /// The names of all groups.
+    /// The names of all groups, without those of which only shares are left.
     pub(super) async fn existing_groups(&self) -> Result<BTreeSet<String>, ApiError> {
         Ok(all(self).await?.into_keys().collect())
     }

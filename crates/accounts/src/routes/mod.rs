@@ -43,6 +43,7 @@ pub fn routes() -> OpenApiRouter<Accounts> {
             group_routes::rename_group,
             group_routes::delete_group
         ))
+        .routes(routes!(group_routes::end_group_shares))
         .routes(routes!(invitation_routes::list_invitations, invitation_routes::create_invitation))
         .routes(routes!(
             invitation_routes::show_invitation,

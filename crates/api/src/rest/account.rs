@@ -142,6 +142,18 @@ pub struct Group {
     /// True if the identity provider manages the group. It cannot be renamed here.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub from_provider: bool,
+    /// The shares that the first member would get. Only administrators see them, in the list, for groups without members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shares: Option<GroupShares>,
+}
+
+/// The videos and collections that name a group in their audience or among their editors.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct GroupShares {
+    /// Their number.
+    pub count: usize,
+    /// The titles of at most five, collections first.
+    pub titles: Vec<String>,
 }
 
 /// The sender of a request.

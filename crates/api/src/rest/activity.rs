@@ -71,8 +71,8 @@ pub struct Activity {
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
     /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
-    /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `password-link-created` or
-    /// `password-chosen`. Later releases may add names.
+    /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
+    /// `password-link-created` or `password-chosen`. Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.

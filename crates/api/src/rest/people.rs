@@ -12,6 +12,8 @@ use crate::UserId;
 
 /// Paths of the API for many people.
 pub mod route {
+    /// End the shares of a group.
+    pub const GROUP_SHARES: &str = "/api/v1/group-shares";
     /// Create people from a CSV file.
     pub const IMPORT: &str = "/api/v1/user-imports";
     /// Create a link with which a person chooses a password.
@@ -165,8 +167,8 @@ pub struct RowProblem {
 pub struct ImportNote {
     /// The row, as a spreadsheet counts it.
     pub row: usize,
-    /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out` or `keeps-account`.
-    /// Later releases may add names.
+    /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out`, `keeps-account` or
+    /// `shared-group`. Later releases may add names.
     pub reason: String,
     /// The beginning of the header, the cell or the user name that the note is about.
     pub value: String,

@@ -129,9 +129,8 @@ fn access(operation: &str) -> Option<Access> {
         }
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
         | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" => Access::Admins,
-        "editUsers" | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" => {
-            Access::Admins
-        }
+        "editUsers" | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup"
+        | "endGroupShares" => Access::Admins,
         _ => return None,
     })
 }

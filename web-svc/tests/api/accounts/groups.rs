@@ -65,7 +65,7 @@ async fn renaming_carries_everything_and_the_old_name_grants_nothing() {
     rename(&admin, "7c", "8c", 404).await;
 
     assert_eq!(rename(&admin, "7b", "8b", 200).await["members"], 1);
-    assert_eq!(names(&admin).await, ["8b", "choir"]);
+    assert_eq!(names(&admin).await, ["8b", "choir", "former class"]);
     assert_eq!(admin.json("/api/v1/invitations").await["items"][0]["groups"], json!(["8b"]));
     assert_eq!(admin.json("/api/v1/activity").await["items"][0]["detail"], "7b → 8b");
     assert!(owner.status(Method::POST, &format!("{deleted}/restore")).await.is_success());
@@ -83,6 +83,7 @@ async fn renaming_carries_everything_and_the_old_name_grants_nothing() {
     let leave = json!({"ids": [user_id(&admin, "creator").await], "remove_groups": ["8B"]});
     admin.send(Method::PATCH, "/api/v1/users", leave, 200).await;
     assert_eq!(admin.status(Method::DELETE, &path).await, 204);
+    assert_eq!(admin.status(Method::DELETE, &format!("{GROUPS}?name=former class")).await, 204);
     assert_eq!(names(&admin).await, ["7b", "choir"]);
     assert_eq!(owner.json(&video).await["shared_with"]["groups"], json!([]));
 }
@@ -109,4 +110,23 @@ async fn interrupted_renaming_is_finished_by_repeating_it() {
     for video in videos {
         assert_eq!(viewer.status(Method::GET, &video).await, 200);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn shares_of_a_former_class_are_shown_and_can_end_before_its_name_is_reused() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { admin, owner, viewer, .. } = People::of(&web).await;
+    let course = owner.add_collection(json!({"title": "Biology", "shared_with": {"groups": ["7a"]}})).await;
+    let listed = json!([{"name": "7a", "members": 0, "shares": {"count": 1, "titles": ["Biology"]}}]);
+    assert_eq!(admin.json(GROUPS).await["items"], listed);
+    assert_eq!(owner.json(GROUPS).await["items"], json!([]));
+    let preview = admin.request(Method::POST, "/api/v1/user-imports?dry_run=true").body("user,class\nida,7a");
+    let preview: Value = preview.send().await.unwrap().json().await.unwrap();
+    assert_eq!(preview["notes"][0]["context"], "Biology");
+
+    let shares = "/api/v1/group-shares?name=7a";
+    assert_eq!(admin.status(Method::DELETE, shares).await, 204);
+    join(&admin, "viewer", "7a").await;
+    assert_eq!(viewer.status(Method::GET, &format!("/api/v1/collections/{course}")).await, 404);
+    assert_eq!(admin.status(Method::DELETE, shares).await, 409, "it has a member");
 }

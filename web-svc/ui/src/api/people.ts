@@ -36,6 +36,10 @@ export async function deleteGroup(name: string): Promise<void> {
   await api.DELETE('/api/v1/groups', { params: { query: { name } }, fetch: patiently });
 }
 
+export async function endGroupShares(name: string): Promise<void> {
+  await api.DELETE('/api/v1/group-shares', { params: { query: { name } }, fetch: patiently });
+}
+
 export async function changeUsers(patch: PeoplePatch): Promise<User[]> {
   return (await bodyOf(api.PATCH('/api/v1/users', { body: patch, fetch: patiently }))).items;
 }

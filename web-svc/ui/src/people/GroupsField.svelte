@@ -3,6 +3,7 @@
   import { GROUP_CHARS_MAX, type Sharee } from '../api/accounts';
   import Icon from '../components/Icon.svelte';
   import { m } from '../paraglide/messages';
+  import UnusedShares from './bulk/UnusedShares.svelte';
   import PickField from './PickField.svelte';
 
   interface Props {
@@ -34,6 +35,7 @@
     </span>
   {/each}
 </PickField>
+<UnusedShares names={groups} />
 
 <style>
   .badge {

@@ -20,6 +20,7 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'group-created': m.people_activity_group_created,
   'group-renamed': m.people_activity_group_renamed,
   'group-deleted': m.people_activity_group_deleted,
+  'group-shares-ended': m.people_activity_group_shares_ended,
   'password-link-created': m.people_activity_password_link_created,
   'password-chosen': m.people_activity_password_chosen,
 };

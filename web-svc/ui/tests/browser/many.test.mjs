@@ -88,15 +88,22 @@ test('30 pupils join through one link, and the group gets another name', async (
   await visitAsInvited(link, WIDTHS.phone);
   await pupil.page.getByRole('heading', { name: 'This invitation has ended' }).waitFor();
 
+  const former = await send('POST', '/collections', { data: { title: 'Last year', shared_with: { groups: ['8a'] } } });
   await button('Groups').click();
   await button('Rename 7b').click();
+  await dialog().getByLabel('New name').fill('8a');
+  await dialog().getByRole('status').getByText('Shares: Last year.').waitFor();
+  await button('Delete it and rename').click();
+  await dialog().getByLabel('New name').waitFor({ state: 'detached' });
+  assert.deepEqual((await send('GET', `/collections/${former.id}`)).shared_with.groups, []);
+  await button('Rename 8a').click();
   await dialog().getByLabel('New name').fill('8b');
   await teacher.picture('people-groups');
   await button('Save').click();
   await button('Rename 8b').waitFor();
   assert.deepEqual(await groups(), ['8b: 30']);
   await teacher.visit('/activity');
-  await page.getByText('renamed a group').waitFor();
+  await page.getByText('renamed a group').nth(1).waitFor();
 });
 
 test('a list is imported after a preview, and a link lets a person choose a password', async () => {

@@ -2,7 +2,8 @@
 //!
 //! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
 
-use triton_api::UserId;
+use serde::Deserialize;
+use triton_api::{UserId, rest::account::GroupShares};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -23,6 +24,25 @@ use crate::{
 const RECORDS_PER_CHANGE: u32 = 100;
 /// A change takes no further records above this size, so that a large one still fits.
 const FULL_CHANGE_BYTES: usize = 128 * 1024;
+/// The number of titles with which administrators recognise the shares of a group.
+const TITLES_MAX: usize = 5;
+
+/// A video or a collection.
+#[derive(Deserialize)]
+struct Titled {
+    title: String,
+}
+
+/// The shares of a group, if it has any.
+pub(crate) async fn shares(accounts: &Accounts, name: &str) -> Result<Option<GroupShares>, ApiError> {
+    let mut keys = accounts.store().records_shared_with(name, u32::MAX).await?;
+    keys.sort_by_key(|key| key.collection_id().is_none());
+    let mut titles = Vec::new();
+    for key in keys.iter().take(TITLES_MAX) {
+        titles.extend(accounts.store().get::<Titled>(key).await?.map(|record| record.value.title));
+    }
+    Ok((!keys.is_empty()).then_some(GroupShares { count: keys.len(), titles }))
+}
 
 /// Gives a group another name. The members have both names for a while, so they never lose access.
 pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<(), ApiError> {
@@ -41,6 +61,11 @@ pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<
 /// Removes a group without members, so that a later group with its name inherits nothing.
 pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     replace_in_invitations(accounts, name, None).await?;
+    end_shares(accounts, name).await
+}
+
+/// Ends the shares of a group in which nobody can sign in.
+pub(crate) async fn end_shares(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     replace_in_shares(accounts, name, None).await
 }
 

@@ -12,6 +12,7 @@ pub(super) enum Note {
     UnclearDate,
     LeftOut,
     KeepsAccount,
+    SharedGroup,
 }
 
 impl Note {
@@ -31,6 +32,10 @@ impl Note {
             Self::KeepsAccount => (
                 "keeps-account",
                 format!("{value} is left out ({context}), but has an account here. Disable it if the person has left."),
+            ),
+            Self::SharedGroup => (
+                "shared-group",
+                format!("The empty group \"{value}\" has shares, which its new members get. Among them: {context}."),
             ),
         };
         ImportNote { row, reason: reason.to_owned(), value, context, detail: format!("Row {row}: {text}") }

@@ -1,6 +1,9 @@
 //! The API that creates people from a CSV file.
 
-use std::{collections::HashMap, time::Duration};
+use std::{
+    collections::{HashMap, HashSet},
+    time::Duration,
+};
 
 use axum::{
     Extension,
@@ -24,7 +27,7 @@ use triton_http::{
 };
 use triton_metadata::journal::Change;
 
-use super::{import_plan, links_file, password_link_routes, people_file};
+use super::{group_references, import_note::Note, import_plan, links_file, password_link_routes, people_file};
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::Admin,
@@ -72,6 +75,7 @@ pub(crate) async fn import_users(
         Err(problem) => (b',', PeopleImport { problems: vec![problem], ..PeopleImport::default() }, users),
     });
     let (separator, mut import, users) = planning.await.map_err(ApiError::internal)?;
+    note_shared_groups(&accounts, &mut import, &users).await?;
     if !dry_run {
         refuse(&import.problems)?;
         let existing = import_plan::by_name(&users);
@@ -88,6 +92,28 @@ pub(crate) async fn import_users(
         import.links_csv = links_file::write(&import.people, separator).map_err(ApiError::internal)?;
     }
     Ok((Extension(Unaudited), Json(import)))
+}
+
+/// A group with shares but no members may be last year's class.
+async fn note_shared_groups(
+    accounts: &Accounts,
+    import: &mut PeopleImport,
+    users: &[UserRecord],
+) -> Result<(), ApiError> {
+    let mut empty: HashSet<String> = accounts.store().groups_with_shares().await?.into_iter().collect();
+    for group in users.iter().filter(|user| !user.disabled).flat_map(|user| &user.groups) {
+        empty.remove(group);
+    }
+    for person in &import.people {
+        for group in &person.added_groups {
+            if empty.remove(group)
+                && let Some(shares) = group_references::shares(accounts, group).await?
+            {
+                import.notes.push(Note::SharedGroup.at(person.row, group, &shares.titles.join(", ")));
+            }
+        }
+    }
+    Ok(())
 }
 
 async fn receive(mut request: Request) -> Result<Bytes, ApiError> {

@@ -75,6 +75,16 @@ impl Store {
         Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for guest links")?))
     }
 
+    /// The groups that any video or collection names.
+    pub async fn groups_with_shares(&self) -> Result<Vec<String>, StoreError> {
+        let query = sqlx::query(
+            "SELECT substr(principal, 3) FROM (
+                 SELECT DISTINCT principal FROM video_shares WHERE principal >= 'g:' AND principal < 'g;'
+                 UNION SELECT principal FROM collection_shares WHERE principal >= 'g:' AND principal < 'g;')",
+        );
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for groups with shares")?))
+    }
+
     /// The videos and collections that name a group in their audience or among their editors, at most `limit`.
     pub async fn records_shared_with(&self, group: &str, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
         let query = sqlx::query(

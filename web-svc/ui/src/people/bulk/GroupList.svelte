@@ -8,6 +8,8 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { m } from '../../paraglide/messages';
+  import { aboutShares } from './about-shares';
+  import UnusedShares from './UnusedShares.svelte';
 
   interface Props {
     /** Runs after people or invitations may have changed. */
@@ -21,6 +23,11 @@
   let nameField: HTMLInputElement | undefined = $state();
   let opened: { group: string; action: 'rename' | 'delete' } | null = $state.raw(null);
   let newName = $state('');
+  /** An empty group that has the name which another one is about to get. */
+  const earlier = $derived.by(() => {
+    const others = opened?.action === 'rename' ? groups.filter((group) => group.name !== opened?.group) : [];
+    return others.find((group) => group.members === 0 && !group.from_provider && foldedName(group.name) === foldedName(newName));
+  });
 
   onMount(() => void attempt.run(load));
 
@@ -47,6 +54,13 @@
     nameField?.focus();
   }
 
+  async function replaceEarlier(group: string): Promise<void> {
+    const wanted = newName;
+    if (earlier) await deleteGroup(earlier.name);
+    await load();
+    await renameGroup(group, wanted);
+  }
+
   function open(group: string, action: 'rename' | 'delete'): void {
     opened = { group, action };
     newName = group;
@@ -65,10 +79,11 @@
   />
   <button class="button primary" type="submit" disabled={attempt.busy}>{m.people_add_group()}</button>
 </form>
+{#if name}<UnusedShares names={[name]} />{/if}
 {#if attempt.error}<Notice error={attempt.error} />{/if}
 <p class="muted">{m.people_groups_explained()}</p>
 <ul>
-  {#each groups as { name: group, members, from_provider } (group)}
+  {#each groups as { name: group, members, from_provider, shares } (group)}
     <li>
       {#if opened?.group === group}
         <form
@@ -86,18 +101,36 @@
             <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_save()}</button>
             <button class="button" type="button" onclick={() => (opened = null)}>{m.shell_cancel()}</button>
           {:else}
-            <p>{m.people_delete_group_question({ group })}</p>
+            <p>{m.people_delete_group_question({ group })} {aboutShares(shares)}</p>
             <button class="button danger" type="submit" disabled={attempt.busy}>{m.home_delete()}</button>
             <button class="button" type="button" onclick={() => (opened = null)} {@attach (button) => button.focus()}>
               {m.shell_cancel()}
             </button>
           {/if}
         </form>
+        {#if earlier}
+          <div class="notice warning" role="status">
+            <div>
+              <strong>{m.people_earlier_group({ group: earlier.name })}</strong>
+              <p>{aboutShares(earlier.shares)} {m.people_earlier_group_hint()}</p>
+            </div>
+            <button
+              class="button danger"
+              type="button"
+              disabled={attempt.busy}
+              onclick={(event) => save(event, '', () => replaceEarlier(group))}
+            >
+              {m.people_replace_group()}
+            </button>
+          </div>
+        {/if}
       {:else}
         <p>
           <strong>{group}</strong>
           <span class="muted">
-            {[m.people_count({ count: members }), ...(from_provider ? [m.people_from_provider()] : [])].join(' · ')}
+            {[m.people_count({ count: members }), from_provider && m.people_from_provider(), aboutShares(shares)]
+              .filter(Boolean)
+              .join(' · ')}
           </span>
         </p>
         {#if members === 0 && !from_provider}
@@ -123,7 +156,12 @@
     gap: var(--space-2);
   }
 
+  .notice {
+    flex-basis: 100%;
+  }
+
   li {
+    flex-wrap: wrap;
     min-height: 3.5rem;
     padding-block: var(--space-1);
     border-top: 1px solid var(--line);

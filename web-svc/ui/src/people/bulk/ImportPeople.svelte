@@ -9,6 +9,7 @@
   import { formatDate, formatList } from '../../lib/format';
   import { m } from '../../paraglide/messages';
   import { explainNote, explainRow } from './row-problems';
+  import UnusedShares from './UnusedShares.svelte';
 
   interface Props {
     onImport(): void;
@@ -29,7 +30,8 @@
   let shownMax = $state(SHOWN_STEP);
 
   const people = $derived(result?.people ?? []);
-  const notes = $derived(result?.notes ?? []);
+  // `UnusedShares` shows the others, with a button.
+  const notes = $derived((result?.notes ?? []).filter(({ reason }) => reason !== 'shared-group'));
   const newCount = $derived(people.filter((person) => person.is_new).length);
   const ends = $derived(people.flatMap(({ link }) => link?.expires_at ?? []).sort());
 
@@ -97,6 +99,7 @@
       {#if result.new_groups.length > 0}{m.people_import_groups({ names: formatList(result.new_groups) })}{/if}
       {#if result.ignored_columns.length > 0}{m.people_import_ignored({ names: formatList(result.ignored_columns) })}{/if}
     </p>
+    <UnusedShares names={people.flatMap((person) => person.added_groups)} />
     {#if notes.length > 0}
       <details open={notes.length <= OPEN_NOTES_MAX}>
         <summary>{m.people_import_notes({ count: notes.length })}</summary>
