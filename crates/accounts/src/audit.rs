@@ -23,6 +23,8 @@ use crate::{Accounts, Identity};
 pub(crate) const ACTIVITIES_MAX: u32 = 10_000;
 /// The number of changes that are deleted at once to make room.
 const SURPLUS: u32 = 100;
+/// The number of characters that a saved change has of the names of groups.
+const GROUPS_CHARS_MAX: usize = 600;
 /// The longest time for which changes are saved.
 const KEPT_FOR: SignedDuration = SignedDuration::from_hours(90 * 24);
 
@@ -34,13 +36,28 @@ pub struct Unaudited;
 /// Part of the response to a change whose path does not tell enough. The audit log then also has this text, such as the
 /// new role of a person.
 #[derive(Debug, Clone)]
-pub struct AuditDetail(String);
+pub struct AuditDetail {
+    text: String,
+    /// The exact name of the change, if the path suggests another one.
+    event: Option<&'static str>,
+}
 
 impl AuditDetail {
     /// The name of an enum value in the API, or a text.
     pub fn new(value: &impl Serialize) -> Self {
         let value = serde_json::to_value(value).unwrap_or_default();
-        Self(value.as_str().unwrap_or_default().to_owned())
+        Self { text: value.as_str().unwrap_or_default().to_owned(), event: None }
+    }
+
+    /// The groups that a person has joined and left, such as `+8a, -7a`. `None` if they are the same.
+    pub(crate) fn of_groups(before: &[String], after: &[String]) -> Option<Self> {
+        let joined = after.iter().filter(|group| !before.contains(group)).map(|group| format!("+{group}"));
+        let left = before.iter().filter(|group| !after.contains(group)).map(|group| format!("-{group}"));
+        let mut text = joined.chain(left).collect::<Vec<_>>().join(", ");
+        if let Some((end, _)) = text.char_indices().nth(GROUPS_CHARS_MAX) {
+            text.replace_range(end.., "…");
+        }
+        (!text.is_empty()).then_some(Self { text, event: Some("groups-changed") })
     }
 }
 
@@ -69,6 +86,11 @@ impl NotedChange {
         Self { kind: ActivityKind::PersonChanged, person, detail, ..Self::of_access(event) }
     }
 
+    /// A change of a person's groups; see [`AuditDetail::of_groups`].
+    pub(crate) fn of_groups(person: UserId, detail: AuditDetail) -> Self {
+        Self::of_people("groups-changed", Some(person), Some(detail))
+    }
+
     fn into_activity(self, who: &Identity) -> Activity {
         Activity {
             // Later ids are smaller, so the newest change has the first key.
@@ -82,7 +104,7 @@ impl NotedChange {
             video_id: self.video,
             collection_id: self.collection,
             subject: None,
-            detail: self.detail.map(|detail| detail.0),
+            detail: self.detail.map(|detail| detail.text),
         }
     }
 }
@@ -115,16 +137,21 @@ impl Accounts {
         created: Option<&str>,
         detail: Option<&AuditDetail>,
     ) {
-        let text = detail.map(|detail| detail.0.as_str());
+        let text = detail.map(|detail| detail.text.as_str());
+        let event = detail.and_then(|detail| detail.event);
         // The surrounding span has the request id.
         tracing::info!(target: "audit", who = who.log_name(), method, path, created, detail = text, "change");
         // Without a detail, all settings have kept their values.
         let is_of_site = matches!(path, site::route::SITE | site::route::LOGO) && detail.is_some();
-        let kind = if is_of_site { Some(ActivityKind::Unknown) } else { kind_of(method, path, detail.is_some()) };
+        let kind = if is_of_site {
+            Some(ActivityKind::Unknown)
+        } else {
+            kind_of(method, path, detail.is_some() && event.is_none())
+        };
         let Some(kind) = kind else { return };
         let subject = created.unwrap_or(path);
         let (person, video) = (id_after("/api/v1/users/", subject), id_after("/api/v1/videos/", subject));
-        let change = NotedChange { kind, event: None, video, collection: None, person, detail: detail.cloned() };
+        let change = NotedChange { kind, event, video, collection: None, person, detail: detail.cloned() };
         self.save_or_warn(&[change.into_activity(who)], is_of_site).await;
     }
 

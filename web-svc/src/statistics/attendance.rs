@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
+use triton_accounts::NotedChange;
 use triton_api::{
     CollectionId, Page, ProblemType, RecordKind, UnknownFields, UserId, VideoId,
     rest::statistics::{AttendedVideo, Attendee, FINISHED_PERCENT, PlayReport},
@@ -19,7 +20,7 @@ use triton_metadata::{
 };
 
 use super::{Played, middle_ms, today};
-use crate::app::App;
+use crate::{app::App, collections::noted};
 
 /// The number of videos in one record.
 pub(crate) const VIDEOS_MAX: usize = 500;
@@ -174,6 +175,12 @@ pub(crate) async fn attendees(
     }
     attendees.sort_by_cached_key(|(_, attendee)| attendee.display_name.to_lowercase());
     Ok(attendees)
+}
+
+/// The entry for the list of changes, if an edit turns the recording on or off.
+pub(crate) fn noted_switch(before: &CollectionRecord, after: &CollectionRecord) -> Option<NotedChange> {
+    let event = if after.attendance_since.is_some() { "attendance-started" } else { "attendance-stopped" };
+    (before.attendance_since != after.attendance_since).then(|| noted(event, after.id))
 }
 
 /// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.

@@ -22,7 +22,7 @@ use super::{
     users,
 };
 use crate::{
-    Accounts, AuditDetail, Identity,
+    Accounts, AuditDetail, Identity, NotedChange,
     identity::{Admin, OwnOrAdmin},
     records::UserRecord,
 };
@@ -159,19 +159,27 @@ pub(super) async fn edit_user(
     }
     let has_new_password = patch.password.is_some();
     let before = accounts.user(id).await?;
-    if let (Some(groups), Some(before)) = (&patch.groups, &before) {
-        patch.groups = Some(accounts.meant_groups(groups, &before.groups).await?);
+    let mut new_groups = None;
+    if let (Some(groups), Some(before)) = (&mut patch.groups, &before) {
+        *groups = accounts.meant_groups(groups, &before.groups).await?;
+        new_groups = AuditDetail::of_groups(&before.groups, groups);
     }
     let former_role = before.map(|user| user.role);
     // Another request may change the role at the same time, so only the role in this one counts.
-    let new_role = patch.role.filter(|role| former_role != Some(*role)).map(|role| Extension(AuditDetail::new(&role)));
+    let new_role = patch.role.filter(|role| former_role != Some(*role)).map(|role| AuditDetail::new(&role));
     let user = users::edit(&accounts, id, patch).await?;
+    // The entry of the request has room for one detail.
+    if new_role.is_some()
+        && let Some(detail) = new_groups.take()
+    {
+        accounts.note(&identity, vec![NotedChange::of_groups(id, detail)]).await;
+    }
     let cookies = if is_self && has_new_password {
         Some(begin_password_session(&accounts, &user, &headers).await?)
     } else {
         None
     };
-    let response = (new_role, Json(accounts.view(&user).await?)).into_response();
+    let response = (new_role.or(new_groups).map(Extension), Json(accounts.view(&user).await?)).into_response();
     Ok(with_cookies(response, cookies.into_iter().flatten()))
 }
 

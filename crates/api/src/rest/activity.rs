@@ -70,6 +70,7 @@ pub struct Activity {
     pub kind: ActivityKind,
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
+    /// `attendance-started`, `attendance-stopped`,
     /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
     /// `password-link-created` or `password-chosen`. Later releases may add names.
@@ -94,7 +95,7 @@ pub struct Activity {
     #[schema(required)]
     pub subject: Option<String>,
     /// More about some kinds of changes: the new role or visibility, the name of a group, the user name of a deleted person, or the user name of the
-    /// person who created an accepted invitation.
+    /// person who created an accepted invitation. For `groups-changed`, the groups that were joined and left: `+8a, -7a`.
     #[schema(required, example = "public")]
     pub detail: Option<String>,
 }

@@ -44,7 +44,7 @@ async fn administrators_see_who_changed_people_and_videos() {
     admin.send(Method::PATCH, &person, json!({"role": "creator"}), 200).await;
     admin.send(Method::PATCH, &person, json!({"role": "creator", "groups": ["7b"]}), 200).await;
     let before = admin.json("/api/v1/activity").await;
-    assert_eq!(changes(&before)[0], ["admin", "person-changed", "viewer", ""]);
+    assert_eq!(changes(&before)[0], ["admin", "person-changed", "viewer", "+7b"]);
     assert_eq!(admin.status(Method::DELETE, &person).await, 204);
     assert_eq!(owner.status(Method::DELETE, &video).await, 204);
 
@@ -52,7 +52,7 @@ async fn administrators_see_who_changed_people_and_videos() {
     let expected = [
         ["owner", "video-deleted", "Sea", ""],
         ["admin", "person-removed", "", "viewer"],
-        ["admin", "person-changed", "", ""],
+        ["admin", "person-changed", "", "+7b"],
         ["admin", "role-changed", "", "creator"],
         ["owner", "token-created", "", ""],
         ["owner", "link-created", "Sea", ""],

@@ -82,6 +82,7 @@ async fn renaming_carries_everything_and_the_old_name_grants_nothing() {
     assert_eq!(admin.status(Method::DELETE, &path).await, 409, "it has a member");
     let leave = json!({"ids": [user_id(&admin, "creator").await], "remove_groups": ["8B"]});
     admin.send(Method::PATCH, "/api/v1/users", leave, 200).await;
+    assert_eq!(admin.json("/api/v1/activity").await["items"][0]["detail"], "-8B");
     assert_eq!(admin.status(Method::DELETE, &path).await, 204);
     assert_eq!(admin.status(Method::DELETE, &format!("{GROUPS}?name=former class")).await, 204);
     assert_eq!(names(&admin).await, ["7b", "choir"]);

@@ -68,6 +68,9 @@ async fn attendance_begins_with_its_switch_and_ends_with_the_switch_the_person_o
     course.take_attendance(false).await;
     assert_eq!(course.attendance_records().await, 0);
     course.take_attendance(true).await;
+    let changes = admin.json("/api/v1/activity").await;
+    assert_eq!(changes["items"][0]["event"], "attendance-started");
+    assert_eq!(changes["items"][1]["event"], "attendance-stopped");
     course.attend(&admin, &[[0, 1000]], 204).await;
     course.restart().await;
     assert_eq!((course.attendance_records().await, row(&course.attendance("").await)), (1, json!(["admin", 10, 0])));

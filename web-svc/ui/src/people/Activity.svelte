@@ -64,7 +64,7 @@
   }
 
   function detailOf({ kind, event, detail }: Activity): string | null {
-    if (detail === null || kind === 'person-removed' || event?.startsWith('group-') || event === 'owner-changed') return detail;
+    if (detail === null || kind === 'person-removed' || event?.startsWith('group') || event === 'owner-changed') return detail;
     if (kind === 'invitation-accepted') return m.people_activity_invited_by({ name: detail });
     return kind === 'audience-changed' && detail in AUDIENCES ? audienceName(detail as Visibility) : roleName(detail as Role);
   }

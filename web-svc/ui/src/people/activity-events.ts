@@ -10,6 +10,8 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'collection-link-ended': m.people_activity_collection_link_ended,
   'hand-in-link-created': m.people_activity_hand_in_link_created,
   'hand-in-link-ended': m.people_activity_hand_in_link_ended,
+  'attendance-started': m.people_activity_attendance_started,
+  'attendance-stopped': m.people_activity_attendance_stopped,
   'owner-changed': m.people_activity_owner_changed,
   'video-moved-in': m.people_activity_video_moved_in,
   'video-moved-out': m.people_activity_video_moved_out,

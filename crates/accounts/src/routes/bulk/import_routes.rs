@@ -171,9 +171,9 @@ async fn update(
         let Some(user) = existing.get(&folded_name(&person.name)) else { continue };
         let needs_link = awaits_password(user) && !password_link_routes::works(accounts, user).await?;
         rows.insert(user.id, (&person.groups, needs_link));
-        let events = [("groups-changed", !person.added_groups.is_empty()), ("password-link-created", needs_link)];
-        let happened = events.into_iter().filter(|(_, happens)| *happens);
-        notes.extend(happened.map(|(event, _)| NotedChange::of_people(event, Some(user.id), None)));
+        let joined = AuditDetail::of_groups(&[], &person.added_groups);
+        notes.extend(joined.map(|detail| NotedChange::of_groups(user.id, detail)));
+        notes.extend(needs_link.then(|| NotedChange::of_people("password-link-created", Some(user.id), None)));
     }
     let ids: Vec<_> = rows.keys().copied().collect();
     let changed = users::edit_many(accounts, &ids, |user| {

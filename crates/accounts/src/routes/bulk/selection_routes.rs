@@ -86,6 +86,7 @@ fn notes(before: &UserRecord, user: &UserRecord) -> impl Iterator<Item = NotedCh
         kind: ActivityKind::RoleChanged,
         ..NotedChange::of_people("role-changed", Some(user.id), Some(AuditDetail::new(&user.role)))
     });
-    let groups = (before.groups != user.groups).then(|| NotedChange::of_people("groups-changed", Some(user.id), None));
+    let groups =
+        AuditDetail::of_groups(&before.groups, &user.groups).map(|detail| NotedChange::of_groups(user.id, detail));
     role.into_iter().chain(groups)
 }
