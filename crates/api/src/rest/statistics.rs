@@ -109,6 +109,9 @@ pub struct VideoFigures {
     pub views: u64,
     /// The length of everything that was played, in milliseconds.
     pub watched_ms: u64,
+    /// True if the audience cannot play the video now, because it is withheld or not processed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unavailable: bool,
 }
 
 /// A table of the statistics.

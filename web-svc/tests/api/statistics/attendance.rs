@@ -105,3 +105,13 @@ async fn later_pages_read_the_people_again_only_after_a_change() {
     assert_eq!(third["items"][0]["display_name"], "Zoe");
     assert!(third["next_cursor"].is_null());
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn figures_mark_a_video_that_the_class_cannot_watch_yet() {
+    let course = Course::on(TestApp::start(&[]).await, "public").await;
+    for (from, mark) in [("2199-01-01T00:00:00Z", json!(true)), ("2020-01-01T00:00:00Z", Value::Null)] {
+        course.people.owner.send(Method::PATCH, &course.video, json!({"available_from": from}), 200).await;
+        let figures = course.people.owner.json(&format!("{}/statistics", course.collection)).await;
+        assert_eq!(figures["videos"][0]["unavailable"], mark);
+    }
+}

@@ -7,6 +7,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
+  import AttendanceLoss from '../statistics/AttendanceLoss.svelte';
   import CollectionAudience from './CollectionAudience.svelte';
   import CollectionField from './CollectionField.svelte';
 
@@ -37,6 +38,12 @@
   let moreVisible: string[] = $state.raw([]);
 
   const takesOut = $derived(way === 'move' && hasHome && !target);
+  const recorded = $derived(videos.filter((video) => way === 'move' && video.takes_attendance && video.collection !== target?.id));
+  const recordingHomes = $derived.by(() => {
+    // Only the people who manage a collection learn its `shared_with`.
+    const homes = recorded.flatMap(({ collection: id, home }) => (id && home?.shared_with ? [{ id, title: home.title ?? '' }] : []));
+    return homes.filter(({ id }, index) => homes.findIndex((home) => home.id === id) === index);
+  });
   const action = $derived(way === 'shortcut' ? m.collections_add_shortcut() : m.collections_move());
 
   $effect(() => {
@@ -113,6 +120,7 @@
     {:else if way === 'move' && target}
       <CollectionAudience collection={target} />
     {/if}
+    {#if recorded.length > 0}<AttendanceLoss cause="move" collections={recordingHomes} />{/if}
     <div class="exposed" aria-live="polite">
       {#if moreVisible.length > 0}
         <div class="notice warning">

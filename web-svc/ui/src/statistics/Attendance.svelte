@@ -10,7 +10,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
   import CsvLink from './CsvLink.svelte';
-  import { formatPeriod, formatShare, type Statistics } from './figures';
+  import { formatPeriod, formatShare, progressOf, type Statistics } from './figures';
 
   interface Props {
     collection: Collection;
@@ -77,7 +77,7 @@
                 <summary>{person.display_name} <span class="muted">{person.name}</span></summary>
                 {#if opened[person.name]}
                   <dl>
-                    {#each videos as video (video.id)}
+                    {#each videos.filter((video) => !video.unavailable) as video (video.id)}
                       <dt class="muted">{video.title || m.shell_untitled()}</dt>
                       <dd class="number">{formatShare((person.videos.find((one) => one.id === video.id)?.percent ?? 0) / 100)}</dd>
                     {/each}
@@ -85,7 +85,7 @@
                 {/if}
               </details>
             </td>
-            <td class="figure">{m.shell_done_of({ done: person.finished, total: videos.length })}</td>
+            <td class="figure">{m.shell_done_of(progressOf(person.videos, videos))}</td>
             <td class="figure">{formatPeriod(person.last_date)}</td>
           </tr>
         {/each}
