@@ -77,7 +77,7 @@ pub(crate) enum Command {
     /// Export all metadata to a file, or import it into another installation
     #[command(subcommand)]
     Metadata(MetadataCommand),
-    /// Manage people: list, add, invite, import, set, role, password-link, remove
+    /// Manage people: list, add, invite, import, set, role, password-link, hand-over, remove
     #[command(subcommand)]
     User(UserCommand),
     /// Manage groups: list, add, rename, join, leave, remove

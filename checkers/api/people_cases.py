@@ -20,7 +20,7 @@ def new_person() -> str:
 def existing(operation: str) -> dict[str, str] | None:
     """Path parameters for a new person, or for their password link. None for other operations."""
     match operation:
-        case "createPasswordLink":
+        case "createPasswordLink" | "showBelongings" | "handOver":
             return {"id": new_person()}
         case "showPasswordLink" | "usePasswordLink":
             return {"token": api.post(f"/api/v1/users/{new_person()}/password-link")["url"].rsplit("/", 1)[1]}
@@ -37,5 +37,7 @@ def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
     if operation == "editUsers":
         case.body["ids"] = [new_person()]
         case.body["add_groups"] = [new_name() for _ in case.body.get("add_groups", [])]
+    if operation == "handOver" and case.body.get("owner") is not None:
+        case.body["owner"] = api.post("/api/v1/users", json={"name": new_name(), "role": "creator"})["name"]
     if operation == "importUsers":
         kwargs["data"] = f"User name,Group\n{new_name()},7b\n".encode()

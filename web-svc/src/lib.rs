@@ -4,6 +4,7 @@ mod access;
 mod app;
 mod collections;
 pub mod config;
+mod handover;
 pub mod http;
 pub mod jobs;
 mod leader_tasks;

@@ -7,7 +7,7 @@ use triton_api::{
     Page,
     rest::{
         account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
-        people::{INVITATION_USES_MAX, PeoplePatch},
+        people::{Belongings, Handover, INVITATION_USES_MAX, PeoplePatch},
     },
 };
 
@@ -93,7 +93,18 @@ pub(crate) enum UserCommand {
         #[arg(long, value_name = "NAME")]
         from: String,
     },
-    /// Remove a person. Their videos stay
+    /// Give a person's videos, collections and links to others, and list what still depends on the account
+    HandOver {
+        /// The name for signing in
+        name: String,
+        /// The user name of the new owner of the videos and collections
+        #[arg(long, value_name = "NAME")]
+        to: Option<String>,
+        /// Give each link to the owner of its video or collection, so that it keeps working
+        #[arg(long)]
+        keep_links: bool,
+    },
+    /// Remove a person, with their links and attendance. Their videos stay
     Remove {
         /// The name for signing in
         name: String,
@@ -197,6 +208,10 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             ));
             session.output.show(&user, render_one)
         }
+        UserCommand::HandOver { name, to, keep_links } => {
+            let (id, handover) = (find(session, &name).await?.id, Handover { owner: to, keep_links });
+            session.output.show(&session.client.hand_over(id, &handover).await?, render_belongings)
+        }
         UserCommand::Remove { name } => {
             session.client.delete_user(find(session, &name).await?.id).await?;
             session.output.note(&format!("Removed {name}."));
@@ -239,6 +254,24 @@ fn render(page: &Page<User>) -> String {
         );
     }
     table::render(&rows, "Nobody.")
+}
+
+fn render_belongings(Belongings { videos, collections, links, attendance }: &Belongings) -> String {
+    let attended: Vec<&str> = attendance.iter().map(|collection| collection.title.as_str()).collect();
+    let counts = table::fields(&[
+        ("Videos", videos.to_string()),
+        ("Collections", collections.to_string()),
+        ("Attendance", attended.join(", ")),
+    ]);
+    let mut rows = table::with_headings(&["LINK", "~TITLE", "NAME", "OTHER OWNER"]);
+    for link in links.iter().cloned() {
+        let kind = if link.is_hand_in { "hand-in" } else { "guest" };
+        table::add(
+            &mut rows,
+            [kind.to_owned(), link.title, link.name.unwrap_or_default(), link.keeper.unwrap_or_default()],
+        );
+    }
+    format!("{counts}\n\n{}", table::render(&rows, "No links end with this account."))
 }
 
 fn render_one(user: &User) -> String {

@@ -5,7 +5,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use http::{HeaderMap, header};
 use triton_accounts::{Identity, list_viewer};
 use triton_api::{
-    Language, Page,
+    Language, Page, UserId,
     rest::video::{Video, VideoQuery, VideoSort, route},
 };
 use triton_http::{
@@ -52,8 +52,7 @@ pub(super) async fn list(
     let viewer = match list_viewer(&caller, query.all || query.deleted) {
         viewer if query.mine => {
             let person = caller.viewer_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
-            let has_unowned = query.all && viewer == ListViewer::Administrator;
-            if has_unowned { ListViewer::OwnerOrNobody(person) } else { ListViewer::Owner(person) }
+            owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
         }
         ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
         viewer => viewer,
@@ -86,6 +85,16 @@ pub(super) async fn list(
         items.push(view(&app, &caller, video).await?);
     }
     Ok(Json(Page { items, next_cursor }))
+}
+
+/// The filter for a person's own videos. The videos of deleted people need a request of their own, because scripts
+/// delete or publish everything in this list.
+pub(super) fn owner_viewer(person: UserId, has_unowned: bool, inherited: Option<bool>) -> ListViewer {
+    match (has_unowned, inherited) {
+        (true, Some(true)) => ListViewer::OwnerOrHeir(person),
+        (true, _) => ListViewer::OwnerOrNobody(person),
+        (false, _) => ListViewer::Owner(person),
+    }
 }
 
 /// The number of entries per page.

@@ -16,7 +16,7 @@ use crate::{
             SessionInfo, Token, User, UserPatch, route,
         },
         activity::{self, ActivityPage, ActivityQuery},
-        people::{self, GroupQuery, NewGroup, PasswordLink, PeopleImport, PeoplePatch},
+        people::{self, Belongings, GroupQuery, Handover, NewGroup, PasswordLink, PeopleImport, PeoplePatch},
     },
 };
 
@@ -105,6 +105,12 @@ impl WebClient {
     /// Gives a person the identity that another account has at the identity provider.
     pub async fn link_identity(&self, id: UserId, link: &IdentityLink) -> Result<User, ClientError> {
         self.call(Method::POST, &route::USER_IDENTITY.replace("{id}", &id.to_string()), Some(link)).await
+    }
+
+    /// Gives the videos, collections and links of a person to others, and returns what is left.
+    pub async fn hand_over(&self, id: UserId, handover: &Handover) -> Result<Belongings, ClientError> {
+        let url = format!("{}{}", self.origin, people::route::BELONGINGS.replace("{id}", &id.to_string()));
+        self.caller.json(&url, self.caller.request(Method::PATCH, &url).timeout(BULK_TIMEOUT).json(handover)).await
     }
 
     /// Deletes a person.

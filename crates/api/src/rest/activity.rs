@@ -70,7 +70,7 @@ pub struct Activity {
     pub kind: ActivityKind,
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
-    /// `attendance-started`, `attendance-stopped`,
+    /// `attendance-started`, `attendance-stopped`, `links-handed-over`,
     /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
     /// `password-link-created` or `password-chosen`. Later releases may add names.

@@ -117,3 +117,12 @@ pub struct FileIdentity {
     #[schema(max_items = 16_384)]
     pub part_hashes: Vec<BlobHash>,
 }
+
+/// Parameters of the figures of a person's videos.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct OwnVideosQuery {
+    /// For administrators, also count the videos of deleted people.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inherited: Option<bool>,
+}

@@ -8,12 +8,14 @@ use super::{
     account::{GroupName, Role},
     schema::NewPassword,
 };
-use crate::UserId;
+use crate::{CollectionId, UserId};
 
 /// Paths of the API for many people.
 pub mod route {
     /// End the shares of a group.
     pub const GROUP_SHARES: &str = "/api/v1/group-shares";
+    /// Show or hand over the things that depend on an account.
+    pub const BELONGINGS: &str = "/api/v1/users/{id}/belongings";
     /// Create people from a CSV file.
     pub const IMPORT: &str = "/api/v1/user-imports";
     /// Create a link with which a person chooses a password.
@@ -176,4 +178,55 @@ pub struct ImportNote {
     pub context: String,
     /// The note, in English.
     pub detail: String,
+}
+
+/// The things that depend on a person's account.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Belongings {
+    /// The number of their videos, without the trash and unfinished uploads.
+    pub videos: usize,
+    /// The number of their collections.
+    pub collections: usize,
+    /// The links that end if the person is disabled or deleted.
+    pub links: Vec<PersonalLink>,
+    /// The collections that lose the attendance of the person if the person is deleted.
+    pub attendance: Vec<AttendedCollection>,
+}
+
+/// A working link that a person has created.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PersonalLink {
+    /// The title of its video or collection.
+    pub title: String,
+    /// The name of the link, if it has one.
+    #[schema(required)]
+    pub name: Option<String>,
+    /// True for a hand-in link, false for a guest link.
+    pub is_hand_in: bool,
+    /// The name of another person who owns the video or the collection, and so can keep the link.
+    #[schema(required)]
+    pub keeper: Option<String>,
+    /// True if the person owns the video or the collection, so that a new owner can keep the link.
+    pub is_own: bool,
+}
+
+/// A collection that has recorded the attendance of a person.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct AttendedCollection {
+    /// The id of the collection.
+    pub id: CollectionId,
+    /// The title.
+    pub title: String,
+}
+
+/// The things that a person leaves to others.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Handover {
+    /// The user name of the new owner of the videos and collections.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
+    /// Give each link to the owner of its video or collection, so that it keeps working.
+    #[serde(default)]
+    pub keep_links: bool,
 }

@@ -5,6 +5,7 @@ mod entry_routes;
 mod feed;
 mod guest_link_routes;
 mod hand_in_routes;
+mod handover_routes;
 mod selection_routes;
 mod zip_routes;
 mod zip_stream;
@@ -29,6 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(hand_in_routes::list, hand_in_routes::create))
         .routes(routes!(hand_in_routes::delete))
         .routes(routes!(hand_in_routes::open))
+        .routes(routes!(handover_routes::show, handover_routes::hand_over))
         .routes(routes!(selection_routes::edit))
         .routes(routes!(selection_routes::own_videos))
         .routes(routes!(selection_routes::find_file))

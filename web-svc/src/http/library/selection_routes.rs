@@ -5,16 +5,20 @@ use triton_accounts::{Identity, Unaudited, list_viewer};
 use triton_api::{
     Page, Problem, ProblemType, VideoId,
     rest::{
-        library::{ChangedVideos, FileIdentity, OwnVideos, PART_HASHES_MAX, SelectionPatch, route},
+        library::{ChangedVideos, FileIdentity, OwnVideos, OwnVideosQuery, PART_HASHES_MAX, SelectionPatch, route},
         video::{self, Video},
     },
 };
-use triton_http::{ApiError, request::extract::Json};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
 use triton_metadata::store::ListViewer;
 
 use crate::{
     access::{Authorized, Manage, Viewer, view},
     app::App,
+    http::video_list::owner_viewer,
     videos::{
         details::{Edit, checked_selection},
         duplicates::{self, File},
@@ -57,7 +61,7 @@ pub(super) async fn edit(
 ///
 /// For administrators, they include the videos from the time before accounts.
 #[utoipa::path(
-    get, path = route::OWN_VIDEOS, tag = "videos", operation_id = "showOwnVideos",
+    get, path = route::OWN_VIDEOS, tag = "videos", operation_id = "showOwnVideos", params(OwnVideosQuery),
     responses(
         (status = 200, description = "The figures.", body = OwnVideos),
         (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
@@ -67,11 +71,9 @@ pub(super) async fn own_videos(
     State(app): State<App>,
     caller: Identity,
     Viewer(person): Viewer,
+    Query(OwnVideosQuery { inherited }): Query<OwnVideosQuery>,
 ) -> Result<Json<OwnVideos>, ApiError> {
-    let viewer = match list_viewer(&caller, true) {
-        ListViewer::Administrator => ListViewer::OwnerOrNobody(person),
-        _ => ListViewer::Owner(person),
-    };
+    let viewer = owner_viewer(person, list_viewer(&caller, true) == ListViewer::Administrator, inherited);
     Ok(Json(app.store.summary(&viewer).await?))
 }
 

@@ -130,7 +130,7 @@ fn access(operation: &str) -> Option<Access> {
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
         | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" => Access::Admins,
         "editUsers" | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup"
-        | "endGroupShares" => Access::Admins,
+        | "endGroupShares" | "showBelongings" | "handOver" => Access::Admins,
         _ => return None,
     })
 }

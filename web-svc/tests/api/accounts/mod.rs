@@ -3,6 +3,7 @@
 mod activity_list;
 mod first_administrator;
 mod groups;
+mod leaving_people;
 pub(crate) mod many_people;
 mod moved_people;
 mod sessions;

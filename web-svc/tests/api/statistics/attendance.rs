@@ -59,6 +59,8 @@ async fn attendance_begins_with_its_switch_and_ends_with_the_switch_the_person_o
     }
     assert!(!text_at(&admin, "/api/v1/admin/metadata?people=true").await.contains("\"attendance/"));
 
+    assert!(course.tritonctl("user hand-over viewer").await.contains("Safety"));
+
     // Each end comes while a report still waits in memory.
     let person = text(&viewer.json("/api/v1/session").await["user"]["id"]);
     course.attend(&viewer, &[[3000, 4000]], 204).await;

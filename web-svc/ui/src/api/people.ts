@@ -7,6 +7,7 @@ import type { components } from './schema';
 
 type Schemas = components['schemas'];
 
+export type Belongings = Schemas['Belongings'];
 export type Group = Schemas['Group'];
 export type PeoplePatch = Schemas['PeoplePatch'];
 export type PeopleImport = Schemas['PeopleImport'];
@@ -49,6 +50,15 @@ export async function importUsers(file: ArrayBuffer, isPreview: boolean): Promis
   const init = { method: 'POST', headers: { 'content-type': 'text/csv' }, body: file };
   const response = await request(`/api/v1/user-imports?dry_run=${isPreview}`, init, PATIENCE_MS);
   return (await response.json()) as PeopleImport;
+}
+
+export function getBelongings(id: string): Promise<Belongings> {
+  return bodyOf(api.GET('/api/v1/users/{id}/belongings', { params: { path: { id } } }));
+}
+
+/** Returns the belongings that are left. */
+export function handOver(id: string, body: Schemas['Handover']): Promise<Belongings> {
+  return bodyOf(api.PATCH('/api/v1/users/{id}/belongings', { params: { path: { id } }, body, fetch: patiently }));
 }
 
 export function addPasswordLink(id: string): Promise<PasswordLink> {

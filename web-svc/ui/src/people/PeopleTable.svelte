@@ -210,7 +210,7 @@
 
 {#if opened}
   {#key opened}
-    <PersonDialog {...opened} onChange={show} onRemove={load} onClose={() => (opened = null)} />
+    <PersonDialog {...opened} people={people ?? []} onChange={show} onEnd={load} onClose={() => (opened = null)} />
   {/key}
 {/if}
 

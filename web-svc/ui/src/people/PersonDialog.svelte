@@ -9,7 +9,6 @@
     linksWarning,
     explainUserChange,
     generatePassword,
-    removeUser,
     roleName,
     type Role,
     type User,
@@ -23,17 +22,20 @@
   import { m } from '../paraglide/messages';
   import PasswordLink from './bulk/PasswordLink.svelte';
   import EditPerson from './EditPerson.svelte';
+  import EndAccount from './EndAccount.svelte';
 
   interface Props {
     person: User;
+    people: User[];
     action: PersonAction;
     /** The new role for `lower`. */
     role?: Role;
     onChange(person: User): void;
-    onRemove(): void;
+    /** Runs after the person was removed or disabled. Others may have got their videos. */
+    onEnd(): void;
     onClose(): void;
   }
-  const { person, action, role = 'viewer', onChange, onRemove, onClose }: Props = $props();
+  const { person, people, action, role = 'viewer', onChange, onEnd, onClose }: Props = $props();
 
   const attempt = new Attempt();
   const name = $derived(person.display_name);
@@ -49,9 +51,6 @@
       disable: m.people_disable_title({ name }),
       lower: m.people_lower_title({ name, role: roleName(role) }),
     }[action],
-  );
-  const removal = $derived(
-    [m.people_remove_hint(), person.used_bytes > 0 && m.people_remove_videos(), !person.disabled && m.people_remove_or_disable()].filter(Boolean).join(' '),
   );
 
   $effect(() => {
@@ -72,18 +71,8 @@
     open = false;
   }
 
-  function disable(): void {
-    void save({ disabled: true }, m.people_disabled({ name }));
-  }
-
   function lower(): void {
     void save({ role }, m.people_role_saved({ name, role: roleName(role) }));
-  }
-
-  async function remove(): Promise<void> {
-    if (!(await attempt.run(() => removeUser(person.id), explainUserChange))) return;
-    onRemove();
-    open = false;
   }
 </script>
 
@@ -92,14 +81,7 @@
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div class="buttons">
     <button class="button" type="button" data-focus onclick={() => (open = false)}>{keep}</button>
-    {#if action === 'remove'}
-      {#if !person.disabled}
-        <button class="button" type="button" disabled={attempt.busy} onclick={disable}>{m.people_disable_instead()}</button>
-      {/if}
-      <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void remove()}>{m.people_remove()}</button>
-    {:else if action === 'disable'}
-      <button class="button primary" type="button" disabled={attempt.busy} onclick={disable}>{m.people_disable()}</button>
-    {:else if action === 'lower'}
+    {#if action === 'lower'}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={lower}>{m.people_change_role()}</button>
     {:else}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={resetPassword}>{m.people_create_password()}</button>
@@ -112,10 +94,10 @@
     <EditPerson {person} {onChange} onDone={() => (open = false)} />
   {:else if action === 'link'}
     <PasswordLink {person} />
-  {:else if action === 'remove'}
-    {@render question(removal, m.people_keep())}
-  {:else if action === 'disable' || action === 'lower'}
-    {@render question(linksWarning(person, action === 'lower' ? role : 'disabled') ?? '', m.shell_cancel())}
+  {:else if action === 'remove' || action === 'disable'}
+    <EndAccount {person} {people} removes={action === 'remove'} {onEnd} onDone={() => (open = false)} />
+  {:else if action === 'lower'}
+    {@render question(linksWarning(person, role) ?? '', m.shell_cancel())}
   {:else if password}
     <p>{m.people_password_hint({ name })}</p>
     <CopyField label={m.people_new_password()} value={password} />

@@ -12,6 +12,7 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'hand-in-link-ended': m.people_activity_hand_in_link_ended,
   'attendance-started': m.people_activity_attendance_started,
   'attendance-stopped': m.people_activity_attendance_stopped,
+  'links-handed-over': m.people_activity_links_handed_over,
   'owner-changed': m.people_activity_owner_changed,
   'video-moved-in': m.people_activity_video_moved_in,
   'video-moved-out': m.people_activity_video_moved_out,

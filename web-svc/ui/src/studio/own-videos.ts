@@ -15,7 +15,7 @@ export interface Section {
 }
 
 export function getOwnVideos(): Promise<OwnVideos> {
-  return bodyOf(api.GET('/api/v1/my-videos'));
+  return bodyOf(api.GET('/api/v1/my-videos', { params: { query: { inherited: true } } }));
 }
 
 export function isByRecording(sort: StudioFilters['sort']): boolean {

@@ -303,3 +303,16 @@ test('a failed video says why, and can be tried again', async () => {
   await page.getByText('1 video is being processed again.').waitFor();
   assert.deepEqual(retried, [`${installation.url}/api/v1/videos/${(await values((video) => video.id)())[0]}/retry`]);
 });
+
+test('removing a person asks for a new owner', async () => {
+  const { id } = await send('POST', '/collections', { data: { title: 'Songs' } });
+  await send('PATCH', `/collections/${id}`, { data: { owner: 'cem' } });
+  await teacher.visit('/people');
+  await button('More: Cem Öz').click();
+  await teacher.page.getByRole('menuitem', { name: /^Remove/ }).click();
+  await dialog().getByLabel('New owner').selectOption(ADMIN.name);
+  await teacher.audit('people-remove');
+  await button('Remove').click();
+  await teacher.page.locator('[data-person=cem]').waitFor({ state: 'detached' });
+  assert.equal((await send('GET', `/collections/${id}`)).owner, (await send('GET', '/session')).user.display_name);
+});

@@ -137,6 +137,9 @@ pub struct VideoQuery {
     /// List only your own videos.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub mine: bool,
+    /// With `mine` and `all`, administrators also get the videos of deleted people.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inherited: Option<bool>,
     /// Instead, list the deleted videos that you can restore.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deleted: bool,

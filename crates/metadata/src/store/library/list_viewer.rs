@@ -31,6 +31,8 @@ pub enum ListViewer {
     Owner(UserId),
     /// An administrator who asks for their own videos, and for those without an owner.
     OwnerOrNobody(UserId),
+    /// The same, and also the videos of deleted people.
+    OwnerOrHeir(UserId),
     /// An administrator who asks for all videos.
     Administrator,
     /// Exactly these videos. The caller has decided who may see them.
@@ -83,6 +85,10 @@ impl ListViewer {
             }
             Self::OwnerOrNobody(id) => {
                 condition.query.push(" AND (v.owner IS NULL OR v.owner = ").push_bind(id.to_string()).push(")");
+            }
+            Self::OwnerOrHeir(id) => {
+                condition.query.push(" AND (v.owner = ").push_bind(id.to_string());
+                condition.query.push(" OR NOT EXISTS (SELECT 1 FROM records u WHERE u.key = 'user/' || v.owner))");
             }
             Self::Administrator => {}
             Self::Chosen(ids) => {

@@ -55,6 +55,23 @@ impl Store {
         Ok(ids(&query.build().fetch_all(&self.readers).await.during("looking for videos of the same size")?))
     }
 
+    /// The videos of a person, without the trash and unfinished uploads.
+    pub async fn videos_owned_by(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT id FROM videos WHERE owner = ? AND +state NOT IN ('uploading', ?)");
+        let rows = query.bind(user.to_string()).bind(DELETED).fetch_all(&self.readers).await;
+        Ok(ids(&rows.during("looking for the videos of a person")?))
+    }
+
+    /// The collections of a person.
+    pub async fn collections_owned_by(&self, user: UserId) -> Result<Vec<CollectionId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT c.id FROM collections c CROSS JOIN records r ON r.key = 'collection/' || c.id
+             WHERE r.value ->> '$.access.owner' = ?",
+        );
+        let rows = query.bind(user.to_string()).fetch_all(&self.readers).await;
+        Ok(ids(&rows.during("looking for the collections of a person")?))
+    }
+
     /// The videos with share links that a person has created and nobody has ended.
     pub async fn videos_with_links_of(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
         let query = sqlx::query(
