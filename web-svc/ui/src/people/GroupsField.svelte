@@ -24,7 +24,6 @@
   accepts={({ kind, name }) => kind === 'group' && !groups.includes(name)}
   {create}
   onPick={({ name }) => (groups = [...new Set([...groups, name])])}
-  onBackspace={() => (groups = groups.slice(0, -1))}
 >
   {#each groups as group (group)}
     <span class="badge">

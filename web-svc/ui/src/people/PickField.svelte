@@ -16,14 +16,12 @@
     /** False for people and groups that the field must not suggest. */
     accepts(sharee: Sharee): boolean;
     onPick(sharee: Sharee): void;
-    /** For Backspace in the empty field. */
-    onBackspace?(): void;
     /** Makes a group of a name that does not exist yet. Without this, only existing ones can be picked. */
     create?(name: string): Sharee;
     /** The picked entries, shown inside the field. */
     children?: Snippet;
   }
-  const { label, labelShown = true, placeholder, hint, accepts, onPick, onBackspace, create, children }: Props = $props();
+  const { label, labelShown = true, placeholder, hint, accepts, onPick, create, children }: Props = $props();
 
   const TYPING_PAUSE_MS = 150;
   const id = $props.id();
@@ -108,7 +106,6 @@
   }
 
   function onKeydown(event: KeyboardEvent): void {
-    if (event.key === 'Backspace' && text === '') onBackspace?.();
     if (event.key === 'ArrowDown' || event.key === 'ArrowUp') isChoosing = true;
     // In an empty field, Enter sends the form, and does not pick the first group by accident.
     if (event.key === 'Enter' && text === '' && create && !isChoosing) opened = false;

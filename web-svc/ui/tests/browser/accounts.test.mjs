@@ -110,6 +110,8 @@ describe('accounts', () => {
     await dialog.getByRole('combobox', { name: 'Groups' }).fill('Class 7b');
     await page.keyboard.press('Enter');
     await dialog.getByRole('button', { name: 'Remove Class 7b' }).waitFor();
+    // The group has to survive this.
+    await page.keyboard.press('Backspace');
     await session.picture('people-add');
     await session.audit('people-add');
     await dialog.getByRole('button', { name: 'Create account' }).click();
