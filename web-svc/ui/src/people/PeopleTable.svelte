@@ -5,6 +5,7 @@
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
   import { SELECTED_PEOPLE_MAX } from '../api/people';
   import { explain } from '../api/problem';
+  import ChoiceChip from '../cards/ChoiceChip.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
@@ -43,15 +44,27 @@
   let people: User[] | null = $state.raw(null);
   let invitations: Invitation[] = $state.raw([]);
   let filter = $state('');
+  let chosenGroup = $state<string>();
   let shownMax = $state(SHOWN_STEP);
   let task: keyof typeof TASKS | null = $state(null);
   let shownInvitation: Invitation | null = $state.raw(null);
   let opened: { person: User; action: PersonAction; role?: Role } | null = $state.raw(null);
 
+  const groups = $derived.by(() => {
+    const names = (people ?? []).flatMap((person) => person.groups);
+    return [...new Set(names)].sort((a, b) => a.localeCompare(b, undefined, { numeric: true }));
+  });
+  const hasFilters = $derived.by(() => (people?.length ?? 0) >= FILTER_FROM || filter !== '' || chosenGroup !== undefined);
+  /** The exact name of a group means only this group, so that "1a" does not find 11a. */
+  const typedGroups = $derived(groups.filter((name) => foldedName(name) === foldedName(filter)));
+  // The chosen group may have lost its members or its name.
+  const group = $derived(groups.find((name) => name === chosenGroup));
   const matching = $derived.by(() => {
     const part = foldedName(filter);
     const has = (text: string): boolean => foldedName(text).includes(part);
-    return (people ?? []).filter((person) => has(person.display_name) || has(person.name) || person.groups.some(has));
+    const fits = (name: string): boolean => (typedGroups.length > 0 ? typedGroups.includes(name) : has(name));
+    const members = (people ?? []).filter((person) => !group || person.groups.includes(group));
+    return members.filter((person) => has(person.display_name) || has(person.name) || person.groups.some(fits));
   });
 
   const selection = new Selection(() => matching);
@@ -145,8 +158,18 @@
         ]}
         onClear={() => selection.clear()}
       />
-    {:else if people && people.length >= FILTER_FROM}
-      <input class="input filter" type="search" placeholder={m.people_find()} aria-label={m.people_find()} bind:value={filter} />
+    {:else if hasFilters}
+      <div class="filters">
+        <input class="input filter" type="search" placeholder={m.people_find()} aria-label={m.people_find()} bind:value={filter} />
+        {#if groups.length > 0}
+          <ChoiceChip
+            label={m.people_only_group()}
+            value={group}
+            choices={[{ label: m.people_all_groups() }, ...groups.map((value) => ({ value, label: value }))]}
+            onChoose={(name) => (chosenGroup = name)}
+          />
+        {/if}
+      </div>
     {:else if people}
       <p class="muted">{m.people_count({ count: people.length })}</p>
     {/if}
@@ -180,7 +203,7 @@
       {#if !people}
         {#each { length: 5 }, i (i)}<tr><td colspan="6"><span class="skeleton"></span></td></tr>{/each}
       {/if}
-      {#if !filter}
+      {#if !filter && !group}
         {#each invitations as invitation (invitation.id)}
           <InvitationRow {invitation} onShow={() => ([shownInvitation, task] = [invitation, 'invitation'])} onWithdraw={() => void withdraw(invitation)} />
         {/each}
@@ -230,7 +253,15 @@
     background: var(--surface);
   }
 
+  .filters {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    min-width: 0;
+  }
+
   .filter {
+    min-width: 0;
     max-width: 20rem;
   }
 

@@ -70,7 +70,7 @@
       <div>
         <strong>{isMe ? m.people_you({ name }) : name}</strong>
         <span class="muted">
-          {#if person.name !== name}{person.name}<span class="phone">{' · '}</span>{/if}<span class="phone">{roleName(person.role)}</span>
+          {#if person.name !== name}{person.name}<span class="phone">{' · '}</span>{/if}<span class="phone">{[roleName(person.role), ...person.groups].join(' · ')}</span>
         </span>
       </div>
       {#if person.disabled}<span class="badge">{m.people_is_disabled()}</span>{/if}

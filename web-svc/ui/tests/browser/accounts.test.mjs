@@ -119,7 +119,7 @@ describe('accounts', () => {
     assert.ok(firstPassword.length >= 8);
     await session.picture('people-added');
     await dialog.getByRole('button', { name: 'Done' }).click();
-    await page.locator('[data-person=tom]').getByText('Class 7b').waitFor();
+    await page.locator('[data-person=tom]').getByText('Class 7b', { exact: true }).waitFor();
     await session.picture('people');
     await session.audit('people');
   });

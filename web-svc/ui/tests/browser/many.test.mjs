@@ -316,3 +316,18 @@ test('removing a person asks for a new owner', async () => {
   await teacher.page.locator('[data-person=cem]').waitFor({ state: 'detached' });
   assert.equal((await send('GET', `/collections/${id}`)).owner, (await send('GET', '/session')).user.display_name);
 });
+
+test('one group is found without those whose names contain it', async () => {
+  const { page } = teacher;
+  await send('POST', '/users', { data: { name: 'ida', groups: ['1a'] } });
+  await send('POST', '/users', { data: { name: 'tom', groups: ['11a'] } });
+  const shown = () => page.locator('[data-person] strong').allTextContents();
+  await page.setViewportSize(WIDTHS.phone);
+  await teacher.visit('/people');
+  await page.getByLabel('Find a person or group').fill('1a');
+  await eventually(shown, ['ida']);
+  await page.getByLabel('Find a person or group').clear();
+  await page.getByLabel('Show one group').selectOption('11a');
+  await eventually(shown, ['tom']);
+  await page.getByText('Viewer · 11a').waitFor();
+});
