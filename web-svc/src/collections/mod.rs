@@ -117,7 +117,7 @@ async fn patched(
         Some(false) => after.attendance_since = None,
         Some(true) | None => {}
     }
-    let mut changes = Vec::new();
+    let mut changes = Vec::from_iter(attendance::noted_switch(before, &after));
     if after.visibility != before.visibility || audience != former_audience {
         let detail = Some(AuditDetail::new(&after.visibility));
         changes.push(NotedChange { detail, ..noted("collection-audience-changed", after.id) });

@@ -78,7 +78,6 @@
     placeholder={label}
     accepts={(sharee) => !isListed(sharee) && !isMe(sharee)}
     onPick={add}
-    onBackspace={() => remove(sharees.at(-1))}
   />
   <ul aria-label={areEditors ? m.sharing_editors() : m.sharing_people()}>
     <li>

@@ -107,7 +107,7 @@
 
   function createList(): VideoList {
     // Without accounts, videos have no owner.
-    const created = new VideoList({ ...filters, all: true, mine: session.hasAccount }, PAGE_VIDEOS);
+    const created = new VideoList({ ...filters, all: true, mine: session.hasAccount, inherited: true }, PAGE_VIDEOS);
     Object.assign(last, { path, list: created });
     return created;
   }

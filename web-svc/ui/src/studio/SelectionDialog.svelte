@@ -107,7 +107,6 @@
         label={m.studio_new_owner()}
         accepts={({ kind, name }) => kind === 'person' && name !== session.user?.name}
         onPick={(person) => (owner = person)}
-        onBackspace={() => (owner = null)}
       >
         {#if owner}<span class="badge">{owner.label}</span>{/if}
       </PickField>

@@ -31,6 +31,7 @@
   import { session } from '../../lib/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
+  import AttendanceLoss from '../../statistics/AttendanceLoss.svelte';
   import Description from '../../watch/Description.svelte';
   import { saveAutoplay } from '../../watch/panel/autoplay';
   import CollectionAudience from '../CollectionAudience.svelte';
@@ -178,6 +179,7 @@
 {#if isAsking}
   <Dialog title={m.collections_delete_title({ title })} bind:open={isAsking}>
     <p>{m.collections_delete_hint()}</p>
+    {#if collection.takes_attendance}<AttendanceLoss cause="collection" collections={[{ id, title }]} />{/if}
     {#if deleting.error}<Notice error={deleting.error} />{/if}
     {#snippet footer()}
       <button class="button" type="button" data-focus onclick={() => (isAsking = false)}>{m.home_keep()}</button>
