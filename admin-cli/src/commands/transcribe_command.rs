@@ -85,10 +85,11 @@ pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result
 
 /// The state of a transcription in one line, such as `running 40%, de`.
 pub(crate) fn describe(transcription: &Transcription) -> String {
-    let Transcription { state, progress, language, reason, .. } = transcription;
+    let Transcription { state, progress, language, reason, speech_is_off, .. } = transcription;
     let progress = (*state == TranscriptionState::Running).then(|| format!(" {}", percent(*progress)));
     let language = language.as_ref().map(|language| format!(", {language}"));
-    let reason = reason.as_ref().map(|reason| format!(": {reason}"));
+    let reason =
+        reason.as_deref().or(speech_is_off.then_some("speech recognition is off")).map(|reason| format!(": {reason}"));
     [Some(enum_name(state)), progress, language, reason].into_iter().flatten().collect()
 }
 

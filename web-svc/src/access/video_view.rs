@@ -50,6 +50,9 @@ pub(crate) async fn view_through(
         let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
         video.notices.extend(record.needs_review.then(notice));
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
+        if let Some(transcription) = &mut video.transcription {
+            transcription.speech_is_off = transcription.state.is_open() && !app.membership.has_speech();
+        }
         if record.deleted_at.is_none() {
             video.audience = Some(audience(app, caller, Watchable::Video(record, home)).await?);
         }

@@ -84,6 +84,9 @@ pub struct Transcription {
     /// The cause of a failure, for programs that describe it in their own words.
     #[schema(required)]
     pub cause: Option<TranscriptionCause>,
+    /// True if it waits because no process runs speech recognition. Only people who manage the video get this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub speech_is_off: bool,
 }
 
 /// The request to transcribe a video.

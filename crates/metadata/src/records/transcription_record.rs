@@ -119,6 +119,7 @@ impl TranscriptionRecord {
             language: self.language.clone(),
             reason: reason.map(str::to_owned),
             cause,
+            speech_is_off: false,
         }
     }
 }

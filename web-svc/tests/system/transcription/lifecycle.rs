@@ -112,6 +112,11 @@ async fn waiting_transcription_can_be_ended_and_goes_on_after_a_restore() {
     assert_eq!(speech_jobs(&web).await, 1);
 
     backups.run(&web, "create --renditions", 0);
+    let without_speech = WebService::start(&["--speech-model", "off"]).await;
+    backups.run(&without_speech, "restore", 0);
+    for (web, is_off) in [(&web, false), (&without_speech, true)] {
+        assert_eq!(web.client().video(ids[2]).await.unwrap().transcription.unwrap().speech_is_off, is_off);
+    }
     let restored = WebService::start_with(&speech_args(), on_one_core).await;
     backups.run(&restored, "restore", 0);
     assert_eq!(transcribed(&restored, ids[2]).await.1.state, TranscriptionState::Done);
@@ -144,4 +149,18 @@ async fn nothing_is_queued_while_speech_is_off() {
     assert_eq!(video.transcription, None);
     let (status, problem) = start(&web, video.id, json!({})).await;
     assert!(status == 409 && problem.contains("--speech-model"), "{problem}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn speech_is_found_in_a_second_track_with_an_inverted_channel() {
+    let dir = tempfile::tempdir().unwrap();
+    let (speech, file) = (spoken_clip(dir.path(), SHORT_TEXT), dir.path().join("recorder.mkv"));
+    let tracks =
+        "[0:a]volume=0[silent];[0:a]pan=stereo|c0=c0|c1=-1*c0[speech] -map 0:v -map [silent] -map [speech] -c:a flac";
+    let input = ["-i", speech.to_str().unwrap(), "-filter_complex"];
+    clips::generate(&file, &input.into_iter().chain(tracks.split(' ')).collect::<Vec<_>>());
+    let web = WebService::start_with(&speech_args(), on_one_core).await;
+    let (video, transcription) = transcribed(&web, web.upload(&file).await.id).await;
+    assert_eq!(transcription.state, TranscriptionState::Done);
+    assert!(web.text(&video.captions[0].url).await.contains("ocean"));
 }

@@ -25,6 +25,7 @@
   const { transcription } = $derived(video);
   const isOpen = $derived(isTranscribing(video));
   const status = $derived.by(() => {
+    if (transcription?.speech_is_off) return m.edit_speech_off();
     switch (transcription?.state) {
       case 'queued':
         return m.edit_speech_queued();

@@ -9,7 +9,9 @@
   const { transcription } = $derived(video);
 </script>
 
-{#if transcription?.state === 'running'}
+{#if transcription?.speech_is_off}
+  <span class="badge">{m.watch_captions_speech_off()}</span>
+{:else if transcription?.state === 'running'}
   <span class="badge number">
     <span class="ring" style:--value={transcription.progress}></span>
     {m.watch_captions_running({ share: formatPercent(transcription.progress) })}
