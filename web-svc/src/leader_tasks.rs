@@ -13,7 +13,7 @@ use crate::{
     jobs::reaper::Reaper,
     machines::HealthRecorder,
     statistics::Sweeper,
-    upkeep::{janitor::Janitor, packing::Packer},
+    upkeep::{janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
     videos::lifecycle::backlog::Backlog,
 };
 
@@ -60,6 +60,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         cluster.lead(app.ring.clone(), ended.clone()),
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),

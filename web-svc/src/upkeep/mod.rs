@@ -1,4 +1,5 @@
-//! The leader's work that keeps the storage and the metadata small.
+//! The leader's work that keeps the storage and the metadata small and up to date.
 
 pub(crate) mod janitor;
 pub(crate) mod packing;
+pub(crate) mod recording_times;

@@ -114,6 +114,11 @@ impl RecordKey {
         Self("cluster/packing".to_owned())
     }
 
+    /// The progress of the search for the times at which existing videos were recorded.
+    pub fn recording_times() -> Self {
+        Self("cluster/recording-times".to_owned())
+    }
+
     /// The last complete backup.
     pub fn last_backup() -> Self {
         Self("cluster/last-backup".to_owned())

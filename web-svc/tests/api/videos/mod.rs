@@ -6,6 +6,7 @@ mod chosen_posters;
 pub(crate) mod cross_site_requests;
 mod etag_edits;
 mod other_sites;
+mod recording_times;
 mod replacements;
 mod titles;
 mod typed_requests;
