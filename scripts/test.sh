@@ -19,6 +19,7 @@ readonly STAGES=(
   'test-system build-system 210'
   'test-system promises 60'
   'test-system integration 930'
+  'test-system ffmpeg7-cuts 60'
   'test-system short-faults 120'
   'test-system browser 360'
   'test-system checkers 120'
@@ -67,6 +68,16 @@ stage_build_system() {
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
 stage_integration() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+
+stage_ffmpeg7_cuts() {
+  if [ ! -x .run/ffmpeg7/bin/ffmpeg ]; then
+    [ -z "${CI:-}" ] || fail "CI must cut with ffmpeg 7.1, but micromamba is missing"
+    echo "NOT TESTED: cuts with ffmpeg 7.1, which micromamba installs" | tee -a "$TEST_REPORTS/not-tested.txt"
+    return
+  fi
+  TEST_FFMPEG_DIR=$PWD/.run/ffmpeg7/bin \
+    scripts/rust-tests.sh "($RUST_TESTS) & test(/exact_cuts::(every_rendition|cut_may_end|missing_segments)/)"
+}
 
 stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS"; }
 

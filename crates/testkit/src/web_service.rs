@@ -31,11 +31,15 @@ impl WebService {
     }
 
     async fn launch(site: Site, args: &[&str], adapt: impl FnOnce(Program) -> Program) -> Self {
-        let program = Program::ours("web-svc", site.log_file())
+        let mut program = Program::ours("web-svc", site.log_file())
             .args(args)
             .args(site.arguments())
             // The size of the renditions does not matter here. Arguments of a test take precedence.
             .env("TRITON_X264_PRESET", "ultrafast");
+        if let Ok(folder) = std::env::var("TEST_FFMPEG_DIR") {
+            // The sandbox allows no libraries outside of the system's folders.
+            program = program.env("PATH", &folder).env("TRITON_SANDBOX", "off");
+        }
         let mut process = adapt(program).start();
         process.wait_ready(&format!("{}/readyz", site.origin), START_DEADLINE).await;
         Self { process, site }
