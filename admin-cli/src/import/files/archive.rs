@@ -1,6 +1,7 @@
 //! Lists the files of a ZIP archive. Nothing is unpacked to disk.
 
 use std::{
+    borrow::Cow,
     ffi::OsStr,
     fs::File,
     io::{self, Read, Seek, SeekFrom},
@@ -9,10 +10,11 @@ use std::{
     sync::Arc,
 };
 
+use encoding_rs::Encoding;
 use jiff::Timestamp;
 use zip::{CompressionMethod, ZipArchive};
 
-use super::{SourceFile, name_of, resolve_inside, skipped::Skipped, without_part_number};
+use super::{SourceFile, code_page, name_of, resolve_inside, skipped::Skipped, without_part_number};
 use crate::import::plan::Remarks;
 
 /// Videos hardly shrink in an archive, and tables to about a twentieth.
@@ -21,6 +23,9 @@ const RATIO_MAX: u64 = 200;
 const SMALL_FILE_BYTES: u64 = 1024 * 1024;
 /// The same for all files of an archive.
 const SMALL_ARCHIVE_BYTES: u64 = 16 * SMALL_FILE_BYTES;
+/// Windows Explorer chooses Deflate64 for large files.
+const METHODS: [CompressionMethod; 3] =
+    [CompressionMethod::STORE, CompressionMethod::DEFLATE, CompressionMethod::DEFLATE64];
 
 pub(super) type Archive = ZipArchive<SharedFile>;
 
@@ -31,13 +36,17 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
     if archive.has_overlapping_files()? {
         return Err(io::Error::other("its files overlap, so it could unpack without end"));
     }
-    note_doubtful_names(&archive, path, remarks);
+    let encoding = check_names(&archive, path, remarks);
     let root: Arc<Path> = first_part(path).into();
     let mut files = Vec::new();
     for index in 0..archive.len() {
         let entry = archive.by_index_data(index)?;
         // Many programs write UTF-8 without saying so.
-        let name = str::from_utf8(entry.name_raw()).map(Into::into).or_else(|_| entry.name())?;
+        let name = match (str::from_utf8(entry.name_raw()), encoding) {
+            (Ok(name), _) => Cow::Borrowed(name),
+            (Err(_), Some(encoding)) => encoding.decode_without_bom_handling(entry.name_raw()).0,
+            (Err(_), None) => entry.name()?,
+        };
         let source = format!("{}/{name}", name_of(path));
         if entry.is_dir() {
             continue;
@@ -54,7 +63,7 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
             remarks.error(source, "It is a link, which could leave the archive.");
         } else if entry.encrypted() {
             remarks.error(source, "It has a password. Unpack the archive first.");
-        } else if ![CompressionMethod::STORE, CompressionMethod::DEFLATE].contains(&entry.compression()) {
+        } else if !METHODS.contains(&entry.compression()) {
             remarks.error(source, "It is packed with another method than Deflate. Unpack the archive first.");
         } else if entry.size() > entry.compressed_size().saturating_mul(RATIO_MAX).max(SMALL_FILE_BYTES) {
             remarks.error(source, format!("It would unpack to more than {RATIO_MAX} times its size."));
@@ -70,17 +79,24 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
     Ok(files)
 }
 
-fn note_doubtful_names(archive: &Archive, path: &Path, remarks: &mut Remarks) {
+/// Notes doubtful names, and returns the encoding of those that are not in UTF-8.
+fn check_names(archive: &Archive, path: &Path, remarks: &mut Remarks) -> Option<&'static Encoding> {
     if archive.has_duplicate_names() {
         let reason =
             "Several of its files have the same name, and only one of them is read. Unpack it, and rename the others.";
         remarks.note(name_of(path), reason);
     }
-    if archive.file_names_raw().any(|name| str::from_utf8(name).is_err()) {
-        let reason = "Its names are not in Unicode, so titles may have wrong letters. To avoid that, unpack it on the \
-                      computer that made it.";
+    let names: Vec<&[u8]> = archive.file_names_raw().filter(|name| str::from_utf8(name).is_err()).collect();
+    let encoding = code_page::guess(&names);
+    if !names.is_empty() {
+        let reason = format!(
+            "Its names are not in Unicode, and were read as {}. If titles have wrong letters, unpack it on the \
+             computer that made it.",
+            encoding.map_or("code page 437", Encoding::name)
+        );
         remarks.note(name_of(path), reason);
     }
+    encoding
 }
 
 /// Google splits a download into `NAME-20260131T090012Z-001.zip` and further parts. All files count as files of the

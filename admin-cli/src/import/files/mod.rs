@@ -1,6 +1,7 @@
 //! The files in folders and ZIP archives, behind one type.
 
 mod archive;
+mod code_page;
 mod duration;
 mod skipped;
 mod walk;

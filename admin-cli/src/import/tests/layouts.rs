@@ -34,7 +34,7 @@ fn unusual_archives_are_read_or_explained() {
         ("x", 46, b'/', ""),
         ("b.mp4", 46, b'a', "same name"),
         ("b.mp4", 46, 0x89, "Unicode"),
-        ("b.mp4", 10, 9, "Deflate"),
+        ("b.mp4", 10, 98, "Deflate"),
     ] {
         let (path, mut content) = packed("a.zip", &["a.mp4", name]);
         let last_entry = content.windows(4).rposition(|window| window == b"PK\x01\x02").unwrap();
@@ -43,6 +43,27 @@ fn unusual_archives_are_read_or_explained() {
         assert!(plan.videos.iter().any(|video| video.title == "a"), "{remarks}");
         assert!(remarks.contains(reason) && remarks.is_empty() == reason.is_empty(), "{remarks}");
     }
+}
+
+#[test]
+fn archive_from_windows_has_deflate64_and_names_in_a_code_page() {
+    // The second byte of the last letter is a backslash.
+    let name = encoding_rs::SHIFT_JIS.encode("卒業式の発表.mp4").0;
+    let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
+    let options = SimpleFileOptions::default().compression_method(CompressionMethod::Deflated);
+    writer.start_file("x".repeat(name.len()), options).unwrap();
+    // Without long repetitions, both methods write the same bytes.
+    writer.write_all(b"content").unwrap();
+    let mut content = writer.finish().unwrap().into_inner();
+    let entry = content.windows(4).rposition(|window| window == b"PK\x01\x02").unwrap();
+    for (method_at, name_at) in [(8, 30), (entry + 10, entry + 46)] {
+        content[method_at] = 9;
+        content[name_at..name_at + name.len()].copy_from_slice(&name);
+    }
+    let (plan, remarks) = plan_of(&[file("a.zip", content)]);
+    assert!(remarks.contains("read as Shift_JIS"), "{remarks}");
+    assert_eq!(plan.videos[0].title, "卒業式の発表");
+    assert_eq!(plan.videos[0].file.text().unwrap(), "content");
 }
 
 #[test]
