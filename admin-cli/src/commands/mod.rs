@@ -2,7 +2,7 @@
 
 mod account_command;
 mod activity_command;
-mod audience_flags;
+pub(crate) mod audience_flags;
 mod captions_command;
 pub(crate) mod cluster_command;
 pub(crate) mod collection;

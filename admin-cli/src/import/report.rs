@@ -4,11 +4,12 @@ use jiff::Timestamp;
 use serde::Serialize;
 use triton_api::{
     CollectionId, Language, VideoId,
-    rest::video::{Video, Visibility},
+    rest::video::{Audience, Video, Visibility},
 };
 
 use super::plan::{PlannedVideo, Remark, Remarks};
 use crate::{
+    commands::audience_flags::who_can_watch,
     quantities::{bytes, counted},
     table::{self, enum_name, plain},
 };
@@ -38,10 +39,12 @@ pub(super) enum Outcome {
 pub(super) struct VideoLine {
     source: String,
     outcome: Outcome,
-    id: Option<VideoId>,
+    pub(super) id: Option<VideoId>,
     title: String,
     description: String,
     visibility: Visibility,
+    /// `None` if it is not uploaded yet, or if the server does not tell.
+    pub(super) audience: Option<Audience>,
     recorded_at: Option<Timestamp>,
     tags: Vec<String>,
     captions: Vec<Language>,
@@ -58,6 +61,7 @@ impl VideoLine {
             title: video.title.clone(),
             description: video.description.clone(),
             visibility: stored.map_or(video.visibility, |stored| stored.visibility),
+            audience: stored.and_then(|stored| stored.audience.clone()),
             recorded_at: exact_time.or(video.recorded_at),
             tags: video.tags.clone(),
             captions: video.captions.iter().map(|caption| caption.language.clone()).collect(),
@@ -94,7 +98,8 @@ impl Report {
     }
 
     fn video_table(&self) -> String {
-        let mut rows = table::with_headings(&["ID", "~VIDEO", "VISIBILITY", "RECORDED", ">SIZE", "CAPTIONS"]);
+        let mut rows =
+            table::with_headings(&["ID", "~VIDEO", "VISIBILITY", "RECORDED", ">SIZE", "CAPTIONS", "~AUDIENCE"]);
         for video in self.new_videos() {
             let captions: Vec<&str> = video.captions.iter().map(Language::as_str).collect();
             let cells = [
@@ -104,6 +109,7 @@ impl Report {
                 video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default(),
                 bytes(video.len_bytes),
                 captions.join(" "),
+                who_can_watch(video.audience.as_ref()),
             ];
             table::add(&mut rows, cells);
         }

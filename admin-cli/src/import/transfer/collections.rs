@@ -66,7 +66,19 @@ impl Transfer<'_> {
             let result = self.import_playlist(playlist, &own, &mut with_home).await;
             self.unless_refused(&playlist.title, result)?;
         }
+        if !self.report.dry_run {
+            self.refresh_audiences(&with_home).await;
+        }
         Ok(())
+    }
+
+    /// A new home is part of the server's answer. The import is complete, so a failure only leaves the answer out.
+    async fn refresh_audiences(&mut self, moved: &HashSet<VideoId>) {
+        for line in &mut self.report.videos {
+            if let Some(id) = line.id.filter(|id| moved.contains(id)) {
+                line.audience = self.session.client.video(id).await.ok().and_then(|video| video.audience);
+            }
+        }
     }
 
     async fn import_playlist(

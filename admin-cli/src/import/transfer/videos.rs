@@ -22,6 +22,7 @@ use triton_api::{
 
 use super::{StepError, Transfer, history::Step, if_found};
 use crate::{
+    commands::audience_flags::who_can_watch,
     failure::Failure,
     import::{
         files::SourceFile,
@@ -50,11 +51,13 @@ impl Transfer<'_> {
         let Some(arrival) = self.unless_refused(&planned.file, result)?.flatten() else { return Ok(None) };
         self.report.videos.push(VideoLine::new(planned, arrival.outcome, arrival.video.as_ref()));
         let Some(video) = &arrival.video else { return Ok(Some(arrival)) };
-        let is_wider = narrower(planned.visibility, video.visibility) != video.visibility;
-        if is_wider {
+        let exceeds_plan = |visibility| narrower(planned.visibility, visibility) != visibility;
+        let is_wider = exceeds_plan(video.visibility);
+        if is_wider || video.audience.as_ref().is_some_and(|audience| exceeds_plan(audience.visibility)) {
             let reason = "Its video is already there, and keeps a wider audience than this import would give it. \
-                          `tritonctl video edit ID --visibility private` hides it.";
-            self.report.remarks.note(format!("{}: {}", planned.file, video.id), reason);
+                          `tritonctl video edit ID --visibility private --no-collection` hides it.";
+            let source = format!("{}: {} {}", planned.file, video.id, who_can_watch(video.audience.as_ref()));
+            self.report.remarks.note(source.trim_end(), reason);
         }
         if video.state == VideoState::Failed {
             let reason = video.reason.as_deref().unwrap_or_default();

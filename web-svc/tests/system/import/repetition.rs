@@ -42,6 +42,13 @@ async fn second_run_completes_captions_and_playlists_and_keeps_later_edits() {
     let new = shell.video("3").await;
     assert_eq!(people.viewer.status(Method::GET, &format!("/api/v1/videos/{}", id(&new))).await, 404);
 
+    shell.run(&["collection", "edit", id(&course), "--visibility", "public"], 0);
+    let report = shell.json(&import, 0);
+    assert_remark(&report, "through the collection: everyone", "keeps a wider audience");
+    assert_eq!(report["videos"][3]["visibility"], "private");
+    assert_eq!(report["videos"][3]["audience"]["visibility"], "public");
+    assert_remark(&report, "4.mp4", "keeps a wider audience");
+
     shell.run(&["collection", "delete", id(&course)], 0);
     shell.run(&import, 0);
     assert!(shell.collections().await.is_empty());
