@@ -3,7 +3,7 @@
 use triton_api::{
     ProblemType,
     client::ClientError,
-    rest::{account::Role, library::FileIdentity},
+    rest::{account::Role, collection::NewCollection, library::FileIdentity},
 };
 
 use super::Transfer;
@@ -19,7 +19,8 @@ impl Transfer<'_> {
         let client = &self.session.client;
         let can_read = is_allowed(client.watch_history().await);
         let can_upload = is_allowed(client.find_file(&FileIdentity { len_bytes: 1, part_hashes: Vec::new() }).await);
-        self.can_manage = is_allowed(client.groups().await);
+        // The server checks the scope first, and then refuses the empty title.
+        self.can_manage = is_allowed(client.create_collection(&NewCollection::default()).await);
         let scopes = [("`read`", can_read), ("`upload`", can_upload), ("`manage`", self.can_manage)];
         let missing: Vec<&str> = scopes.into_iter().filter(|(_, is_given)| !is_given).map(|(name, _)| name).collect();
         if missing.is_empty() {

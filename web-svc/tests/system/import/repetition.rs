@@ -112,11 +112,13 @@ async fn second_run_brings_back_nothing_that_was_cut_or_replaced() {
 #[tokio::test]
 async fn token_that_cannot_finish_an_import_does_not_begin_it() {
     let mut shell = Shell::start().await;
-    shell.sign_in().await;
+    shell.me = shell.sign_in().await.admin;
+    shell.run(&["login", "admin", "--password-file", &shell.path("password")], 0);
     let file = shell.write("in/a.mp4", shell.clip(1));
     for (scopes, path, code, message) in [
         ("read,manage", shell.path("in"), 1, "lacks `upload`."),
         ("read,upload", shell.path("in"), 1, "lacks `manage`."),
+        ("read,upload,admin", shell.path("in"), 1, "lacks `manage`."),
         ("upload", file, 0, "lacks `read` and `manage`."),
     ] {
         shell.token.clear();
@@ -125,5 +127,6 @@ async fn token_that_cannot_finish_an_import_does_not_begin_it() {
         let output = shell.run(&["import", &path], code);
         assert!(output.contains(message), "{output}");
         assert_eq!(shell.videos().await.len(), usize::from(code == 0));
+        assert!(shell.collections().await.is_empty());
     }
 }
