@@ -59,17 +59,19 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
             skipped.note(source, remarks);
             continue;
         }
+        let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
+        let file = SourceFile { entry: Some((archive.clone(), index)), shown_path: source, ..file };
         if entry.is_symlink() {
-            remarks.error(source, "It is a link, which could leave the archive.");
-        } else if entry.encrypted() {
-            remarks.error(source, "It has a password. Unpack the archive first.");
-        } else if !METHODS.contains(&entry.compression()) {
-            remarks.error(source, "It is packed with another method than Deflate. Unpack the archive first.");
+            remarks.error(file, "It is a link, which could leave the archive.");
+        } else if entry.encrypted() || !METHODS.contains(&entry.compression()) {
+            let cause = if entry.encrypted() { "has a password" } else { "is packed with another method than Deflate" };
+            remarks.error(&file, format!("It {cause}. Unpack the archive first."));
+            // Without its unreadable details, a private video would count as a plain file.
+            files.extend(file.has_extension("csv json xmp").then_some(file));
         } else if entry.size() > entry.compressed_size().saturating_mul(RATIO_MAX).max(SMALL_FILE_BYTES) {
-            remarks.error(source, format!("It would unpack to more than {RATIO_MAX} times its size."));
+            remarks.error(file, format!("It would unpack to more than {RATIO_MAX} times its size."));
         } else {
-            let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
-            files.push(SourceFile { entry: Some((archive.clone(), index)), shown_path: source, ..file });
+            files.push(file);
         }
     }
     let unpacked_bytes = files.iter().fold(0_u64, |sum, file| sum.saturating_add(file.len_bytes));

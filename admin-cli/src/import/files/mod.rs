@@ -19,7 +19,10 @@ use serde_json::Value;
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::archive::Archive;
-pub(super) use self::{skipped::IGNORE_FILES, walk::list};
+pub(super) use self::{
+    skipped::{IGNORE_FILES, Skipped},
+    walk::list,
+};
 use crate::quantities::bytes;
 
 /// Maximum size of a table, a JSON file or a description.

@@ -10,7 +10,7 @@ const SYSTEM_NAMES: &str = "__MACOSX|@eaDir|.@__thumb|.DS_Store|Thumbs.db|deskto
 const BIN_NAMES: &str = "$RECYCLE.BIN|#recycle|#snapshot|@Recycle|@Recently-Snapshot|Recently Deleted|lost+found";
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Skipped {
+pub(in crate::import) enum Skipped {
     /// The notes and previews that systems keep beside files.
     System,
     Deleted,
@@ -18,7 +18,7 @@ pub(super) enum Skipped {
 }
 
 impl Skipped {
-    pub(super) fn of(name: &str) -> Option<Self> {
+    pub(in crate::import) fn of(name: &str) -> Option<Self> {
         let is_among = |names: &str| names.split('|').any(|known| known.eq_ignore_ascii_case(name));
         if name.starts_with("._") || is_among(SYSTEM_NAMES) {
             return Some(Self::System);

@@ -11,7 +11,7 @@ use icu_collator::{
     CollatorBorrowed, CollatorPreferences, options::CollatorOptions, preferences::CollationNumericOrdering,
 };
 
-use super::{SourceFile, archive, name_of, skipped::Skipped};
+use super::{IGNORE_FILES, SourceFile, archive, name_of, skipped::Skipped};
 use crate::{failure::Failure, import::plan::Remarks};
 
 /// Maximum number of files in one import.
@@ -66,8 +66,10 @@ impl Walk<'_> {
                 let metadata = entry.metadata().ok().filter(fs::Metadata::is_file);
                 let beside = metadata.map(|metadata| SourceFile::new(entry.path(), metadata.len(), None));
                 let is_wanted = |other: &SourceFile| !other.is_media() && !other.has_extension("zip");
-                if let Some(beside) = beside
-                    .filter(|other| other.is_photo_table() || (other.name.starts_with(&prefix) && is_wanted(other)))
+                let is_for_all =
+                    |other: &SourceFile| other.is_photo_table() || IGNORE_FILES.contains(&other.name.as_str());
+                if let Some(beside) =
+                    beside.filter(|other| is_for_all(other) || (other.name.starts_with(&prefix) && is_wanted(other)))
                 {
                     self.add_file(beside);
                 }

@@ -10,7 +10,7 @@ use triton_api::rest::video::Visibility;
 
 use super::{Pool, takeout::Titles, yt_dlp};
 use crate::import::{
-    files::{IGNORE_FILES, SourceFile, without_part_number},
+    files::{IGNORE_FILES, Skipped, SourceFile, name_of, without_part_number},
     plan::{Plan, PlannedVideo, Remarks, narrower},
 };
 
@@ -22,6 +22,11 @@ pub(super) fn has_other_length(file: &SourceFile, listed_ms: Option<u64>) -> boo
     listed_ms.filter(|ms| *ms > 0).is_some_and(|listed_ms| {
         file.duration_ms().is_some_and(|own_ms| own_ms.abs_diff(listed_ms) > DIFFERENCE_MS_MAX.max(listed_ms / 1000))
     })
+}
+
+/// Returns true if both lengths are known. A name that fits only loosely needs them as a proof.
+pub(super) fn has_lengths(file: &SourceFile, listed_ms: Option<u64>) -> bool {
+    listed_ms.is_some_and(|ms| ms > 0) && file.duration_ms().is_some()
 }
 
 /// `default` is the visibility of plain files.
@@ -43,6 +48,10 @@ fn by_folders(pool: &mut Pool, plan: &mut Plan, remarks: &mut Remarks) {
         if let Some(marker) = video.file.path.ancestors().find_map(|folder| marked.get(folder)) {
             let cause = format!("The file {marker} may hide it in other programs");
             video.make_private(&cause, remarks);
+        } else if video.file.path.ancestors().any(|path| matches!(Skipped::of(&name_of(path)), Some(Skipped::Deleted)))
+        {
+            // A pattern such as `share/*` names the bin, too.
+            video.make_private("It is in a recycle bin or a snapshot", remarks);
         } else if video.listed_as.is_none() && video.file.folder().ends_with("videos/video-files") {
             video.make_private("It is from PeerTube, and peertube/videos.json is missing", remarks);
         }
@@ -57,7 +66,7 @@ fn by_listings(plan: &mut Plan, remarks: &mut Remarks) {
     let names = Titles::new(listings.iter().map(|listing| listing.name.as_str()));
     for video in videos.iter_mut().filter(|video| video.visibility != Visibility::Private) {
         let stem = yt_dlp::without_format(video.file.stem());
-        let ids = yt_dlp::ids_in_name(stem).into_iter().chain(video.listed_as.as_deref());
+        let ids = yt_dlp::ids_in_name(stem).into_iter().chain([stem]).chain(video.listed_as.as_deref());
         let mut answers: HashSet<Visibility> = ids.filter_map(|id| by_id.get(id)).copied().collect();
         if video.listed_as.is_none() {
             let found = without_part_number(stem).into_iter().chain([stem]).flat_map(|name| names.candidates(name, 1));

@@ -9,7 +9,13 @@ use std::{
 use serde_json::Value;
 use triton_api::rest::video::Visibility;
 
-use super::{Pool, audience::has_other_length, chapters_of, dates, items_of, takeout::is_video_id, text_of};
+use super::{
+    Pool,
+    audience::{has_lengths, has_other_length},
+    chapters_of, dates, items_of,
+    takeout::is_video_id,
+    text_of,
+};
 use crate::import::{
     files::SourceFile,
     plan::{Listing, Plan, PlannedVideo, Playlist, Remarks, narrower},
@@ -84,6 +90,13 @@ pub(super) fn pair(videos: &[SourceFile], pool: &mut Pool, plan: &mut Plan) -> V
         pairings.push(match beside.or_else(with_id).copied() {
             Some(info) if info.contradicts(video, beside.is_some()) => {
                 Pairing::Doubtful("Its .info.json has another length or id")
+            }
+            Some(info)
+                if beside.is_none()
+                    && info.listing.name != video.stem()
+                    && !has_lengths(video, info.listing.duration_ms) =>
+            {
+                Pairing::Doubtful("It has the id of a download, but no length proves that it is the same video")
             }
             Some(info) => {
                 let is_other_format = !video.has_extension(&info.extension);

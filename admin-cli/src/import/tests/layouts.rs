@@ -35,6 +35,7 @@ fn unusual_archives_are_read_or_explained() {
         ("b.mp4", 46, b'a', "same name"),
         ("b.mp4", 46, 0x89, "Unicode"),
         ("b.mp4", 10, 98, "Deflate"),
+        ("a.xmp", 10, 98, "so it is private"),
     ] {
         let (path, mut content) = packed("a.zip", &["a.mp4", name]);
         let last_entry = content.windows(4).rposition(|window| window == b"PK\x01\x02").unwrap();

@@ -38,6 +38,11 @@ fn xmp(path: &str, description: &str) -> Entry {
 
 /// Plans the folder `in` as with `--visibility public`. The text has a line for each remark.
 fn plan_of(entries: &[Entry]) -> (Plan, String) {
+    plan_of_path(entries, "")
+}
+
+/// The same for one path inside of that folder.
+fn plan_of_path(entries: &[Entry], argument: &str) -> (Plan, String) {
     let dir = tempfile::tempdir().unwrap();
     let root = dir.path().join("in");
     for (path, content) in entries {
@@ -45,7 +50,7 @@ fn plan_of(entries: &[Entry]) -> (Plan, String) {
         fs::write(root.join(path), content).unwrap();
     }
     let mut remarks = Remarks::default();
-    let found = files::list(&[root], &mut remarks).unwrap();
+    let found = files::list(&[root.join(argument)], &mut remarks).unwrap();
     let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined() };
     let plan = formats::plan(found, &defaults, &mut remarks);
     let lines: Vec<String> = remarks.0.iter().map(|remark| format!("{}: {}", remark.source, remark.reason)).collect();

@@ -3,7 +3,7 @@
 use serde_json::json;
 use triton_api::rest::video::Visibility;
 
-use super::{Entry, clip, file, plan_of, table, xmp};
+use super::{Entry, clip, file, plan_of, plan_of_path, table, xmp};
 
 #[track_caller]
 fn check(reason: &str, entries: &[Entry]) {
@@ -31,6 +31,14 @@ fn deleted_and_ignored_folders_are_not_published() {
         let entries = [file(&format!("d/{marker}"), patterns), clip("d/e/_private/a.mp4", 1)];
         check(marker, &entries);
         assert_eq!(plan_of(&entries).0.playlists[0].visibility, Visibility::Private);
+    }
+}
+
+#[test]
+fn patterns_of_the_shell_publish_nothing_that_is_deleted_or_ignored() {
+    let entries = [clip("#recycle/a.mp4", 1), clip("d/a.mp4", 1), file("d/.nomedia", "")];
+    for argument in ["#recycle", "#recycle/a.mp4", "d/a.mp4"] {
+        assert_eq!(plan_of_path(&entries, argument).0.videos[0].visibility, Visibility::Private, "{argument}");
     }
 }
 
@@ -87,6 +95,7 @@ fn downloads_are_no_more_public_than_any_of_their_details() {
         ("chapters/a - 001 Intro [video-id-01].mp4", 1, "d/a [video-id-01].info.json", "private", "another length"),
         ("d/a.mp4", 90, "d/a.info.json", "public", "another length"),
         ("d/a [video-id-02].mp4", 9, "d/a [video-id-02].info.json", "public", "or id"),
+        ("d/My notes on video-id-01.avi", 9, "meta/a.info.json", "public", "no length"),
         ("d/b.mp4", 9, "d/a.info.json", "public", "has no .info.json"),
         ("d/Open [video-id-01].mp4", 1, "d/Open [video-id-01].info.json", "public", ""),
         ("d/Open.mp4", 90, "meta/Open.info.json", "private", ""),
@@ -104,6 +113,7 @@ fn files_of_exports_need_a_row_that_fits() {
         ("Takeout/YouTube/v/Open.mp4", "video-id-01,5000,Open,Public", ""),
         ("Open-002.mp4", "video-id-01,4000,Open,Public", ""),
         ("a-002.mp4", "video-id-01,4000,a,Private", ""),
+        ("a-002.avi", "video-id-01,4000,a,Public", "no length"),
         ("b-002.mp4", "video-id-01,4000,a,Public", "No table"),
         ("moved/a.mp4", "video-id-01,4000,a,Private", "narrower"),
         ("Takeout/YouTube/v/a.mp4", "video-id-01,95000,a,Public", "another length"),
@@ -115,6 +125,8 @@ fn files_of_exports_need_a_row_that_fits() {
     }
     check("Name all parts", &[clip("Takeout 2/YouTube/v/a.mp4", 1)]);
     check("No table", &[clip("YouTube y YouTube Music/v/a.mp4", 1)]);
+    let list = file("peertube/videos.json", r#"{"videos": [{"uuid": "1f-2e", "name": "a", "privacy": 3}]}"#);
+    check("narrower", &[clip("moved/1f-2e.mp4", 1), list]);
     check("PeerTube", &[clip("files/videos/video-files/a.mp4", 1)]);
     for (video, reason) in [("Canal/v/Claustro.mp4", "No table"), ("moved/Examen.mp4", "narrower")] {
         let translated = "a,b,c,d,e\nvideo-id-01,4000,UCaaaaaaaaaaaaaaaaaaaaaa,Examen,Privado";

@@ -19,7 +19,10 @@ pub(super) use self::{
     matching::{Titles, without_number},
     table::{Table, cell, is_video_id},
 };
-use super::{Pool, audience::has_other_length};
+use super::{
+    Pool,
+    audience::{has_lengths, has_other_length},
+};
 use crate::import::{
     files::{SourceFile, name_of, without_part_number},
     plan::{Plan, PlannedVideo, Remarks},
@@ -143,6 +146,11 @@ fn add_videos(
             Match::One(row) if may_be_namesake(&video.file, &rows[row]) => {
                 video.make_private("Another video has the same title, and no length tells them apart", remarks);
             }
+            Match::One(row)
+                if downloads.large_file(&video.file).is_some() && !has_lengths(&video.file, rows[row].duration_ms) =>
+            {
+                video.make_private("It lies beside the Takeout, and no length proves that it belongs to it", remarks);
+            }
             Match::One(row) => {
                 rows[row].describe(&mut video, remarks);
                 with_file.insert(row);
@@ -170,5 +178,5 @@ fn add_videos(
 /// An added number such as `(1)` proves that there is a second video of this title, even if its row is missing.
 fn may_be_namesake(file: &SourceFile, row: &VideoRow) -> bool {
     let number = &file.stem()[without_number(file.stem()).len()..];
-    !row.title.ends_with(number) && file.duration_ms().and(row.duration_ms).is_none()
+    !row.title.ends_with(number) && !has_lengths(file, row.duration_ms)
 }
