@@ -69,7 +69,11 @@ impl Transfer<'_> {
                 if self.was_main_track(planned, video, caption) {
                     continue;
                 }
-                if is_wider && video.captions.iter().all(|own| own.automatic || own.language != caption.language) {
+                // People publish plain files after their import, and add captions to the folder later.
+                if is_wider
+                    && planned.listed_as.is_some()
+                    && video.captions.iter().all(|own| own.automatic || own.language != caption.language)
+                {
                     self.report.remarks.note(
                         &caption.file,
                         "Its video is already there with a wider audience. Add the captions yourself.",

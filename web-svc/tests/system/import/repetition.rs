@@ -94,7 +94,7 @@ async fn second_run_brings_back_nothing_that_was_cut_or_replaced() {
     let video = shell.json(&["video", "upload", &shell.write("in/talk.mp4", shell.clip(2))], 0);
     let video = id(&video);
     let assert_left_out = |source: &str, reason: &str| {
-        let report = shell.json(&["import", &shell.path("in"), "--visibility", "public"], 0);
+        let report = shell.json(&["import", &shell.path("in")], 0);
         assert_eq!(new_videos(&report), 0);
         assert_remark(&report, source, reason);
         assert!(languages(&shell.json(&["video", "show", video], 0)).is_empty());
