@@ -15,7 +15,7 @@
   /** One button leads through all steps, so that it keeps the focus. */
   const main = $derived.by(() => {
     if (recording?.isRunning) return { icon: Square, label: m.record_stop(), run: () => recording.stop() };
-    if (recording?.stage === 'refused') return { icon: Download, label: m.record_save_file(), run: () => recording.saveFile() };
+    if (recording?.stage === 'refused') return { icon: Download, label: m.record_save_file(), run: () => void recording.saveFile() };
     if (recording) return { icon: Square, label: m.record_stop(), run: null };
     if (capture.stream) return { icon: Circle, label: m.record_start(), run: recorder.isStarting ? null : () => void recorder.start() };
     const run = capture.isOpening ? null : () => void capture.open();

@@ -62,7 +62,7 @@
   <div class="actions">
     {#if status === 401}<a class="button" href={loginPath('/record')} target="_blank">{m.shell_sign_in()}</a>{/if}
     {#if recording?.stage !== 'discarding'}
-      <button class="button" type="button" onclick={() => recording?.saveFile()}>{m.record_save_file()}</button>
+      <button class="button" type="button" onclick={() => void recording?.saveFile()}>{m.record_save_file()}</button>
       <span class="muted number">{m.record_waiting({ size: formatBytes(waiting_bytes) })}</span>
     {/if}
   </div>

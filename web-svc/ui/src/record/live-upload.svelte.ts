@@ -3,9 +3,10 @@
  * sent, and relies on timers, which hidden tabs slow down. Here, the owner calls `tick`.
  */
 
-import { cancelUpload, deleteUpload, deleteVideo, getVideo, request, UPLOAD_PROTOCOL, UPLOADS, uploadUrl } from '../api/client';
-import { RequestFailed } from '../api/problem';
+import { cancelUpload, deleteUpload, deleteVideo, getVideo, request, UPLOAD_PROTOCOL, UPLOADS, uploadUrl, videoUrl } from '../api/client';
+import { noAnswer, RequestFailed } from '../api/problem';
 import { encodeMetadata, isWorthRetrying } from '../upload/upload-request';
+import { Pieces } from './pieces';
 
 /** The server ends a recording after five minutes of silence, so a pause sends empty chunks. */
 const HEARTBEAT_MS = 10_000;
@@ -24,6 +25,8 @@ export interface UploadEvents {
   onDone(id: string): void;
   /** The server accepts no more bytes. `id` is the video with those that have arrived, if there is one. */
   onRefused(error: unknown, id: string | null): void;
+  /** The browser has lost a piece. The upload finishes with those before it. */
+  onUnreadable(): void;
   onDiscarded(): void;
 }
 
@@ -36,8 +39,9 @@ export class LiveUpload {
   /** The failure of the last request, while the upload tries again by itself. */
   setback: RequestFailed | null = $state.raw(null);
 
-  /** All bytes stay until the end, because a file needs the beginning. Browsers move large blobs to the disk. */
-  readonly #pieces: Blob[] = [];
+  readonly #pieces: Pieces;
+  /** The longest of the earlier uploads. It has the bytes that this tab has dropped. */
+  #beginning = { id: '', len_bytes: 0 };
   readonly #events: UploadEvents;
   #goal: 'grow' | 'finish' | 'discard' | 'none' = 'grow';
   /** An error that ends the upload, unless the server has just ended the recording itself. */
@@ -46,8 +50,13 @@ export class LiveUpload {
   #running: AbortController | null = null;
   #lastRequest_ms = 0;
 
-  constructor(events: UploadEvents) {
+  constructor(events: UploadEvents, kept_bytes_max?: number) {
     this.#events = events;
+    this.#pieces = new Pieces(() => {
+      this.recorded_bytes = this.#pieces.len_bytes;
+      events.onUnreadable();
+      this.finish();
+    }, kept_bytes_max);
   }
 
   /** Gives the video its address. */
@@ -61,14 +70,14 @@ export class LiveUpload {
   }
 
   add(piece: Blob): void {
-    this.#pieces.push(piece);
-    this.recorded_bytes += piece.size;
+    this.#pieces.add(piece);
+    this.recorded_bytes = this.#pieces.len_bytes;
     this.tick();
   }
 
-  /** Everything that was recorded. */
-  get content(): Blob {
-    return new Blob(this.#pieces);
+  /** The file of a long recording lacks a part that the server has. */
+  file(): Promise<Blob> {
+    return this.#pieces.file();
   }
 
   /** Call it after the last piece. */
@@ -123,13 +132,16 @@ export class LiveUpload {
   }
 
   async #append(id: string, signal: AbortSignal): Promise<void> {
-    const end = Math.min(this.recorded_bytes, this.sent_bytes + CHUNK_BYTES_MAX);
-    const isLast = this.#goal === 'finish' && end === this.recorded_bytes;
-    const body = this.content.slice(this.sent_bytes, end);
+    await this.#pieces.confirm(this.sent_bytes);
+    const kept = await this.#pieces.read(this.sent_bytes, CHUNK_BYTES_MAX);
+    const isDropped = kept.byteLength === 0 && this.sent_bytes < this.#beginning.len_bytes;
+    const body = isDropped ? await this.#readBack(id, signal) : kept;
+    const end = this.sent_bytes + body.byteLength;
+    const isLast = this.#goal === 'finish' && end >= this.recorded_bytes;
     const headers = chunkHeaders(this.sent_bytes, isLast ? end : null);
     this.#isOffsetKnown = false;
     try {
-      await request(uploadUrl(id), { method: 'PATCH', headers, body, signal }, TIMEOUT_MS + Math.ceil(body.size / SLOW_BYTES_PER_MS));
+      await request(uploadUrl(id), { method: 'PATCH', headers, body, signal }, timeoutMs(body.byteLength));
     } catch (error) {
       if (signal.aborted || isPassing(error)) throw error;
       this.#refusal = error;
@@ -139,6 +151,19 @@ export class LiveUpload {
     this.sent_bytes = end;
     this.setback = null;
     if (isLast) await this.#done(id);
+  }
+
+  /** Downloads the next chunk for the upload `id` from the video with the beginning. */
+  async #readBack(id: string, signal: AbortSignal): Promise<ArrayBuffer> {
+    // Without a session, the video seems to be gone. Only the upload answers 401.
+    await request(uploadUrl(id), { method: 'HEAD', headers: UPLOAD_PROTOCOL, signal });
+    const { id: source, len_bytes } = this.#beginning;
+    const headers = { range: `bytes=${this.sent_bytes}-${Math.min(len_bytes, this.sent_bytes + CHUNK_BYTES_MAX) - 1}` };
+    const answer = await request(`${videoUrl(source)}/download`, { headers, signal, cache: 'no-store' }, timeoutMs(CHUNK_BYTES_MAX));
+    // An unanswered request may have stored one more chunk. Any other size means that the file was replaced.
+    const extra_bytes = Number(answer.headers.get('content-range')?.split('/').pop()) - len_bytes;
+    if (!(extra_bytes >= 0 && extra_bytes <= CHUNK_BYTES_MAX)) throw new RequestFailed({ type: 'about:blank', title: '', status: 410 });
+    return answer.arrayBuffer().catch(() => Promise.reject(noAnswer()));
   }
 
   async #askOffset(id: string, signal: AbortSignal): Promise<void> {
@@ -151,7 +176,7 @@ export class LiveUpload {
     if (answer) this.sent_bytes = Number(answer.headers.get('upload-offset'));
     const isEnded = !answer || answer.headers.get('upload-length') === String(this.sent_bytes);
     this.#isOffsetKnown = true;
-    if (isEnded && this.#goal === 'finish' && this.sent_bytes === this.recorded_bytes) return this.#done(id);
+    if (isEnded && this.#goal === 'finish' && this.sent_bytes >= this.recorded_bytes) return this.#done(id);
     if (isEnded) return this.#beginAgain(id);
     if (!this.#refusal) return;
     const hasVideo = this.sent_bytes > 0 && (await this.#endAtOffset(id));
@@ -160,6 +185,7 @@ export class LiveUpload {
 
   /** The server has ended the upload. Later bytes cannot play without the beginning, so all of them go into a new video. */
   #beginAgain(id: string): void {
+    if (this.sent_bytes > this.#beginning.len_bytes) this.#beginning = { id, len_bytes: this.sent_bytes };
     this.earlierIds = [...this.earlierIds, id];
     this.id = this.#refusal = this.setback = null;
     this.sent_bytes = 0;
@@ -204,6 +230,10 @@ export class LiveUpload {
     this.setback = null;
     this.#events.onRefused(error, id);
   }
+}
+
+function timeoutMs(len_bytes: number): number {
+  return TIMEOUT_MS + Math.ceil(len_bytes / SLOW_BYTES_PER_MS);
 }
 
 function chunkHeaders(offset: number, len_bytes: number | null): Record<string, string> {

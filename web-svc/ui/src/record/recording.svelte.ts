@@ -4,13 +4,14 @@ import { deleteUpload, getVideo } from '../api/client';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Visibility } from '../api/video';
 import { formatDuration } from '../lib/format';
+import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 import type { VideoDraft } from '../upload/video-draft.svelte';
 import { startClock } from './capture/clock';
 import { explanation } from './capture/devices';
 import { hasStatus, LiveUpload } from './live-upload.svelte';
 
-/** `finishing` sends the rest. A `refused` recording is complete only in this tab. */
+/** `finishing` sends the rest. A `refused` recording has ended early, and stays until the person has read why. */
 export type Stage = 'recording' | 'paused' | 'finishing' | 'discarding' | 'refused';
 
 /**
@@ -80,9 +81,17 @@ export class Recording {
         draft.detach();
         draft.attach(id, { title, visibility: visibility as Visibility });
       },
-      onDone: (id) => this.#end(id),
+      onUnreadable: () => {
+        this.refusal ??= explanation(m.record_no_memory(), m.record_no_memory_hint());
+        this.stop();
+      },
+      onDone: (id) => (this.refusal ? this.#refuse(this.refusal, id) : this.#end(id)),
       onDiscarded: () => this.#end(null),
-      onRefused: (error, id) => this.#refuse(error, id),
+      onRefused: (error, id) => {
+        // If the first piece was unreadable, the server can only say that the file is empty.
+        const cause = this.upload.recorded_bytes === 0 ? this.refusal : null;
+        this.#refuse(cause ?? explainRefusal(error), id);
+      },
     });
   }
 
@@ -136,9 +145,12 @@ export class Recording {
     this.#end(null);
   }
 
-  saveFile(): void {
+  async saveFile(): Promise<void> {
+    const { recorded_bytes } = this.upload;
+    const file = await this.upload.file();
+    if (file.size < recorded_bytes) toaster.show(m.record_file_has_gap());
     const link = document.createElement('a');
-    link.href = URL.createObjectURL(this.upload.content);
+    link.href = URL.createObjectURL(file);
     link.download = `${this.#title}.${this.#extension}`;
     link.click();
     // The browser may first ask for a folder.
@@ -189,9 +201,9 @@ export class Recording {
     this.#setup.onStopped();
   }
 
-  #refuse(error: unknown, id: string | null): void {
+  #refuse(refusal: Explanation, id: string | null): void {
     this.#halt('refused');
-    this.refusal = explainRefusal(error);
+    this.refusal = refusal;
     this.partId = id;
   }
 

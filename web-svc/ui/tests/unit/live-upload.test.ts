@@ -11,9 +11,14 @@ let isSignedOut;
 async function serve(url, { method = 'GET', headers, body }, isBroken) {
   const answer = (status, more = {}) => new Response(null, { status, headers: more });
   if (method === 'POST') return answer(201, { location: `/api/v1/uploads/${uploads.push({ text: '', len: null, requests: 0 }) - 1}` });
-  const upload = uploads[url.split('/').pop()];
+  const upload = uploads[url.replace('/download', '').split('/').pop()];
   if (isSignedOut) return answer(method === 'GET' ? 404 : 401);
   if (upload.isGone) return answer(404);
+  if (url.endsWith('/download')) {
+    const [first, last] = headers.range.match(/\d+/g).map(Number);
+    const range = { 'content-range': `bytes ${first}-${last}/${upload.text.length}` };
+    return new Response(upload.text.slice(first, last + 1), { status: 206, headers: range });
+  }
   if (method === 'GET') return Response.json({ state: upload.len === upload.text.length ? 'ready' : 'uploading' });
   if (method === 'DELETE') {
     upload.isGone = true;
@@ -23,7 +28,7 @@ async function serve(url, { method = 'GET', headers, body }, isBroken) {
     return answer(200, { 'upload-offset': upload.text.length, ...(upload.len === null ? {} : { 'upload-length': upload.len }) });
   }
   upload.requests += 1;
-  const text = (await body?.text()) ?? '';
+  const text = new TextDecoder().decode(body);
   if (Number(headers['upload-offset']) !== upload.text.length) return answer(409);
   if (upload.text.length + text.length > quota_bytes) return answer(507);
   if (upload.text.length + text.length > (upload.len ?? Infinity)) return answer(413);
@@ -45,13 +50,21 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  vi.restoreAllMocks();
   vi.unstubAllGlobals();
   vi.useRealTimers();
 });
 
-async function begin() {
-  const events = { metadata: () => ({ title: 'a' }), onCreated: vi.fn(), onDone: vi.fn(), onRefused: vi.fn(), onDiscarded: vi.fn() };
-  const upload = new LiveUpload(events);
+async function begin(kept_bytes_max = Infinity) {
+  const events = {
+    metadata: () => ({ title: 'a' }),
+    onCreated: vi.fn(),
+    onDone: vi.fn(),
+    onRefused: vi.fn(),
+    onUnreadable: vi.fn(),
+    onDiscarded: vi.fn(),
+  };
+  const upload = new LiveUpload(events, kept_bytes_max);
   await upload.create();
   const wait = async (seconds) => {
     for (let second = 0; second < seconds; second += 1) {
@@ -97,7 +110,7 @@ it('a full quota ends the video with the bytes that fit, and the page keeps all 
   await wait(5);
   expect(uploads).toMatchObject([{ text: 'fits', len: 4 }]);
   expect(events.onRefused.mock.calls).toMatchObject([[{ problem: { status: 507 } }, '0']]);
-  expect(await upload.content.text()).toBe('fits no more');
+  expect(await (await upload.file()).text()).toBe('fits no more');
 });
 
 it.each([
@@ -137,4 +150,63 @@ it('discarding waits for the connection and for a session', async () => {
   isSignedOut = false;
   await wait(5);
   expect([uploads[0].isGone, events.onDiscarded.mock.calls.length]).toEqual([true, 1]);
+});
+
+const HEADER = 'h'.repeat(4096);
+const unreadable = () => Object.assign(new Blob(['lost']), { arrayBuffer: () => Promise.reject(new Error('NotReadableError')) });
+
+/** The tab has dropped `one two `, still has `three `, and could not send `four five`. */
+async function beginLongOutage() {
+  const begun = await begin(6);
+  for (const piece of [HEADER, 'one ', 'two ', 'three ']) await begun.add(piece);
+  network = () => 'lose-request';
+  for (const piece of ['four ', 'five']) await begun.add(piece);
+  uploads[0].len = uploads[0].text.length;
+  return begun;
+}
+
+it('the tab drops old pieces, but neither the header nor unsent ones', async () => {
+  const { upload } = await beginLongOutage();
+  expect(await (await upload.file()).text()).toBe(`${HEADER}three four five`);
+});
+
+it('without space for further blobs, the file still has the unsent pieces', async () => {
+  const { upload } = await beginLongOutage();
+  vi.spyOn(Blob.prototype, 'slice').mockImplementationOnce(unreadable);
+  expect(await (await upload.file()).text()).toBe(`${HEADER}four five`);
+});
+
+it('a new upload gets the dropped pieces from the server, whichever request fails', async () => {
+  for (let failing = 1; failing <= 8; failing += 1) {
+    [uploads, network] = [[], () => 'pass'];
+    const { upload, events, wait } = await beginLongOutage();
+    let count = 0;
+    network = () => ((count += 1) === failing ? 'lose-request' : 'pass');
+    upload.finish();
+    await wait(60);
+    expect([uploads[1].text, events.onDone.mock.calls]).toEqual([`${HEADER}one two three four five`, [['1']]]);
+  }
+});
+
+it('a beginning whose file was replaced is neither copied nor deleted', async () => {
+  const { upload, events, wait } = await beginLongOutage();
+  network = () => 'pass';
+  events.onCreated.mockImplementationOnce(() => (uploads[0].text = `${HEADER}other`));
+  upload.finish();
+  await wait(30);
+  expect([uploads[1].text, uploads[0].isGone, events.onRefused.mock.calls.length]).toEqual([HEADER, undefined, 1]);
+});
+
+it.each(['pass', 'lose-request'])('an unreadable piece ends the recording at once, and keeps those before it: %s', async (fate) => {
+  const { upload, events, wait, add } = await begin();
+  network = () => fate;
+  await add('one');
+  upload.add(unreadable());
+  await add('two');
+  await add('three');
+  expect(events.onUnreadable.mock.calls).toHaveLength(1);
+  expect(await (await upload.file()).text()).toBe('one');
+  network = () => 'pass';
+  await wait(10);
+  expect([uploads, events.onDone.mock.calls]).toMatchObject([[{ text: 'one', len: 3 }], [['0']]]);
 });
