@@ -19,7 +19,7 @@ def before_call(context, case, kwargs):
     own_position = next(position for position, other in enumerate(layout["nodes"]) if other["id"] == own_id)
     if is_valid(case, ParameterLocation.PATH):
         if "key" in case.path_parameters:
-            # Schemathesis would write the slashes of a key as %2F, but each blob has exactly one address.
+            # A key has one content for ever, so each case needs a new one.
             key = case.path_parameters["key"] = f"{KEY}-{time.monotonic_ns()}"
             if operation in ("getBlob", "headBlob"):
                 # The node may not be a replica of this blob, so an older copy could be gone.

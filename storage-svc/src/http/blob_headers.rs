@@ -9,21 +9,21 @@ use http::{
 use triton_api::{
     BlobHash, BlobKey, Epoch,
     range::{self, RangeRequest},
-    rest::storage::{EPOCH_HEADER, HASH_HEADER, route},
+    rest::storage::{EPOCH_HEADER, HASH_HEADER},
 };
-use triton_http::ApiError;
+use triton_http::{ApiError, request::extract::Path};
 
 use crate::store::WriteConditions;
 
-/// The blob key in the path, taken literally. Keys need no percent-encoding, so each has exactly one URL.
+/// The blob key in the path, decoded once and then checked. OpenAPI clients write its slashes as `%2F`.
 #[derive(Debug)]
 pub(super) struct KeyInPath(pub(super) BlobKey);
 
-impl<S: Sync> FromRequestParts<S> for KeyInPath {
+impl<S: Send + Sync> FromRequestParts<S> for KeyInPath {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
-        let key = parts.uri.path().strip_prefix(route::BLOB_PREFIX).unwrap_or_default();
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let Path(key) = Path::<String>::from_request_parts(parts, state).await?;
         key.parse().map(Self).map_err(|error: triton_api::id::ParseIdError| ApiError::bad_request(error.to_string()))
     }
 }

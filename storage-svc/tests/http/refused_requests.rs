@@ -18,7 +18,9 @@ const BAD_KEYS: &[&str] = &[
     "a/./b",
     "a//b",
     "/etc/passwd",
-    "a%2fb",
+    "a%252Fb",
+    "a%2F%2Fb",
+    "%2Fa",
     "a,b",
     "~abc",
     "a%00",
@@ -36,6 +38,21 @@ async fn raw(node: &Node, method: &str, path: &str, headers: &str) -> u16 {
     socket.read_to_end(&mut answer).await.unwrap();
     let answer = String::from_utf8_lossy(&answer);
     answer.split(' ').nth(1).unwrap().parse().unwrap()
+}
+
+#[tokio::test]
+async fn key_with_encoded_slashes_names_the_same_blob() {
+    let node = Node::start().await;
+    for (method, key, status) in
+        [("PUT", "v%2Fa%2Fb", 201), ("GET", "v/a/b", 200), ("GET", "v%2fa/b", 200), ("DELETE", "v%2Fa%2Fb", 204)]
+    {
+        assert_eq!(
+            raw(&node, method, &format!("/v1/blobs/{key}"), "content-length: 0\r\n").await,
+            status,
+            "{method} {key}"
+        );
+    }
+    assert_eq!(node.client.info().await.unwrap().blobs, 0);
 }
 
 #[tokio::test]
