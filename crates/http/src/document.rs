@@ -2,7 +2,8 @@
 
 use std::collections::HashSet;
 
-use axum::Router;
+use axum::{Router, routing::get};
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use serde_json::Value;
 use triton_api::{Problem, rest::problem::PROBLEM_JSON, secret::SIGNATURE_HEADER};
 use utoipa::{
@@ -46,7 +47,8 @@ fn components() -> Components {
         SIGNATURE_HEADER,
         "`seconds.nonce.mac`: a keyed BLAKE3 MAC over the method, the path with the query, the time and the nonce. \
          The nonce names the receiver and the hash of the content. \
-         Required only if the service was started with a cluster secret.",
+         Required only if the service was started with a cluster secret. \
+         Only in the service's own page `/docs`, enter the secret itself: the page signs with it, and never sends it.",
     );
     ComponentsBuilder::new()
         .schema("Problem", Problem::schema())
@@ -161,6 +163,14 @@ fn operations(item: &mut PathItem) -> impl Iterator<Item = &mut Operation> {
 }
 
 /// Serves Swagger UI at `/docs` and the document at `/openapi.json`. The page loads nothing from other hosts.
-pub fn docs(document: OpenApi) -> Router {
-    SwaggerUi::new("/docs").url("/openapi.json", document).into()
+pub fn docs(mut document: OpenApi) -> Router {
+    // Clients resolve this against the document's address, so it is right under every name and behind proxies.
+    document.servers = Some(vec![ServerBuilder::new().url("/").description(Some("This service.")).build()]);
+    let script = |text: &'static str| {
+        get(move || std::future::ready(([(CONTENT_TYPE, "text/javascript"), (CACHE_CONTROL, "no-cache")], text)))
+    };
+    let page: Router = SwaggerUi::new("/docs").url("/openapi.json", document).into();
+    page.route("/docs/swagger-initializer.js", script(include_str!("../swagger/swagger-initializer.js")))
+        .route("/docs/sign-request.mjs", script(include_str!("../swagger/sign-request.mjs")))
+        .route("/docs/blake3.mjs", script(include_str!("../swagger/blake3.mjs")))
 }

@@ -36,7 +36,9 @@ async fn node_describes_itself() {
     node.put("a", "x").await;
     let document = node.http.get(node.url.join("/openapi.json")).send().await.unwrap().text().await.unwrap();
     let served: serde_json::Value = serde_json::from_str(&document).unwrap();
-    assert_eq!(served, serde_json::to_value(storage_svc::openapi()).unwrap());
+    let mut expected = serde_json::to_value(storage_svc::openapi()).unwrap();
+    expected["servers"] = serde_json::json!([{"url": "/", "description": "This service."}]);
+    assert_eq!(served, expected);
     assert!(served["paths"]["/v1/blobs/{key}"]["head"].is_object());
     assert_eq!(node.http.get(node.url.join("/docs/")).send().await.unwrap().status(), 200);
     let partitions = node.client.partitions().await.unwrap();

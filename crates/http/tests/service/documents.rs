@@ -16,6 +16,7 @@ async fn document_and_swagger_ui_need_no_other_server() {
 
     let document: serde_json::Value = service.get("/openapi.json").await.json().await.unwrap();
     assert_eq!(document["openapi"], "3.1.0");
+    assert_eq!(document["servers"][0]["url"], "/");
     assert_eq!(document["info"]["version"], env!("CARGO_PKG_VERSION"));
     assert_eq!(document["paths"]["/healthz"]["get"]["responses"]["4XX"]["$ref"], "#/components/responses/ClientError");
     assert!(document["paths"]["/readyz"]["get"]["responses"]["503"].is_object());
@@ -23,6 +24,8 @@ async fn document_and_swagger_ui_need_no_other_server() {
 
     let page = service.get("/docs/").await.text().await.unwrap();
     assert!(page.contains("swagger-ui-bundle.js") && !page.contains("https://"), "{page}");
+    let start = service.get("/docs/swagger-initializer.js").await.text().await.unwrap();
+    assert!(page.contains("swagger-initializer.js") && start.contains("validatorUrl: null"), "{start}");
     let script = service.get("/docs/swagger-ui-bundle.js").await;
     assert!(script.status() == 200 && script.bytes().await.unwrap().len() > 500_000);
 }
