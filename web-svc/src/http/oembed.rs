@@ -12,7 +12,8 @@ use triton_http::{
     public_url::page_address,
     request::extract::{Json, Query},
 };
-use triton_media::poster_size;
+use triton_media::{poster_size, small_poster};
+use triton_metadata::records::{BlobSet, VideoRecord};
 use utoipa::{IntoParams, ToSchema};
 
 use super::{cross_origin, link_preview::Subject};
@@ -22,6 +23,8 @@ use crate::{app::App, site};
 pub(super) const OEMBED: &str = "/oembed";
 /// The size of a player if the video's own size is not known yet.
 const SIZE_DEFAULT: (u32, u32) = (1280, 720);
+/// The longer side of a poster's small copy, in pixels.
+const SMALL_POSTER_SIDE: u32 = 480;
 
 /// Parameters of an oEmbed request.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -29,10 +32,10 @@ const SIZE_DEFAULT: (u32, u32) = (1280, 720);
 pub(super) struct OembedQuery {
     /// The address of a video's page.
     url: String,
-    /// The maximum width of the player in pixels.
+    /// The maximum width of the player and the preview image in pixels.
     #[serde(default)]
     maxwidth: Option<u32>,
-    /// The maximum height of the player in pixels.
+    /// The maximum height of the player and the preview image in pixels.
     #[serde(default)]
     maxheight: Option<u32>,
     /// Only `json` is supported.
@@ -61,7 +64,7 @@ pub(super) struct Oembed {
     width: u32,
     /// The height of the player in pixels.
     height: u32,
-    /// The address of the preview image.
+    /// The address of the preview image. Absent if none fits the limits.
     #[serde(skip_serializing_if = "Option::is_none")]
     thumbnail_url: Option<String>,
     /// The width of the preview image in pixels.
@@ -96,9 +99,10 @@ pub(super) async fn oembed(
     }
     let absent = || ApiError::not_found("This is not the address of a video that everybody may watch.");
     let subject = Subject::of(&app, page_path(&query.url).ok_or_else(absent)?).await?;
-    let (embed, poster, published, title) = match subject.ok_or_else(absent)? {
+    let (embed, thumbnail, published, title) = match subject.ok_or_else(absent)? {
         Subject::Video(video, _) => {
-            (format!("/embed/{}", video.id), video.poster_path(), video.published.clone(), video.title)
+            let thumbnail = fitting_poster(&app, &video, &query).await;
+            (format!("/embed/{}", video.id), thumbnail, video.published.clone(), video.title)
         }
         Subject::Collection(collection) => (format!("/embed/c/{}", collection.id), None, None, collection.title),
     };
@@ -106,7 +110,7 @@ pub(super) async fn oembed(
     let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));
     let (width, height) = fitted(size, query.maxwidth, query.maxheight);
     let start = start_of(&query.url).map(|time| format!("?t={time}")).unwrap_or_default();
-    let thumbnail = poster.as_ref().map(|_| poster_size(size.0, size.1));
+    let (poster, thumbnail) = thumbnail.unzip();
     let mut response = Json(Oembed {
         kind: "video",
         version: "1.0",
@@ -123,6 +127,30 @@ pub(super) async fn oembed(
     .into_response();
     cross_origin::allow(response.headers_mut());
     Ok(response)
+}
+
+/// The path and the size of the largest poster within the limits.
+async fn fitting_poster(app: &App, video: &VideoRecord, query: &OembedQuery) -> Option<(String, (u32, u32))> {
+    let (path, published) = (video.poster_path()?, video.published.as_ref()?);
+    let fits = |size: (u32, u32)| fitted(size, query.maxwidth, query.maxheight) == size;
+    let large = poster_size(published.width, published.height);
+    if fits(large) {
+        return Some((path, large));
+    }
+    let small = Some(small_size(large)).filter(|size| fits(*size))?;
+    let key = match video.shown_poster() {
+        Some(name) => BlobSet::Poster(name.to_owned()).key(video.id)?,
+        None => VideoRecord::still_file(video.id, published.generation, "poster.jpg"),
+    };
+    // Without the cache or a small copy, this address would give the large poster.
+    let poster = app.hot_cache.get(&key).await.ok()??;
+    small_poster(&poster.content).map(|_| (format!("{path}&small=true"), small))
+}
+
+/// The size of a poster's small copy. ffmpeg rounds its width down, and its height to the nearest pixel.
+fn small_size((width, height): (u32, u32)) -> (u32, u32) {
+    let small_width = width * SMALL_POSTER_SIDE / SMALL_POSTER_SIDE.max(width).max(height);
+    (small_width, (small_width * height + width / 2) / width)
 }
 
 /// The path in a page's address, without its first slash.

@@ -6,6 +6,7 @@ use std::{
 };
 
 use reqwest::StatusCode;
+use serde_json::{Value, json};
 use triton_api::{
     BlobHash, Generation, VideoId,
     rest::video::{POSTER_BYTES_MAX, PosterTime, Video},
@@ -91,6 +92,14 @@ async fn chosen_poster_is_shown_everywhere_at_once_until_it_is_reset() {
     let query = format!("url={}/v/{id}", web.origin);
     for page in [format!("/oembed?{query}"), format!("/v/{id}")] {
         assert!(web.text(&page).await.contains(&chosen), "{page}");
+    }
+    for (limit, expected) in [
+        ("maxwidth=640", json!([format!("{}{chosen}", web.origin), 640, 360])),
+        ("maxheight=359", json!([format!("{}{}", web.origin, small(&chosen)), 480, 270])),
+        ("maxwidth=100", json!([null, null, null])),
+    ] {
+        let found: Value = serde_json::from_str(&web.text(&format!("/oembed?{query}&{limit}")).await).unwrap();
+        assert_eq!(json!([found["thumbnail_url"], found["thumbnail_width"], found["thumbnail_height"]]), expected);
     }
 
     for (time_ms, expected) in [(1000, "red"), (4500, "blue"), (6000, "blue")] {
