@@ -14,7 +14,9 @@ const INSTALL_NODE: &str = "Install Node.js 22.12 or later with npm (https://nod
 
 fn main() {
     // Without this line, cargo would compile the library again after a change of any file in the package.
-    println!("cargo::rerun-if-changed=build.rs");
+    // Checkouts with the same target directory share this output. The absolute path makes cargo notice another checkout.
+    let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
+    println!("cargo::rerun-if-changed={}", package.join("build.rs").display());
     if Path::new(PAGE).is_dir() || is_clippy() {
         return;
     }

@@ -17,8 +17,8 @@ use super::{immutable_content::IMMUTABLE, link_preview};
 use crate::{app::App, site};
 
 #[derive(RustEmbed)]
-#[folder = "ui/dist"]
-#[allow_missing = true]
+#[folder = "ui/dist"] // If it is missing, run `scripts/ui.sh`, or `cargo install` without `CARGO_TARGET_DIR`.
+#[cfg_attr(clippy, allow_missing = true)]
 struct Files;
 
 /// Allows browsers to load resources from this service only.
