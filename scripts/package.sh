@@ -47,12 +47,12 @@ make_tarball() {
 # service_files ROOT
 service_files() {
   install -m 0644 -D -t "$1/usr/lib/systemd/system" "$FILES"/systemd/*
-  install -m 0644 -D -t "$1/etc/tritontube" "$FILES"/settings/*
-  # It can contain the keys of an S3 bucket.
+  install -m 0640 -D -t "$1/etc/tritontube" "$FILES"/settings/*
+  # Only root may read the keys of the backups. postinst gives the other files to the group of the services.
   chmod 0600 "$1/etc/tritontube/backup.env"
   install -D -t "$1/usr/sbin" "$FILES/tritontube-web"
   install -m 0644 -D -t "$1/usr/share/man/man8" "$FILES/tritontube-web.8"
-  install -D -t "$1/usr/share/tritontube" deploy/new-secret
+  install -D -t "$1/usr/share/tritontube" deploy/new-secret "$FILES/read-settings"
 }
 
 # debian_documents SHARE: follows Debian's policy for documents and completions.

@@ -6,6 +6,8 @@ mod dependency_rules;
 mod document_links;
 mod manuals;
 mod openapi;
+#[cfg(test)]
+mod package_settings;
 mod reference;
 
 use std::{path::PathBuf, process::ExitCode};

@@ -50,7 +50,7 @@ secrets_are_private() {
   tritonctl user list | grep admin
   if as_nobody tritonctl user list; then fail "every user is an administrator"; fi
   local path
-  for path in "$SETTINGS"/{cluster.secret,backup.env} /var/lib/tritontube/web; do
+  for path in "$SETTINGS"/{cluster.secret,backup.env,web.env,storage.env} /var/lib/tritontube/web; do
     as_nobody test -e "$path" -a ! -r "$path" || fail "$path is missing, or every user can read it"
   done
 }
@@ -102,7 +102,10 @@ upgrade() {
   local settings web storage
   step "An upgrade keeps the settings and restarts the services"
   settings=$(checksums "$SETTINGS") web=$(process_of tritontube-web) storage=$(process_of tritontube-storage)
+  chown root:root "$SETTINGS/web.env"
+  chmod 0644 "$SETTINGS/web.env"
   install_package newer
+  [ "$(stat -c '%a %U:%G' "$SETTINGS/web.env")" = '640 root:tritontube' ] || fail "the upgrade does not protect web.env"
   [ "$(checksums "$SETTINGS")" = "$settings" ] || fail "the settings have changed"
   [ "$(process_of tritontube-web)" != "$web" ] || fail "the older web-svc still runs"
   [ "$(process_of tritontube-storage)" != "$storage" ] || fail "the older storage-svc still runs"
@@ -130,7 +133,7 @@ with_systemd() {
   first_installation
   secrets_are_private
   step "An upload plays, with the sandbox '$SANDBOX'"
-  printf '%s\n' "TRITON_SANDBOX=$SANDBOX" TRITON_SPEECH_MODEL=/files/model >>"$SETTINGS/web.env"
+  printf '%s\n' "TRITON_SANDBOX=$SANDBOX" TRITON_SPEECH_MODEL=/files/model 'NOT_FOR_A_SHELL=R&D (a' >>"$SETTINGS/web.env"
   systemctl restart tritontube-web
   video=$(upload)
   plays "$video"
