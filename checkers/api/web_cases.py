@@ -71,6 +71,8 @@ def existing(operation: str) -> dict[str, str]:
     match operation:
         case "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "putPoster":
             return {"id": FACTS["video"]}
+        case "downloadEpisode":
+            return {"id": FACTS["video"], "file": "episode.mp4"}
         case "mediaFile":
             return {"id": FACTS["video"], "generation": 1, "rendition": "audio-0", "file": "init.mp4"}
         case "captionFile" | "deleteCaption":

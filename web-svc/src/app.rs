@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
-    playback::{growing_video::GrowingVideos, original_server::Sources},
+    playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::Speech,
     statistics::Reports,
     uploads::Uploads,
@@ -44,6 +44,8 @@ pub struct App {
     pub hot_cache: HotCache,
     /// Caches the descriptions of videos that play while they are being encoded.
     pub growing: GrowingVideos,
+    /// Caches the indexes of the MP4 files in feeds.
+    pub(crate) mp4_indexes: Mp4Indexes,
     /// Caches the progress of videos that are being processed.
     pub job_summaries: JobSummaries,
     /// The videos of the backlog that this process is about to begin.

@@ -3,12 +3,16 @@
 use axum::{body::Body, extract::State, response::Response};
 use futures_util::StreamExt as _;
 use http::{HeaderMap, header};
+use serde::Deserialize;
 use triton_accounts::{Action, may};
 use triton_api::{
     ProblemType, VideoId,
     rest::{editing::DownloadQuery, schema::Binary, video::route},
 };
-use triton_http::{ApiError, request::extract::Query};
+use triton_http::{
+    ApiError,
+    request::extract::{Path, Query},
+};
 
 use super::{
     attachment::attachment,
@@ -17,7 +21,7 @@ use super::{
 use crate::{
     access::{Authorized, Download},
     app::App,
-    playback::download_file::DownloadFile,
+    playback::{download_file::DownloadFile, episode::Episode},
 };
 
 /// Download the original file.
@@ -49,10 +53,55 @@ pub(super) async fn download(
         let detail = "The cut video is being prepared. Download it when it plays.";
         DownloadFile::for_viewers(&video).ok_or_else(|| ApiError::new(ProblemType::Conflict, detail))?
     };
+    send(&app, id, &file, "application/octet-stream", &headers).await
+}
+
+/// Download the file that a feed names.
+///
+/// It is an MP4 file with the best H.264 rendition, or the original if that is an uncut MP3 or M4A file. It needs the
+/// permission to download, and never contains parts that were cut.
+#[utoipa::path(
+    get, path = route::EPISODE, tag = "media", operation_id = "downloadEpisode",
+    params(
+        ("id" = VideoId, Path, description = "The id of the video."),
+        ("file" = String, Path, description = "`episode.mp4`, `episode.mp3` or `episode.m4a`, as in the feed."),
+    ),
+    responses(
+        (status = 200, description = "The whole file.", content((Binary = "video/mp4"), (Binary = "audio/mpeg"), (Binary = "audio/x-m4a"))),
+        (status = 206, description = "The requested range of the file.", content((Binary = "video/mp4"), (Binary = "audio/mpeg"), (Binary = "audio/x-m4a"))),
+        (status = 403, description = "The owner has turned off downloads.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist, is not ready, or has another format.", body = triton_api::Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn download_episode(
+    State(app): State<App>,
+    Authorized { permit, video, .. }: Authorized<Download>,
+    Path(EpisodePath { file }): Path<EpisodePath>,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let episode = Episode::of(&video.value).filter(|episode| episode.name == file);
+    let episode = episode.ok_or_else(|| ApiError::not_found("The video has no such file now. Load the feed again."))?;
+    let media_type = episode.media_type;
+    let file = episode.open(&app, &video.value).await?;
+    send(&app, permit.id(), &file, media_type, &headers).await
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct EpisodePath {
+    file: String,
+}
+
+async fn send(
+    app: &App,
+    id: VideoId,
+    file: &DownloadFile,
+    media_type: &'static str,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
     let (len_bytes, etag) = (file.len_bytes, immutable_content::etag(file.version())?);
-    let meta = ContentMeta { media_type: "application/octet-stream", cache_control: "private, no-cache" };
+    let meta = ContentMeta { media_type, cache_control: "private, no-cache" };
     let content = Content { etag: &etag, len_bytes, meta };
-    let part = match content.requested_part(&headers)? {
+    let part = match content.requested_part(headers)? {
         RequestedPart::NotModified => return Ok(content.not_modified()),
         RequestedPart::Whole => None,
         RequestedPart::Part(part) => Some(part),

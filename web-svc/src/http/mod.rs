@@ -137,6 +137,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(history_routes::unfinished))
         .routes(routes!(history_routes::history))
         .routes(routes!(download_route::download))
+        .routes(routes!(download_route::download_episode))
         .routes(routes!(captions::list))
         .routes(routes!(captions::put))
         .routes(routes!(captions::post))

@@ -1,6 +1,6 @@
-//! The file that people download: the original, or the cut video as one MP4 file.
+//! The file that people download: the original, or the renditions as one MP4 file.
 
-use std::ops::Range;
+use std::{ops::Range, sync::Arc};
 
 use bytes::Bytes;
 use futures_util::{
@@ -15,7 +15,7 @@ use triton_media::{
 use triton_metadata::records::{Download, VideoRecord};
 use triton_ring::{Ring, RingError};
 
-use super::original;
+use super::{mp4_index::Mp4Index, original};
 
 /// A file of a video.
 #[derive(Debug, Clone)]
@@ -24,9 +24,19 @@ pub(crate) struct DownloadFile {
     pub(crate) len_bytes: u64,
     /// The id in the keys of its blobs.
     id: VideoId,
-    /// The generation of a cut video.
-    cut: Option<Generation>,
+    kind: Kind,
 }
+
+#[derive(Debug, Clone)]
+enum Kind {
+    Original,
+    /// The renditions of a cut generation, whose index is stored.
+    Cut(Generation),
+    Uncut(Generation, Arc<Mp4Index>),
+}
+
+/// Consecutive ranges of blobs.
+type Blobs = Vec<(BlobKey, Range<u64>)>;
 
 impl DownloadFile {
     /// The uploaded file, with all removed parts.
@@ -35,62 +45,100 @@ impl DownloadFile {
             name: video.original.file_name.clone(),
             len_bytes: video.original.len_bytes,
             id: video.file_id(),
-            cut: None,
+            kind: Kind::Original,
         }
     }
 
     /// The file that viewers may have. `None` while the cuts are applied again, such as after a restore.
     pub(crate) fn for_viewers(video: &VideoRecord) -> Option<Self> {
         let Download::Cut(generation, len_bytes) = video.shown_download()? else { return Some(Self::original(video)) };
-        let name = &video.original.file_name;
-        let name = format!("{}.mp4", name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem));
-        Some(Self { name, len_bytes, id: video.id, cut: Some(generation) })
+        Some(Self { name: mp4_name(video), len_bytes, id: video.id, kind: Kind::Cut(generation) })
+    }
+
+    /// The renditions of an uncut generation.
+    pub(super) fn of_renditions(video: &VideoRecord, generation: Generation, index: Arc<Mp4Index>) -> Self {
+        let len_bytes = index.head.len() as u64 + index.parts.iter().map(|part| part.len_bytes).sum::<u64>();
+        Self { name: mp4_name(video), len_bytes, id: video.id, kind: Kind::Uncut(generation, index) }
     }
 
     /// A text that differs for each content.
     pub(crate) fn version(&self) -> String {
-        let kind = self.cut.map_or_else(|| "original".to_owned(), |generation| format!("cut-{generation}"));
+        let kind = match &self.kind {
+            Kind::Original => "original".to_owned(),
+            Kind::Cut(generation) => format!("cut-{generation}"),
+            Kind::Uncut(generation, _) => format!("uncut-{generation}"),
+        };
         format!("{kind}-{}-{}", self.id, self.len_bytes)
     }
 
     /// The bytes in `range`. Only one request is open at a time.
     pub(crate) fn read(&self, ring: Ring, range: Range<u64>) -> BoxStream<'static, Result<Bytes, RingError>> {
-        let Self { id, len_bytes, cut, .. } = *self;
-        let Some(generation) = cut else { return original::read(ring, id, range).boxed() };
-        let opened = async move {
-            let reads = within(blobs(&ring, id, generation, len_bytes).await?, &range);
-            let open = move |(key, part): (BlobKey, Range<u64>)| {
-                let ring = ring.clone();
-                async move { ring.open(&key, Some(part)).await.map(|read| read.stream) }
-            };
-            Ok(stream::iter(reads).then(open).try_flatten())
-        };
-        stream::once(opened).try_flatten().boxed()
+        let Self { id, len_bytes, .. } = *self;
+        match self.kind.clone() {
+            Kind::Original => original::read(ring, id, range).boxed(),
+            Kind::Cut(generation) => {
+                let opened = async move {
+                    let blobs = cut_blobs(&ring, id, generation, len_bytes).await;
+                    read_blobs(ring, blobs, &range)
+                };
+                stream::once(opened).flatten().boxed()
+            }
+            Kind::Uncut(generation, index) => {
+                let in_head = |at: u64| usize::try_from(at).unwrap_or(usize::MAX).min(index.head.len());
+                let in_media = |at: u64| at.saturating_sub(index.head.len() as u64);
+                let head = index.head.slice(in_head(range.start)..in_head(range.end));
+                let blobs = media_blobs(id, generation, &index.parts);
+                let media = read_blobs(ring, blobs, &(in_media(range.start)..in_media(range.end)));
+                if head.is_empty() { media } else { stream::iter([Ok(head)]).chain(media).boxed() }
+            }
+        }
+    }
+}
+
+fn mp4_name(video: &VideoRecord) -> String {
+    let name = &video.original.file_name;
+    format!("{}.mp4", name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem))
+}
+
+fn read_blobs(
+    ring: Ring,
+    blobs: Result<Blobs, RingError>,
+    range: &Range<u64>,
+) -> BoxStream<'static, Result<Bytes, RingError>> {
+    let open = move |(key, part): (BlobKey, Range<u64>)| {
+        let ring = ring.clone();
+        async move { ring.open(&key, Some(part)).await.map(|read| read.stream) }
+    };
+    match blobs {
+        Ok(blobs) => stream::iter(within(blobs, range)).then(open).try_flatten().boxed(),
+        Err(error) => stream::iter([Err(error)]).boxed(),
     }
 }
 
 /// The ranges of blobs that a cut video consists of.
-async fn blobs(
-    ring: &Ring,
-    id: VideoId,
-    generation: Generation,
-    len_bytes: u64,
-) -> Result<Vec<(BlobKey, Range<u64>)>, RingError> {
-    let list = VideoRecord::still_file(id, generation, PARTS_FILE);
-    let unusable = || RingError::NotFound { key: list.clone() };
-    let parts: Vec<Part> =
-        serde_json::from_slice(&ring.read_all(&list, BLOB_BYTES_MAX).await?).map_err(|_| unusable())?;
+async fn cut_blobs(ring: &Ring, id: VideoId, generation: Generation, len_bytes: u64) -> Result<Blobs, RingError> {
+    let list = ring.read_all(&VideoRecord::still_file(id, generation, PARTS_FILE), BLOB_BYTES_MAX).await?;
+    let parts: Vec<Part> = serde_json::from_slice(&list).map_err(|_| unusable_parts(id, generation))?;
     let head_bytes = len_bytes.saturating_sub(parts.iter().map(|part| part.len_bytes).sum());
     let mut blobs = vec![(VideoRecord::still_file(id, generation, HEAD_FILE), 0..head_bytes)];
-    for Part { rendition, segment, offset, len_bytes } in parts {
-        let key = VideoRecord::media_file(id, generation, rendition.as_str(), &segment_file(segment));
-        blobs.push((key.ok_or_else(unusable)?, offset..offset + len_bytes));
-    }
+    blobs.extend(media_blobs(id, generation, &parts)?);
     Ok(blobs)
 }
 
+fn media_blobs(id: VideoId, generation: Generation, parts: &[Part]) -> Result<Blobs, RingError> {
+    let blob = |part: &Part| {
+        let key = VideoRecord::media_file(id, generation, part.rendition.as_str(), &segment_file(part.segment))?;
+        Some((key, part.offset..part.offset + part.len_bytes))
+    };
+    parts.iter().map(blob).collect::<Option<Blobs>>().ok_or_else(|| unusable_parts(id, generation))
+}
+
+fn unusable_parts(id: VideoId, generation: Generation) -> RingError {
+    RingError::NotFound { key: VideoRecord::still_file(id, generation, PARTS_FILE) }
+}
+
 /// Narrows consecutive ranges of blobs to a range of the file.
-fn within(blobs: Vec<(BlobKey, Range<u64>)>, range: &Range<u64>) -> Vec<(BlobKey, Range<u64>)> {
+fn within(blobs: Blobs, range: &Range<u64>) -> Blobs {
     let mut before_bytes = 0;
     let narrowed = blobs.into_iter().filter_map(|(key, part)| {
         let len_bytes = part.end - part.start;

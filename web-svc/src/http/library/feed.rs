@@ -7,19 +7,20 @@ use quick_xml::escape::escape;
 use triton_accounts::Identity;
 use triton_api::{
     CollectionId, Problem,
-    rest::{collection::route, video::Visibility},
+    rest::{
+        collection::route,
+        video::{Visibility, route::EPISODE},
+    },
 };
 use triton_http::{ApiError, public_url::page_address};
-use triton_metadata::{
-    records::{VideoRecord, api_view},
-    store::EntryListing,
-};
+use triton_metadata::{records::VideoRecord, store::EntryListing};
 
 use crate::{
     access::{AuthorizedCollection, Watch, visible_video},
     app::App,
     collections::entries,
-    playback::download_file::DownloadFile,
+    playback::episode::Episode,
+    site,
 };
 
 /// The number of videos in a feed.
@@ -27,7 +28,8 @@ const ITEMS_MAX: usize = 200;
 
 /// Get the RSS feed of a public collection.
 ///
-/// It has the 200 newest videos that everybody finds in the collection. Podcast apps get the originals that allow downloads.
+/// It has the 200 newest videos that everybody finds in the collection. Podcast apps get those that allow downloads,
+/// as MP4, MP3 or M4A files.
 #[utoipa::path(
     get, path = route::FEED, tag = "collections", operation_id = "showFeed", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
@@ -48,21 +50,31 @@ pub(super) async fn feed(
     let mut videos = entries::listed(&app, &Identity::ANYBODY, &collection, EntryListing::default()).await?;
     videos.retain(|video| video.duration_ms.is_some());
     videos.sort_unstable_by_key(|video| video.id);
-    let mut items = String::new();
+    let (mut items, mut oldest_poster) = (String::new(), None);
     for listed in videos.iter().rev().take(ITEMS_MAX) {
-        items.extend(visible_video(&app, &Identity::ANYBODY, listed.id).await?.map(|video| item(&video, &origin)));
+        let Some(video) = visible_video(&app, &Identity::ANYBODY, listed.id).await? else { continue };
+        items.push_str(&item(&video, &origin));
+        oldest_poster = video.poster_path().or(oldest_poster);
     }
     let (id, title, description) = (collection.id, text(&collection.title), text(&collection.description));
     let (origin, own_path) = (text(&origin), route::FEED.replace("{id}", &id.to_string()));
+    let logo = site::read(&app.store).await?.logo.map(|logo| logo.url);
+    let image = oldest_poster.or(logo).map_or_else(String::new, |path| {
+        let url = format!("{origin}{}", text(&path));
+        format!(
+            "<image><url>{url}</url><title>{title}</title><link>{origin}/c/{id}</link></image>\n\
+             <itunes:image href=\"{url}\"/>\n"
+        )
+    });
     let feed = format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
-<rss version="2.0" xmlns:atom="http://www.w3.org/2005/Atom" xmlns:media="http://search.yahoo.com/mrss/">
+<rss version="2.0" xmlns:atom="http://www.w3.org/2005/Atom" xmlns:media="http://search.yahoo.com/mrss/" xmlns:itunes="http://www.itunes.com/dtds/podcast-1.0.dtd">
 <channel>
 <title>{title}</title>
 <link>{origin}/c/{id}</link>
 <description>{description}</description>
 <atom:link href="{origin}{own_path}" rel="self" type="application/rss+xml"/>
-{items}</channel>
+{image}{items}</channel>
 </rss>
 "#
     );
@@ -76,9 +88,9 @@ fn item(video: &VideoRecord, origin: &str) -> String {
     let published_at = video.available_from.unwrap_or(video.created_at).max(video.created_at);
     let date = rfc2822::to_string(&published_at.to_zoned(TimeZone::UTC)).unwrap_or_default();
     let poster = video.poster_path().map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
-    let file = DownloadFile::for_viewers(video).filter(|_| !video.downloads_off).map(|file| {
-        let (path, bytes) = (api_view::download_path(video), file.len_bytes);
-        let media_type = mime_guess::from_path(&file.name).first_or_octet_stream();
+    let file = Episode::of(video).filter(|_| !video.downloads_off).map(|episode| {
+        let path = EPISODE.replace("{id}", &id.to_string()).replace("{file}", &episode.name);
+        let (bytes, media_type) = (episode.announced_bytes, episode.media_type);
         format!(r#"<enclosure url="{origin}{path}" length="{bytes}" type="{media_type}"/>"#)
     });
     let (poster, file) = (poster.unwrap_or_default(), file.unwrap_or_default());

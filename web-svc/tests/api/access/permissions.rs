@@ -71,6 +71,7 @@ fn access(operation: &str) -> Option<Access> {
         | "postCaption"
         | "deleteCaption"
         | "downloadOriginal"
+        | "downloadEpisode"
         | "restoreVideo"
         | "listLinks"
         | "createLink"

@@ -5,6 +5,7 @@ mod audiences;
 mod hand_ins;
 mod links;
 mod many_videos;
+mod podcasts;
 pub(crate) mod ways_to_watch;
 
 use std::{

@@ -126,6 +126,7 @@ async fn addresses(video: &EditedVideo, collection: &str) -> Vec<String> {
         "/captions",
         "/download",
         "/download?cut=false",
+        "/podcast/episode.mp4",
         "/uncut/en.vtt",
         "/uncut/de.vtt",
         "/uncut/storyboard.jpg",

@@ -39,6 +39,8 @@ pub mod route {
     pub const CHOSEN_POSTER: &str = "/api/v1/videos/{id}/poster";
     /// The original file, byte for byte, or the cut video.
     pub const DOWNLOAD: &str = "/api/v1/videos/{id}/download";
+    /// The file for podcast apps.
+    pub const EPISODE: &str = "/api/v1/videos/{id}/podcast/{file}";
     /// The MPEG-DASH manifest.
     pub const DASH: &str = "/media/{id}/manifest.mpd";
     /// The HLS master playlist.
