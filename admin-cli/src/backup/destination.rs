@@ -164,8 +164,8 @@ impl Destination {
     /// Describes a failed operation with its innermost cause.
     pub(super) fn failed(&self, verb: &str, error: &(dyn std::error::Error + 'static)) -> Failure {
         if let Some(s3) = &self.s3 {
-            let advice = "Check the bucket, AWS_ENDPOINT_URL, AWS_REGION and the keys";
-            return Failure::Failed(format!("Cannot {verb} {self}: {}. {advice}.", s3.explain(error)));
+            let cause = s3.explain(error);
+            return Failure::Failed(format!("Cannot {verb} {self}: {cause}. {}.", cause.advice()));
         }
         let cause = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string();
         Failure::Failed(format!("Cannot {verb} {self}: {}.", cause.trim_end_matches('.')))

@@ -2,8 +2,9 @@
 
 use std::{env, fmt, sync::Arc, time::Duration};
 
+use hyper_util::client::proxy::matcher::Matcher;
 use object_store::{
-    BackoffConfig, ClientOptions, ObjectStore, RetryConfig,
+    BackoffConfig, ClientConfigKey, ClientOptions, ObjectStore, RetryConfig,
     aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey as Key},
     path::Path,
     prefix::PrefixStore,
@@ -59,6 +60,8 @@ pub struct S3Prefix {
     pub(crate) page_keys: usize,
     objects: Arc<dyn ObjectStore>,
     settings: Arc<S3Settings>,
+    /// The host of the proxy that the environment sets for this server.
+    proxy: Option<Arc<str>>,
 }
 
 impl S3Settings {
@@ -97,15 +100,21 @@ impl S3Settings {
         if !(self.instance_credentials || has(Key::AccessKeyId) && has(Key::SecretAccessKey)) {
             return Err(ConnectError::NoKeys);
         }
-        match [Key::S3Endpoint, Key::Endpoint].iter().find_map(|key| builder.get_config_value(key)) {
+        let endpoint = match [Key::S3Endpoint, Key::Endpoint].iter().find_map(|key| builder.get_config_value(key)) {
             Some(endpoint) if endpoint.contains('@') => return Err(ConnectError::EndpointWithKeys),
             Some(endpoint) if !is_http(&endpoint) => return Err(ConnectError::Endpoint(endpoint)),
-            _ => {}
-        }
+            Some(endpoint) => endpoint,
+            None => {
+                let region = builder.get_config_value(&Key::Region);
+                format!("https://s3.{}.amazonaws.com", region.as_deref().unwrap_or("us-east-1"))
+            }
+        };
+        // `AWS_PROXY_URL` replaces the general variables.
+        let proxy = proxy_host(&endpoint).filter(|_| !has(Key::Client(ClientConfigKey::ProxyUrl)));
         let bucket = builder.build().map_err(|error| ConnectError::Variables(Box::new(error)))?;
         let objects = Arc::new(PrefixStore::new(bucket.clone(), address.prefix.clone()));
         let settings = Arc::new(self.clone());
-        Ok(S3Prefix { bucket, address: address.clone(), page_keys: self.page_keys, objects, settings })
+        Ok(S3Prefix { bucket, address: address.clone(), page_keys: self.page_keys, objects, settings, proxy })
     }
 
     /// The variables override the defaults.
@@ -147,7 +156,7 @@ impl S3Prefix {
     pub fn explain(&self, error: &(dyn std::error::Error + 'static)) -> S3Error {
         let is_secret = |key: &Key| matches!(key, Key::AccessKeyId | Key::SecretAccessKey | Key::Token);
         let secrets = self.settings.variables.iter().filter(|(key, _)| is_secret(key));
-        S3Error::of(error, secrets.map(|(_, value)| value.as_str()))
+        S3Error::of(error, secrets.map(|(_, value)| value.as_str())).through(self.proxy.as_deref())
     }
 
     /// The path in the bucket of a path below the prefix.
@@ -160,6 +169,12 @@ impl fmt::Debug for S3Prefix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "S3Prefix({})", self.address)
     }
+}
+
+/// Applies the same rules as the HTTP client. The rest of a proxy's address may contain a password.
+fn proxy_host(endpoint: &str) -> Option<Arc<str>> {
+    let uri = endpoint.parse().ok()?;
+    Matcher::from_env().intercept(&uri)?.uri().host().map(Arc::from)
 }
 
 fn is_http(url: &str) -> bool {

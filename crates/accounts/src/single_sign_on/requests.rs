@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use http::{StatusCode, header::ACCEPT};
+use hyper_util::client::proxy::matcher::Matcher;
 use openidconnect::{HttpRequest, HttpResponse};
 use reqwest::{Client, Request, RequestBuilder, redirect};
 use serde_json::{Map, Value};
@@ -16,7 +17,7 @@ const ANSWER_BYTES_MAX: usize = 1024 * 1024;
 /// Errors of requests to the provider.
 #[derive(Debug, Error)]
 pub(super) enum RequestError {
-    #[error("cannot reach the identity provider")]
+    #[error("cannot reach the identity provider{}", proxy_hint(.0).unwrap_or_default())]
     Transport(#[from] reqwest::Error),
     #[error("the answer of the identity provider is longer than {ANSWER_BYTES_MAX} bytes")]
     TooLong,
@@ -35,6 +36,13 @@ impl RequestError {
             Self::TooLong | Self::NoObject { .. } => false,
         }
     }
+}
+
+/// Names the proxy that the environment sets for a failed request, without its password.
+fn proxy_hint(error: &reqwest::Error) -> Option<String> {
+    let uri: http::Uri = error.url()?.as_str().parse().ok()?;
+    let proxy = Matcher::from_env().intercept(&uri)?;
+    Some(format!(" through the proxy {} (NO_PROXY lists the hosts that need none)", proxy.uri().host()?))
 }
 
 pub(super) fn http_client() -> Result<Client, RequestError> {

@@ -139,7 +139,7 @@ impl Bucket {
         limit: Duration,
         request: impl Future<Output = object_store::Result<T>>,
     ) -> Result<T, S3Error> {
-        let answer = timeout(limit, request).await.map_err(|_| S3Error::timeout(limit))?;
+        let answer = timeout(limit, request).await.map_err(|_| self.shared.s3.explain(&S3Error::timeout(limit)))?;
         answer.map_err(|error| self.shared.s3.explain(&error))
     }
 
