@@ -43,6 +43,8 @@ const BLOBS_AT_ONCE: u64 = 4;
 /// S3 allows 10,000 parts. The rest is for the bytes that the records do not know.
 const PARTS_MAX: u64 = 9_000;
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
+/// The longest wait for the removal of an unfinished file, whose retries could take minutes.
+const ABORT_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Options {
@@ -71,13 +73,13 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
     // The first check protects the files of others from the lock's cleaning. The second one decides.
     is_owner(destination, &installation, options).await?;
     destination.check_apart_from_storage().await?;
-    let create = async {
+    let create = || async {
         if !is_owner(destination, &installation, options).await? {
             destination.set_owner(installation.id).await?;
         }
         Copier::new(session, destination, options).back_up().await
     };
-    let report = lock::locked(destination, session.output, Box::pin(create)).await?;
+    let report = lock::locked(destination, session.output, || Box::pin(create())).await?;
     let folder = destination.dir.as_ref().and_then(|dir| dir.join(BACKUPS).metadata().ok());
     if folder.is_some_and(|folder| folder.permissions().mode() & 0o007 != 0) {
         session.output.note(&format!("Warning: other users of this machine can read the backups in {destination}."));
@@ -252,7 +254,7 @@ impl<'a> Copier<'a> {
             Ok(sums) => sums,
             Err(error) => {
                 // If this fails, too, the next command or the bucket's rules remove the parts.
-                writer.abort().await.ok();
+                tokio::time::timeout(ABORT_TIMEOUT, writer.abort()).await.ok();
                 return Err(error);
             }
         };

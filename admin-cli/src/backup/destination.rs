@@ -56,12 +56,9 @@ pub(super) struct Owner {
 
 impl Destination {
     /// With `create`, a missing directory is created, but not its parent: that may be a disk that is not mounted.
-    pub(super) fn open(name: &str, instance_credentials: bool, create: bool) -> Result<Self, Failure> {
+    pub(super) async fn open(name: &str, instance_credentials: bool, create: bool) -> Result<Self, Failure> {
         if name.starts_with("s3://") {
-            let usage = |error: &dyn fmt::Display| Failure::Usage(format!("{error}."));
-            let address = name.parse().map_err(|error| usage(&error))?;
-            let s3 = S3Settings::from_env(instance_credentials).connect(&address).map_err(|error| usage(&error))?;
-            return Ok(Self { store: Arc::clone(s3.objects()), dir: None, s3: Some(s3), name: name.to_owned() });
+            return Self::open_s3(name, S3Settings::from_env(instance_credentials)).await;
         }
         if name.is_empty() || name.contains("://") || name.starts_with("s3:") {
             return Err(Failure::Usage(format!("`{name}` is neither a directory nor s3://bucket/prefix.")));
@@ -89,6 +86,20 @@ impl Destination {
         let store = LocalFileSystem::new_with_prefix(&dir).map_err(|error| unusable(&error))?;
         let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
         Ok(Self { store, name: dir.display().to_string(), dir: Some(dir), s3: None })
+    }
+
+    /// Fails quickly if no S3 server answers. All later requests wait for the end of an outage.
+    async fn open_s3(name: &str, settings: S3Settings) -> Result<Self, Failure> {
+        let usage = |error: &dyn fmt::Display| Failure::Usage(format!("{error}."));
+        let address = name.parse().map_err(|error| usage(&error))?;
+        let first = settings.connect(&address).map_err(|error| usage(&error))?;
+        let s3 = settings.for_backups().connect(&address).map_err(|error| usage(&error))?;
+        let destination = Self { store: Arc::clone(s3.objects()), dir: None, s3: Some(s3), name: name.to_owned() };
+        match first.objects().get(&BACKUP_MARKER.into()).await.map_err(|error| first.explain(&error)) {
+            // A code proves that the address is right, even if the server is busy.
+            Err(cause) if cause.is_transient() && cause.code.is_empty() => Err(destination.failed("read", &cause)),
+            _ => Ok(destination),
+        }
     }
 
     /// Refuses a prefix that contains the storage of an installation, or lies inside one. Pruning would delete videos

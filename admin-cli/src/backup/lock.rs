@@ -24,25 +24,32 @@ use crate::{failure::Failure, output::Output};
 const RENEW_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 10 });
 /// A lock in S3 that was not renewed for this time belongs to a writer that was killed.
 const STALE_AFTER: Duration = Duration::from_secs(if cfg!(debug_assertions) { 15 } else { 120 });
+/// The number of times that a command may lose its lock in S3.
+const LOSSES_MAX: u32 = 5;
 
 /// Does the work while no other command writes to the destination.
-pub(super) async fn locked<T>(
+///
+/// During a long outage, another command may take the lock. So the work then stops, and starts again with a new lock.
+pub(super) async fn locked<T, F: Future<Output = Result<T, Failure>>>(
     destination: &Destination,
     output: Output,
-    work: impl Future<Output = Result<T, Failure>>,
+    work: impl Fn() -> F,
 ) -> Result<T, Failure> {
     if let Some(dir) = &destination.dir {
         let _lock = lock_directory(destination, dir)?;
-        return work.await;
+        return work().await;
     }
     let own = Path::from(format!("locks/{}", Uuid::new_v4()));
     let holding = async {
-        acquire(destination, output, &own).await?;
-        tokio::select! {
-            biased;
-            lost = keep(destination, &own) => Err(lost),
-            result = work => result,
+        for _ in 0..LOSSES_MAX {
+            acquire(destination, output, &own).await?;
+            tokio::select! {
+                biased;
+                () = keep(destination, &own) => output.note(&format!("Cannot renew the lock in {destination}.")),
+                result = work() => return result,
+            }
         }
+        Err(Failure::Failed(format!("Cannot keep the lock in {destination}. Run the command again to continue.")))
     };
     let result = tokio::select! {
         result = holding => result,
@@ -116,15 +123,13 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
 
 /// Renews the lock. Returns when others may soon take it for stale. It reads the wall clock, which also runs while a
 /// laptop sleeps.
-async fn keep(destination: &Destination, own: &Path) -> Failure {
+async fn keep(destination: &Destination, own: &Path) {
     let (mut renewed_at, patience) = (SystemTime::now(), STALE_AFTER * 3 / 4);
     loop {
         sleep(RENEW_INTERVAL).await;
         let now = SystemTime::now();
         let Some(left) = patience.checked_sub(now.duration_since(renewed_at).unwrap_or_default()) else {
-            return Failure::Failed(format!(
-                "Cannot keep the lock in {destination}. Run the command again to continue."
-            ));
+            return;
         };
         if let Ok(Ok(())) = timeout(left, renew(destination, own)).await {
             renewed_at = now;

@@ -79,16 +79,21 @@ enum BackupCommand {
 pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result<(), Failure> {
     // A backup contains private videos and the hashes of passwords.
     umask(Mode::RWXG | Mode::RWXO);
-    let open = |place: &Place, create| Destination::open(&place.destination, arguments.instance_credentials, create);
+    let instance_credentials = arguments.instance_credentials;
+    let open = |place: Place, create: bool| async move {
+        Box::pin(Destination::open(&place.destination, instance_credentials, create)).await
+    };
     match arguments.command {
-        BackupCommand::Create { place, options } => create::run(session, &open(&place, true)?, options).await,
-        BackupCommand::List(place) => summary::show_all(session.output, &open(&place, false)?).await,
-        BackupCommand::Verify { place, backup } => verify::run(session.output, &open(&place, false)?, backup).await,
+        BackupCommand::Create { place, options } => create::run(session, &open(place, true).await?, options).await,
+        BackupCommand::List(place) => summary::show_all(session.output, &open(place, false).await?).await,
+        BackupCommand::Verify { place, backup } => {
+            verify::run(session.output, &open(place, false).await?, backup).await
+        }
         BackupCommand::Prune { place, keep, force } => {
-            prune::run(session.output, &open(&place, false)?, keep, force).await
+            prune::run(session.output, &open(place, false).await?, keep, force).await
         }
         BackupCommand::Restore { place, backup, skip_damaged } => {
-            restore::run(session, &open(&place, false)?, backup, skip_damaged).await
+            restore::run(session, &open(place, false).await?, backup, skip_damaged).await
         }
     }
 }

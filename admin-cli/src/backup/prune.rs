@@ -32,7 +32,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     // A directory without backups is not ours to clean.
     summary::some_numbers(destination).await?;
-    let report = lock::locked(destination, output, Box::pin(prune(destination, keep, force))).await?;
+    let report = lock::locked(destination, output, || Box::pin(prune(destination, keep, force))).await?;
     output.show(&report, |report| {
         let [deleted, kept] = [&report.deleted, &report.kept].map(|numbers| counted(numbers.len() as u64, "backup"));
         format!("Deleted {deleted}, and freed {}. Kept {kept}.", quantities::bytes(report.freed_bytes))

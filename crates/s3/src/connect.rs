@@ -20,6 +20,10 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 const RETRIES_MAX: usize = 6;
 /// The longest pause between two retries while somebody waits for the answer.
 const SHORT_PAUSE_MAX: Duration = Duration::from_millis(500);
+/// These retries and pauses add up to about five minutes.
+const PATIENT_RETRIES_MAX: usize = 70;
+const PATIENT_BACKOFF: BackoffConfig =
+    BackoffConfig { init_backoff: Duration::from_secs(1), max_backoff: Duration::from_secs(5), base: 3.0 };
 /// The most keys per page that every provider allows.
 const PAGE_KEYS: usize = 1000;
 
@@ -28,8 +32,16 @@ const PAGE_KEYS: usize = 1000;
 pub struct S3Settings {
     variables: Vec<(Key, String)>,
     instance_credentials: bool,
-    is_serving: bool,
+    purpose: Purpose,
     page_keys: usize,
+}
+
+/// Decides about retries and time limits.
+#[derive(Clone, Copy)]
+enum Purpose {
+    FirstContact,
+    Serving,
+    Backups,
 }
 
 /// The reasons why the settings are unusable.
@@ -78,13 +90,24 @@ impl S3Settings {
             let key = Some(name.as_ref()).filter(|name| name.starts_with("AWS_"))?.to_ascii_lowercase().parse().ok()?;
             Some((key, Some(value.trim()).filter(|value| !value.is_empty())?.to_owned()))
         });
-        Self { variables: variables.collect(), instance_credentials: false, is_serving: false, page_keys: PAGE_KEYS }
+        Self {
+            variables: variables.collect(),
+            instance_credentials: false,
+            purpose: Purpose::FirstContact,
+            page_keys: PAGE_KEYS,
+        }
     }
 
     /// Retries quickly, and leaves all time limits to the caller: a viewer may read a response slowly.
     #[must_use]
     pub fn for_serving(self) -> Self {
-        Self { is_serving: true, ..self }
+        Self { purpose: Purpose::Serving, ..self }
+    }
+
+    /// Retries for minutes. Try the server with the default settings first, so that a wrong address fails quickly.
+    #[must_use]
+    pub fn for_backups(self) -> Self {
+        Self { purpose: Purpose::Backups, ..self }
     }
 
     /// Lists fewer keys per request.
@@ -121,12 +144,15 @@ impl S3Settings {
     fn builder(&self) -> AmazonS3Builder {
         // Only an endpoint that the operator has named can begin with `http://`.
         let mut options = ClientOptions::new().with_timeout(REQUEST_TIMEOUT).with_allow_http(true);
-        let mut backoff = BackoffConfig::default();
-        if self.is_serving {
-            options = options.with_timeout_disabled();
-            backoff.max_backoff = SHORT_PAUSE_MAX;
-        }
-        let retry = RetryConfig { max_retries: RETRIES_MAX, retry_timeout: REQUEST_TIMEOUT, backoff };
+        let (max_retries, backoff) = match self.purpose {
+            Purpose::FirstContact => (RETRIES_MAX, BackoffConfig::default()),
+            Purpose::Serving => {
+                options = options.with_timeout_disabled();
+                (RETRIES_MAX, BackoffConfig { max_backoff: SHORT_PAUSE_MAX, ..BackoffConfig::default() })
+            }
+            Purpose::Backups => (PATIENT_RETRIES_MAX, PATIENT_BACKOFF),
+        };
+        let retry = RetryConfig { max_retries, retry_timeout: REQUEST_TIMEOUT, backoff };
         // Not every provider has the request that deletes several objects.
         let defaults =
             AmazonS3Builder::new().with_client_options(options).with_retry(retry).with_disable_bulk_delete(true);

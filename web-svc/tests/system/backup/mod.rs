@@ -8,3 +8,4 @@ mod packed_backups;
 mod retention;
 mod round_trip;
 mod s3_credentials;
+mod s3_retries;
