@@ -6,7 +6,7 @@ use object_store::{Attributes, ObjectStoreExt as _, PutMode, path::Path};
 use triton_api::{BlobKey, rest::storage::BLOB_BYTES_MAX};
 use triton_s3::S3Error;
 
-use super::{Bucket, BucketError, if_found, modified_at, put::PUT_TIMEOUT};
+use super::{Bucket, BucketError, if_found, modified_at, write_window::PUT_TIMEOUT};
 
 /// The time for which orphans stay recoverable, and for which tombstones refuse late writes.
 const RETENTION: SignedDuration = SignedDuration::from_hours(7 * 24);

@@ -17,6 +17,7 @@ mod key_lock;
 mod put;
 mod seal;
 mod start_checks;
+mod write_window;
 
 use std::{
     sync::{
@@ -30,19 +31,18 @@ use jiff::Timestamp;
 use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, path::Path};
 use serde::{Serialize, de::DeserializeOwned};
 use thiserror::Error;
-use tokio::{sync::Semaphore, time::timeout};
+use tokio::time::timeout;
 use triton_api::BlobKey;
 use triton_s3::{ConnectError, S3Address, S3Error, S3Prefix};
 
 pub use self::bucket_folders::{Folder, Listed};
+use self::write_window::WriteWindow;
 use crate::RingError;
 
 /// The longest wait for an answer without a large body, with all retries.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The longest JSON object.
 const JSON_BYTES_MAX: u64 = 1024 * 1024;
-/// The bytes of blobs that are written at once; further writers wait.
-const WRITE_BYTES_IN_FLIGHT_MAX: usize = 64 * 1024 * 1024;
 
 /// The client of the prefix that stores the blobs. Cloning is cheap.
 #[derive(Debug, Clone)]
@@ -56,7 +56,7 @@ struct Shared {
     /// True if the server refuses to overwrite an object when it is asked to.
     has_conditional_writes: bool,
     is_public: bool,
-    write_bytes: Semaphore,
+    window: WriteWindow,
     is_fenced: AtomicBool,
     has_failed_write: AtomicBool,
 }

@@ -4,21 +4,19 @@ use std::{sync::atomic::Ordering, time::Duration};
 
 use bytes::Bytes;
 use object_store::{Attributes, PutMode, PutOptions, path::Path};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep};
 use triton_api::{BlobKey, rest::storage::BlobReceipt};
-use triton_http::background::jittered;
+use triton_http::{LongTimer, background::jittered};
 use triton_s3::S3Error;
 
 use super::{
-    Bucket, Folder, WRITE_BYTES_IN_FLIGHT_MAX,
+    Bucket, Folder,
     seal::{Seal, Stored},
 };
 use crate::{RingError, write::HASH_INLINE_BYTES_MAX};
 
-/// The longest time for one write of a blob, with all retries. It also limits the wait for a permit.
-pub(super) const PUT_TIMEOUT: Duration = Duration::from_secs(60);
-/// A write counts as at least this many bytes, which limits the number of connections.
-const WRITE_BYTES_MIN: usize = 1024 * 1024;
+/// The time for which a write is retried after its first failure. A form upload cannot be resumed.
+const RETRY_TIME: LongTimer = LongTimer::from_secs(30);
 /// The number of attempts to create an object while another request changes it, and the pause between them.
 const ATTEMPTS_MAX: u32 = 4;
 const ATTEMPT_PAUSE: Duration = Duration::from_millis(400);
@@ -26,17 +24,9 @@ const ATTEMPT_PAUSE: Duration = Duration::from_millis(400);
 impl Bucket {
     pub(crate) async fn put_blob(&self, key: &BlobKey, content: Bytes) -> Result<BlobReceipt, RingError> {
         let unavailable = |cause: S3Error| self.unavailable("write", key, &cause);
-        self.check_not_fenced().map_err(unavailable)?;
-        let counted_bytes = content.len().clamp(WRITE_BYTES_MIN, WRITE_BYTES_IN_FLIGHT_MAX);
-        let permit = self.shared.write_bytes.acquire_many(u32::try_from(counted_bytes).unwrap_or(u32::MAX));
-        let _permit = timeout(PUT_TIMEOUT, permit).await.map_err(|_| unavailable(S3Error::timeout(PUT_TIMEOUT)))?;
         let seal = seal(content.clone()).await.map_err(unavailable)?;
         let body = if content.is_empty() { Bytes::from_static(&[0]) } else { content };
-        let found = self.create(key, &seal.hash.to_string(), body, seal.attributes()).await;
-        if found.is_err() {
-            self.shared.has_failed_write.store(true, Ordering::Relaxed);
-        }
-        match found.map_err(unavailable)? {
+        match self.create_with_retries(key, &seal, body).await.map_err(unavailable)? {
             Some(Stored::Tombstone) => Err(RingError::Deleted { key: key.clone() }),
             // Equal content is also the result of a retry whose first attempt has arrived.
             Some(found) if found != Stored::Blob(seal.clone()) => Err(RingError::Exists { key: key.clone() }),
@@ -62,7 +52,34 @@ impl Bucket {
     }
 
     pub(crate) fn write_bytes_in_flight(&self) -> usize {
-        WRITE_BYTES_IN_FLIGHT_MAX - self.shared.write_bytes.available_permits()
+        self.shared.window.bytes_in_flight()
+    }
+
+    /// The library retries only for a second or two, which suits viewers and the start.
+    async fn create_with_retries(&self, key: &BlobKey, seal: &Seal, body: Bytes) -> Result<Option<Stored>, S3Error> {
+        let (intent, mut failed_at, mut timeouts) = (seal.hash.to_string(), None::<Instant>, 0);
+        loop {
+            let attempt = Box::pin(async {
+                self.check_not_fenced()?;
+                self.create(key, &intent, body.clone(), seal.attributes()).await
+            });
+            let cause = match self.shared.window.run(body.len(), attempt).await {
+                Ok(found) => return Ok(found),
+                Err(cause) => cause,
+            };
+            self.shared.has_failed_write.store(true, Ordering::Relaxed);
+            let may_succeed = if cause.is_timeout() {
+                // If the server answers, the line was too slow for the former window.
+                timeouts += 1;
+                timeouts == 1 && self.look(&Folder::Blobs.path(key)).await.is_ok()
+            } else {
+                cause.is_transient() && failed_at.get_or_insert_with(Instant::now).elapsed() < RETRY_TIME.get()
+            };
+            if !may_succeed {
+                return Err(cause);
+            }
+            sleep(jittered(ATTEMPT_PAUSE)).await;
+        }
     }
 
     /// Creates the object of a blob. Returns the object that exists instead, if there is one. Writers with the same
@@ -109,7 +126,7 @@ impl Bucket {
         mode: PutMode,
     ) -> Result<(), S3Error> {
         let options = PutOptions { mode, attributes, ..PutOptions::default() };
-        let limit = put_timeout(body.len());
+        let limit = self.shared.window.time_limit(body.len());
         self.ask_within(limit, self.objects().put_opts(path, body.into(), options)).await.map(drop)
     }
 
@@ -119,13 +136,6 @@ impl Bucket {
         }
         Ok(())
     }
-}
-
-/// A small write to a server that hangs fails sooner. It still gets more time than a read, because a server may have to
-/// create a volume first.
-fn put_timeout(len_bytes: usize) -> Duration {
-    const BYTES_PER_SECOND_MIN: u64 = 128 * 1024;
-    PUT_TIMEOUT.min(2 * super::ANSWER_TIMEOUT + Duration::from_secs(len_bytes as u64 / BYTES_PER_SECOND_MIN))
 }
 
 async fn seal(content: Bytes) -> Result<Seal, S3Error> {

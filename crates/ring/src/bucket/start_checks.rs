@@ -8,12 +8,11 @@ use std::sync::{
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use object_store::{Attributes, GetOptions, ObjectStoreExt as _, PutMode, path::Path};
-use tokio::sync::Semaphore;
 use triton_s3::{BACKUP_MARKER, S3Address, S3Prefix, S3Settings, STORAGE_MARKER};
 use uuid::Uuid;
 
 use super::{
-    Bucket, BucketError, Folder, Shared, WRITE_BYTES_IN_FLIGHT_MAX, if_found,
+    Bucket, BucketError, Folder, Shared, WriteWindow, if_found,
     seal::{Seal, Stored},
 };
 
@@ -61,7 +60,7 @@ impl Bucket {
             s3,
             has_conditional_writes,
             is_public,
-            write_bytes: Semaphore::new(WRITE_BYTES_IN_FLIGHT_MAX),
+            window: WriteWindow::new(),
             is_fenced: AtomicBool::new(false),
             has_failed_write: AtomicBool::new(false),
         };

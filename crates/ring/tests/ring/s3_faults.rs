@@ -58,6 +58,21 @@ async fn write_succeeds_if_its_first_attempt_arrived_without_an_answer() {
 }
 
 #[tokio::test]
+async fn write_outlasts_a_busy_server_but_the_start_does_not() {
+    // The library sends each request seven times.
+    let busy = Quirk::IsBusy(8);
+    for quirk in [Quirk::None, Quirk::RefusesConditions] {
+        let mock = S3Mock::start(quirk).await;
+        let ring = Ring::in_bucket(open(mock.settings(), "p").await);
+        mock.state().quirk = busy.clone();
+        ring.put(&key("a"), content(1, 10)).await.unwrap();
+    }
+    let mock = S3Mock::start(busy).await;
+    let error = Bucket::open(mock.settings(), &"s3://bucket/p".parse().unwrap()).await.unwrap_err();
+    assert!(error.to_string().contains("503"), "{error}");
+}
+
+#[tokio::test]
 async fn no_byte_of_a_damaged_block_is_passed_on() {
     let (mock, _, ring) = ring().await;
     let (key, good) = (key("a"), content(1, MIB));

@@ -31,6 +31,8 @@ pub enum Quirk {
     Denies(Method),
     /// Stores the next object, and answers 500.
     LosesOneAnswer,
+    /// Answers 503 to this many writes.
+    IsBusy(u32),
     RepeatsPages,
     /// Answers 404 to everything, like a proxy without a server behind it.
     KnowsNothing,
@@ -112,6 +114,10 @@ impl State {
     fn put(&mut self, path: &str, headers: HeaderMap, body: Bytes) -> StatusCode {
         let is_conditional = headers.contains_key("if-none-match") && self.quirk != Quirk::IgnoresConditions;
         match self.quirk {
+            Quirk::IsBusy(writes @ 1..) => {
+                self.quirk = Quirk::IsBusy(writes - 1);
+                return StatusCode::SERVICE_UNAVAILABLE;
+            }
             Quirk::IsFull => return StatusCode::INSUFFICIENT_STORAGE,
             Quirk::RefusesConditions if is_conditional => return StatusCode::NOT_IMPLEMENTED,
             _ if is_conditional && self.objects.contains_key(path) => return StatusCode::PRECONDITION_FAILED,

@@ -6,7 +6,8 @@ use std::{
 };
 
 use triton_api::{ProblemType, VideoId, rest::video::VideoState};
-use triton_testkit::{Etcd, WebService, clips, eventually};
+use triton_http::long_timer::SHORT_TIMERS;
+use triton_testkit::{Etcd, Program, WebService, clips, eventually};
 
 use super::s3_fixture::{Fixture, assert_original, expect, get, wait_for_verdict};
 use crate::{
@@ -29,10 +30,12 @@ async fn upload_plays_through_two_services_and_an_outage_loses_nothing() {
     let Some(mut fixture) = Fixture::start().await else { return };
     let etcd = Etcd::start(1).await;
     let url = etcd.url();
-    let args = ["--metadata", &url, "--transcode-slots", "0"];
-    let (first, second) = tokio::join!(fixture.web(STORAGE, &args), fixture.web(STORAGE, &args));
+    let args = ["--storage", STORAGE, "--metadata", &url, "--transcode-slots", "0"];
+    // The outage has to last longer than the retries of a write.
+    let adapt = |program: Program| fixture.with_keys(program).env(SHORT_TIMERS, "1");
+    let (first, second) = tokio::join!(WebService::start_with(&args, adapt), WebService::start_with(&args, adapt));
     // The worker learns the address from the metadata.
-    let worker = WebService::worker_with(&url, &[], |program| fixture.with_keys(program)).await;
+    let worker = WebService::worker_with(&url, &[], adapt).await;
 
     let early = fixture.upload(&first, "early.mp4", 1000).await;
     second.ready(early.0, READY_DEADLINE).await;
