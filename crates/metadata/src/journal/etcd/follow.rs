@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use etcd_client::{
-    AlarmAction, AlarmType, Event, EventType, GetOptions, GetResponse, KeyValue, WatchOptions, WatchResponse,
-    WatchStream,
+    Event, EventType, GetOptions, GetResponse, KeyValue, Txn, TxnOp, WatchOptions, WatchResponse, WatchStream,
 };
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -249,12 +248,17 @@ impl EtcdJournal {
         let operation = "looking at its alarms";
         let is_full = match self.members.ask_any(operation, |mut client| async move { client.status().await }).await {
             Ok(status) => status.errors().iter().any(|error| error.contains("NOSPACE")),
-            // Newer versions show the status only to root. Listing the alarms costs more, because it goes through Raft.
+            // Some versions show the status and the alarms only to root. During the alarm, etcd refuses every transaction
+            // with a put, even in a branch that never runs. This costs more, because it goes through Raft.
             Err(error) if error.is_denied() => {
                 let answer = self.members.ask_any(operation, |mut client| async move {
-                    client.alarm(AlarmAction::Get, AlarmType::None, None).await
+                    client.txn(Txn::new().or_else([TxnOp::put(keys::ROOT, "", None)])).await
                 });
-                answer.await?.alarms().iter().any(|member| member.alarm() == AlarmType::Nospace)
+                match answer.await {
+                    Ok(_) => false,
+                    Err(error) if error.is_out_of_space() => true,
+                    Err(error) => return Err(error),
+                }
             }
             Err(error) => return Err(error),
         };
