@@ -34,11 +34,11 @@ pub struct EtcdArgs {
     #[arg(long, global = true, env = "TRITON_ETCD_PASSWORD_FILE", value_name = "FILE", value_parser = path())]
     etcd_password_file: Option<PathBuf>,
     /// The leader compacts etcd's history after this time, or sooner if it grows fast; 0 turns this off. Compaction
-    /// affects every program that uses this etcd
+    /// affects every program that uses this etcd. So without this flag, the leader only compacts an etcd that has no
+    /// other keys or is almost full [default: 3600]
     #[arg(long = "etcd-history-seconds", env = "TRITON_ETCD_HISTORY_SECONDS", value_name = "SECONDS",
-          default_value_t = EtcdSettings::HISTORY_SECONDS,
           value_parser = clap::value_parser!(u64).range(..=HISTORY_SECONDS_MAX))]
-    history_seconds: u64,
+    history_seconds: Option<u64>,
     /// The quota of etcd. It is only used for members whose `/metrics` cannot be read
     #[arg(long, global = true, env = "TRITON_ETCD_QUOTA_BYTES", value_name = "BYTES",
           default_value_t = EtcdSettings::QUOTA_BYTES, value_parser = clap::value_parser!(u64).range(1..))]
@@ -69,8 +69,16 @@ impl EtcdArgs {
             (Some(name), Some(password_file)) => Some(EtcdUser { name, password_file }),
             _ => return Err(EtcdArgsError("set both --etcd-user and --etcd-password-file, or neither")),
         };
-        let history = (self.history_seconds > 0).then(|| Duration::from_secs(self.history_seconds));
-        Ok(EtcdSettings { tls, user, history, quota_bytes: self.etcd_quota_bytes, ..EtcdSettings::default() })
+        let seconds = self.history_seconds.unwrap_or(EtcdSettings::HISTORY_SECONDS);
+        let history = (seconds > 0).then(|| Duration::from_secs(seconds));
+        Ok(EtcdSettings {
+            tls,
+            user,
+            history,
+            spares_shared_history: self.history_seconds.is_none(),
+            quota_bytes: self.etcd_quota_bytes,
+            ..EtcdSettings::default()
+        })
     }
 }
 

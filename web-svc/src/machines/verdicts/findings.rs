@@ -149,6 +149,16 @@ fn services(facts: &Facts) -> Vec<Finding> {
     if let Some(advice) = services.etcd.version_warning() {
         findings.push(finding(Warning, "etcd-unsafe-version", "This version of etcd can corrupt its data", &advice));
     }
+    if services.etcd.lacks_compaction {
+        let advice = "etcd refuses compactions by TritonTube, or other programs may need the history. Start etcd with \
+                      `--auto-compaction-retention 1h`. This advice ends with its next compaction.";
+        findings.push(finding(
+            Advice,
+            "etcd-not-compacted",
+            "The history of the database (etcd) keeps growing",
+            advice,
+        ));
+    }
     if !services.has_slots && facts.queue.waiting + facts.queue.processing > 0 {
         let advice = "Start a worker, or start web-svc without `--transcode-slots 0`.";
         findings.push(finding(Warning, "no-worker", "No machine processes the waiting videos", advice));

@@ -58,8 +58,8 @@ async fn metric(web: &WebService, name: &str) -> f64 {
 
 /// Writes 200 kB. Returns false if etcd refuses.
 async fn write(etcd: &Etcd, key: u32) -> bool {
-    // Any four digits are valid Base64.
-    let body = json!({"key": format!("{key:04}"), "value": "eHh4".repeat(66_000)});
+    // The key is `tritontube/x` in Base64, and any four digits are valid there, too.
+    let body = json!({"key": format!("dHJpdG9udHViZS94{key:04}"), "value": "eHh4".repeat(66_000)});
     let status = send(|http| http.post(format!("http://{}/v3/kv/put", etcd.endpoints()[0])).json(&body)).await.0;
     // etcd measures its file only after it has written a batch.
     tokio::time::sleep(Duration::from_millis(30)).await;
@@ -121,6 +121,7 @@ async fn documented_steps_bring_a_full_etcd_back() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leader_compacts_old_history_unless_that_is_turned_off() {
     let (etcd, dir) = (Etcd::start(1).await, tempfile::tempdir().unwrap());
+    assert!(shell(&etcd, dir.path(), "etcdctl put other/x 1"));
     let has_history = || shell(&etcd, dir.path(), "etcdctl get key --rev 1");
     let mut web = start_web(&etcd, &["--transcode-slots=0", "--etcd-history-seconds=1"]).await;
     eventually(SETTLE_DEADLINE, || async { metric(&web, "triton_etcd_compactions_total").await > 0.0 }).await;
@@ -148,6 +149,30 @@ async fn leader_compacts_early_if_the_history_would_fill_etcd() {
     }
     eventually(SETTLE_DEADLINE, || async { !shell(&etcd, Path::new("."), &read_old) }).await;
     assert!(shell(&etcd, Path::new("."), "etcdctl get key"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn history_of_other_programs_stays_until_etcd_is_almost_full() {
+    let case = async |key: &str| {
+        let (etcd, dir) = (small_etcd(1).await, Path::new("."));
+        assert!(shell(&etcd, dir, &format!("etcdctl put {key} 1; etcdctl put {key} 2")));
+        let has_history = || shell(&etcd, dir, &format!("etcdctl get {key} --rev 2 2>/dev/null"));
+        let web = start_web(&etcd, &["--transcode-slots=0"]).await;
+        eventually(SETTLE_DEADLINE, || has_finding(&web, "etcd-not-compacted")).await;
+        for _ in 0..15 {
+            assert!(write(&etcd, 0).await);
+        }
+        // Without the other key, one of the next three checks would compact.
+        tokio::time::sleep(Duration::from_secs(4)).await;
+        assert!(has_history());
+        for _ in 0..16 {
+            assert!(write(&etcd, 0).await);
+        }
+        eventually(SETTLE_DEADLINE, || async { !has_finding(&web, "etcd-not-compacted").await }).await;
+        assert!(!has_history());
+    };
+    // These keys sort before and after ours.
+    tokio::join!(Box::pin(case("other/x")), Box::pin(case("vault/x")));
 }
 
 /// Starts a new web service that has to exit, and returns its output.
@@ -214,6 +239,7 @@ async fn password_works_across_restarts_of_etcd_and_changes_of_its_users() {
     let web = start_web(&etcd, &[user, &password, "--transcode-slots=0"]).await;
     follow_guide(&etcd, dir, "enable");
     accepts_changes(&web).await;
+    eventually(SETTLE_DEADLINE, || has_finding(&web, "etcd-not-compacted")).await;
 
     let wrong = option("password", &dir.join("root.password"));
     let log = refusal(&etcd, dir, &[user, &wrong]);

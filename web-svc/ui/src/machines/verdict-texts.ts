@@ -21,6 +21,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'catalog-disk-full': [m.machines_catalog_full, m.machines_catalog_full_hint],
   'changes-blocked': [m.machines_blocked, m.machines_blocked_hint],
   'etcd-space-ending': [m.machines_etcd_space, m.machines_etcd_space_hint],
+  'etcd-not-compacted': [m.machines_etcd_history, m.machines_etcd_history_hint],
   'etcd-unsafe-version': [m.machines_etcd_version, m.machines_etcd_version_hint],
   'machine-away': [m.machines_away, m.machines_away_hint],
   'machine-unused': [m.machines_away, m.machines_unused_hint],

@@ -13,6 +13,8 @@ use crate::journal::RecordKey;
 
 /// The prefix of all keys.
 pub(super) const ROOT: &str = "tritontube/";
+/// The first key after all keys with that prefix.
+pub(super) const AFTER_ROOT: &str = "tritontube0";
 /// The prefix of records.
 pub(super) const RECORDS: &str = "tritontube/records/";
 /// The prefix of receipts.

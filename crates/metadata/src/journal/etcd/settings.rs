@@ -16,6 +16,8 @@ pub struct EtcdSettings {
     pub user: Option<EtcdUser>,
     /// The leader compacts history that is older than this; `None` if it never compacts.
     pub history: Option<Duration>,
+    /// True if the leader keeps the history while other programs may use etcd, unless etcd is almost full.
+    pub spares_shared_history: bool,
     /// The quota of members that do not report theirs.
     pub quota_bytes: u64,
     /// The time between two checks of etcd's size and history.
@@ -35,6 +37,7 @@ impl Default for EtcdSettings {
             tls: None,
             user: None,
             history: Some(Duration::from_secs(Self::HISTORY_SECONDS)),
+            spares_shared_history: true,
             quota_bytes: Self::QUOTA_BYTES,
             check_interval: CHECK_INTERVAL.get(),
         }

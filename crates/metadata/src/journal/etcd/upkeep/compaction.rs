@@ -53,7 +53,9 @@ impl History {
         let (oldest, newest) = (self.samples.front()?, self.samples.back()?);
         let age = |sample: &Sample| newest.uptime.saturating_sub(sample.uptime);
         let budget = (space.quota_bytes.saturating_sub(space.used_bytes) / 4).min(HISTORY_BYTES_MAX);
-        let target = if is_full || newest.written_bytes - oldest.written_bytes > budget {
+        let needs_space = is_full || newest.written_bytes - oldest.written_bytes > budget;
+        // After a long time without compactions, dropping the old history may be enough.
+        let target = if needs_space && age(oldest) < 2 * keep {
             self.samples.iter().nth_back(SAMPLES_KEPT)
         } else if age(oldest) >= keep + keep / COMPACTIONS_PER_HISTORY {
             self.samples.iter().rfind(|sample| age(sample) >= keep)
@@ -61,6 +63,13 @@ impl History {
             None
         };
         target.map(|sample| sample.revision)
+    }
+
+    /// The newest revision that had been replaced `age` ago, if the samples reach back that far.
+    pub(super) fn replaced_before(&self, age: Duration) -> Option<Revision> {
+        let until = self.samples.back()?.uptime.checked_sub(age)?;
+        let sample = self.samples.iter().rfind(|sample| sample.uptime <= until)?;
+        (sample.revision.get() > 1).then(|| Revision::new(sample.revision.get() - 1))
     }
 
     /// Returns true if a compaction at this revision would change nothing.
@@ -113,6 +122,19 @@ mod tests {
             assert!(largest < 1600 * MIB, "{} MiB with {mib_per_check} MiB per check", largest / MIB);
             assert!(kept.iter().all(|checks| *checks >= 2));
         }
+    }
+
+    #[test]
+    fn long_history_is_noticed_and_loses_its_old_part_first() {
+        let mut history = History::default();
+        for step in 1..=5_u32 {
+            history.record(step * HOUR / 2, Revision::new(u64::from(10 * step)), u64::from(step) * 300 * MIB);
+        }
+        assert_eq!(history.replaced_before(2 * HOUR), Some(Revision::new(9)));
+        assert_eq!(history.replaced_before(3 * HOUR), None);
+        history.record(5 * HOUR / 2 + HOUR / 10, Revision::new(60), 1500 * MIB);
+        let space = EtcdSpace { file_bytes: 1500 * MIB, used_bytes: 1500 * MIB, quota_bytes: 2048 * MIB };
+        assert_eq!(history.due(HOUR, space, false), Some(Revision::new(30)));
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 /// From this share of the quota on, an operator has to act.
 const WARNING_PERCENT: u64 = 80;
+/// From this share on, space matters more than the history of other programs.
+const ALMOST_FULL_PERCENT: u64 = 70;
 /// These versions can lose or corrupt data after a crash.
 const UNSAFE_VERSIONS: [&str; 3] = ["3.5.0", "3.5.1", "3.5.2"];
 
@@ -20,6 +22,11 @@ impl EtcdSpace {
     pub fn percent(self) -> u64 {
         self.file_bytes.saturating_mul(100) / self.quota_bytes.max(1)
     }
+
+    /// Ignores the free space in the file, which etcd uses again.
+    pub(super) fn is_almost_full(self) -> bool {
+        self.used_bytes >= self.quota_bytes / 100 * ALMOST_FULL_PERCENT
+    }
 }
 
 /// The facts about etcd that an operator may have to act on.
@@ -29,6 +36,8 @@ pub struct EtcdCondition {
     pub space: Option<EtcdSpace>,
     /// The version of a member that can corrupt data.
     pub unsafe_version: Option<String>,
+    /// True if neither the leader nor etcd itself seems to compact the history.
+    pub lacks_compaction: bool,
 }
 
 impl EtcdCondition {
@@ -37,6 +46,7 @@ impl EtcdCondition {
         Self {
             space: members.iter().map(|member| member.space).max_by_key(|space| (space.percent(), space.file_bytes)),
             unsafe_version: versions.find(|version| UNSAFE_VERSIONS.contains(&version.as_str())).cloned(),
+            lacks_compaction: false,
         }
     }
 

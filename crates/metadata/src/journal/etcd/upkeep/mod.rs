@@ -7,6 +7,7 @@ mod condition;
 
 use std::{sync::Arc, time::Duration};
 
+use etcd_client::GetOptions;
 use futures_util::future::join_all;
 use tokio::{
     sync::watch,
@@ -21,12 +22,17 @@ use self::{compaction::History, condition::MemberReport};
 use super::{
     EtcdError, EtcdJournal, EtcdSettings,
     etcd_transaction::to_etcd_revision,
+    keys,
     members::{ATTEMPT_TIMEOUT, Member},
 };
 use crate::journal::{Revision, Term};
 
 /// The longest wait until etcd has accepted a compaction. It frees the space later.
 const COMPACTION_TIMEOUT: Duration = Duration::from_secs(20);
+/// etcd counts all keys of a range, even if only one is requested.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
+/// History is overdue after this many times its set age. The periodic compaction of etcd keeps up to twice its period.
+const OVERDUE_FACTOR: u32 = 3;
 
 /// Checks etcd at intervals.
 pub(super) struct Upkeep {
@@ -39,6 +45,8 @@ pub(super) struct Upkeep {
     started_at: Instant,
     next_check_at: Instant,
     has_failed: bool,
+    /// True if the history is spared for other programs. It stays true, because deleted keys have a history, too.
+    is_shared: bool,
 }
 
 impl BackgroundWork for Upkeep {
@@ -63,20 +71,32 @@ impl Upkeep {
         condition: watch::Sender<EtcdCondition>,
     ) -> Self {
         let (history, now) = (History::default(), Instant::now());
-        Self { journal, settings, term, condition, history, started_at: now, next_check_at: now, has_failed: false }
+        Self {
+            journal,
+            settings,
+            term,
+            condition,
+            history,
+            started_at: now,
+            next_check_at: now,
+            has_failed: false,
+            is_shared: false,
+        }
     }
 
     async fn check(&mut self) {
         let reports = join_all(self.journal.members.all().iter().map(|member| self.report(member))).await;
         let condition = EtcdCondition::of(&reports.into_iter().flatten().collect::<Vec<_>>());
         let Some(space) = condition.space else { return };
-        self.publish(condition, space);
+        let lacks_compaction = self.condition.borrow().lacks_compaction;
+        self.publish(EtcdCondition { lacks_compaction, ..condition }, space);
         let Some(keep) = self.settings.history else { return };
         let Ok(head) = self.journal.head().await else { return };
         self.history.record(self.started_at.elapsed(), head, space.used_bytes);
+        let is_full = self.journal.sync_status.is_full();
+        let may_compact = is_full || space.is_almost_full() || self.owns_history().await;
         let is_leader = self.term.borrow().is_some();
-        if let Some(revision) = self.history.due(keep, space, self.journal.sync_status.is_full()).filter(|_| is_leader)
-        {
+        if let Some(revision) = self.history.due(keep, space, is_full).filter(|_| is_leader && may_compact) {
             let outcome = self.compact(revision).await;
             if let Err(error) = &outcome
                 && !self.has_failed
@@ -89,6 +109,54 @@ impl Upkeep {
             }
             self.has_failed = outcome.is_err();
         }
+        if let Ok(lacks_compaction) = self.lacks_compaction(keep).await {
+            self.condition.send_modify(|condition| condition.lacks_compaction = lacks_compaction);
+        }
+    }
+
+    /// Returns true if the operator has asked for compactions, or if etcd provably has no keys of other programs.
+    async fn owns_history(&mut self) -> bool {
+        if self.settings.spares_shared_history && !self.is_shared {
+            self.is_shared = match self.has_other_keys().await {
+                Ok(has_other_keys) => has_other_keys,
+                Err(error) if error.is_denied() => true,
+                Err(_) => return false,
+            };
+        }
+        !self.is_shared
+    }
+
+    async fn has_other_keys(&self) -> Result<bool, EtcdError> {
+        let operation = "looking for the keys of other programs";
+        Ok(self.finds_key(operation, "\0", GetOptions::new().with_range(keys::ROOT)).await?
+            || self.finds_key(operation, keys::AFTER_ROOT, GetOptions::new().with_from_key()).await?)
+    }
+
+    /// Tries to read a revision that should be gone. So every process notices that etcd refuses the leader, and none
+    /// complains about an etcd that compacts itself.
+    async fn lacks_compaction(&self, keep: Duration) -> Result<bool, EtcdError> {
+        let overdue = self.history.replaced_before(OVERDUE_FACTOR * (keep + self.settings.check_interval));
+        let first = (self.is_shared || self.has_failed).then_some(Revision::new(1));
+        let Some(revision) = overdue.or(first) else { return Ok(false) };
+        let options = GetOptions::new().with_revision(to_etcd_revision(revision));
+        match self.finds_key("looking at its history", keys::ROOT, options).await {
+            Err(error) if error.is_compacted() => Ok(false),
+            answer => answer.map(|_| true),
+        }
+    }
+
+    async fn finds_key(
+        &self,
+        operation: &'static str,
+        key: &'static str,
+        options: GetOptions,
+    ) -> Result<bool, EtcdError> {
+        let options = options.with_keys_only().with_limit(1);
+        let answer = self
+            .journal
+            .members
+            .ask(operation, SEARCH_TIMEOUT, |mut client| async move { client.get(key, Some(options)).await });
+        Ok(!answer.await?.kvs().is_empty())
     }
 
     /// Prefers the metrics. Only they have the quota before etcd 3.6, and newer versions show the status only to root.
