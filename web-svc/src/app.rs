@@ -72,7 +72,9 @@ pub struct App {
     pub work_dir: Arc<PathBuf>,
     /// The directory for the export that precedes the first packing of records.
     pub exports_dir: Arc<PathBuf>,
-    /// The time for which the records of a finished video keep their long form.
+    /// The time for which a finished video keeps its jobs, and its records keep their long form.
+    pub keep_jobs_for: SignedDuration,
+    /// The time for which packing waits for older processes. Watch positions wait a multiple of it.
     pub pack_after: SignedDuration,
     /// The maximum size of an upload.
     pub upload_bytes_max: u64,

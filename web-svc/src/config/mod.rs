@@ -15,6 +15,7 @@ use std::{
 };
 
 use clap::{Parser, Subcommand, builder::BoolishValueParser};
+use jiff::SignedDuration;
 use triton_accounts::single_sign_on::ProviderArgs;
 use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE};
 use triton_cluster::ClusterSettings;
@@ -148,12 +149,12 @@ pub struct Config {
     #[arg(long, env = "TRITON_QUEUED_MINUTES_MAX", default_value_t = 6_000, value_name = "MINUTES",
           value_parser = clap::value_parser!(u32).range(1..))]
     pub queued_minutes_max: u32,
-    /// Time after which the finished jobs of a video are deleted and its records are packed, in minutes. After an
-    /// upgrade of a cluster, packing also waits this long for older processes to return. Watch positions are packed
-    /// after 24 times as long
-    #[arg(long, env = "TRITON_PACK_AFTER_MINUTES", default_value_t = 60, value_name = "MINUTES",
+    /// Time for which packing waits for older processes after an upgrade of a cluster, in minutes. Watch positions are
+    /// packed after 24 times as long. If this flag is given, the finished jobs of a video are deleted and its records
+    /// are packed after this time instead of after a day [default: 60]
+    #[arg(long, env = "TRITON_PACK_AFTER_MINUTES", value_name = "MINUTES",
           value_parser = clap::value_parser!(u32).range(..=525_600))]
-    pub pack_after_minutes: u32,
+    pack_after_minutes: Option<u32>,
     /// Memory for segments that several viewers request, in bytes; 0 for none [default: 1/16 of the memory of the
     /// machine or container, at least 64 MiB]
     #[arg(long, env = "TRITON_CACHE_BYTES", value_name = "BYTES")]
@@ -230,6 +231,16 @@ impl Config {
     pub fn listen(&self) -> SocketAddr {
         let port = if self.role == Some(Role::Worker) { 0 } else { PORT };
         self.listen.unwrap_or_else(|| (Ipv4Addr::LOCALHOST, port).into())
+    }
+
+    /// The time for which packing waits for older processes.
+    pub(crate) fn pack_after(&self) -> SignedDuration {
+        SignedDuration::from_mins(self.pack_after_minutes.map_or(60, i64::from))
+    }
+
+    /// The time for which finished jobs stay. By default, a daily report sees all of them.
+    pub(crate) fn keep_jobs_for(&self) -> SignedDuration {
+        SignedDuration::from_mins(self.pack_after_minutes.map_or(24 * 60, i64::from))
     }
 
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.
@@ -357,6 +368,14 @@ mod tests {
         ] {
             let error = Config::try_parse_from(["web-svc"].into_iter().chain(bad)).unwrap_err().to_string();
             assert!(error.contains(bad[0]), "{error}");
+        }
+    }
+
+    #[test]
+    fn finished_jobs_stay_for_a_day_unless_the_flag_is_given() {
+        for (flag, minutes) in [(None, (60, 1440)), (Some("--pack-after-minutes=60"), (60, 60))] {
+            let config = Config::try_parse_from(["web-svc"].into_iter().chain(flag)).unwrap();
+            assert_eq!((config.pack_after().as_mins(), config.keep_jobs_for().as_mins()), minutes);
         }
     }
 

@@ -105,7 +105,7 @@ async fn round(
 /// video has hundreds of them.
 async fn delete_idle_jobs(app: &App, now: Timestamp) -> Result<(), StoreError> {
     for _ in 0..IDLE_JOB_CHANGES_MAX {
-        let jobs = app.store.idle_jobs(now - app.pack_after, IDLE_JOBS_PER_CHANGE).await?;
+        let jobs = app.store.idle_jobs(now - app.keep_jobs_for, IDLE_JOBS_PER_CHANGE).await?;
         if jobs.is_empty() {
             break;
         }

@@ -23,8 +23,8 @@ use crate::{app::App, transfer, videos::watch_positions};
 /// The longest pause between two rounds.
 const INTERVAL_MAX: Duration = Duration::from_secs(60);
 const INTERVAL_MIN: Duration = Duration::from_secs(1);
-/// Watch positions wait this many times as long as videos: a day by default. So each history is rewritten at most once
-/// in this time.
+/// Watch positions wait this many times `--pack-after-minutes`: a day by default. So each history is rewritten at most
+/// once in this time.
 const POSITIONS_WAIT_FACTOR: i32 = 24;
 /// The number of changes after which a round logs its progress.
 const CHANGES_PER_LOG: u64 = 1_000;
