@@ -70,6 +70,8 @@ pub struct App {
     pub process_id: Arc<str>,
     /// The directory for temporary files.
     pub work_dir: Arc<PathBuf>,
+    /// The id of the file system of the embedded storage node, if there is one.
+    pub video_disk: Option<Arc<str>>,
     /// The directory for the export that precedes the first packing of records.
     pub exports_dir: Arc<PathBuf>,
     /// The time for which a finished video keeps its jobs, and its records keep their long form.

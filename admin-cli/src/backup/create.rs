@@ -20,7 +20,7 @@ use serde::Serialize;
 use tokio::io::AsyncWriteExt as _;
 use triton_api::{
     BlobKey,
-    rest::backup::{BackupFile, BackupQuery, BlobSum, DESTINATION_CHARS_MAX, Installation, LastBackup},
+    rest::backup::{BackupFile, BackupQuery, BlobSum, DESTINATION_CHARS_MAX, Installation, LastBackup, disk_id},
 };
 
 use super::{
@@ -73,6 +73,12 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
     // The first check protects the files of others from the lock's cleaning. The second one decides.
     is_owner(destination, &installation, options).await?;
     destination.check_apart_from_storage().await?;
+    let disk = destination.dir.as_deref().and_then(disk_id);
+    let on_video_disk = disk.as_ref().zip(installation.video_disk.as_ref()).map(|(backups, videos)| backups == videos);
+    if on_video_disk == Some(true) {
+        let advice = "If it breaks, you lose both. Choose another disk, or S3";
+        session.output.note(&format!("Warning: {destination} is on the same disk as the videos. {advice}."));
+    }
     let create = || async {
         if !is_owner(destination, &installation, options).await? {
             destination.set_owner(installation.id).await?;
@@ -94,7 +100,7 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
         )));
     }
     let destination = destination.to_string().chars().take(DESTINATION_CHARS_MAX).collect();
-    session.client.report_backup(&LastBackup { taken_at, destination, videos, bytes }).await?;
+    session.client.report_backup(&LastBackup { taken_at, destination, videos, bytes, on_video_disk }).await?;
     Ok(())
 }
 

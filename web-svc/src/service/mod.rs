@@ -161,6 +161,7 @@ async fn build_app(
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
         work_dir: Arc::new(dirs::fresh_work_dir(&config.data_dir)?),
+        video_disk: open_storage::video_disk(config).map(Into::into),
         exports_dir: Arc::new(config.data_dir.join("exports")),
         keep_jobs_for: config.keep_jobs_for(),
         pack_after: config.pack_after(),

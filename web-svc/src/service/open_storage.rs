@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use tokio::time::{Instant, sleep};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use triton_api::{NodeUrl, client::Caller, secret::ClusterSecret};
+use triton_api::{NodeUrl, client::Caller, rest::backup::disk_id, secret::ClusterSecret};
 use triton_cluster::{
     Cluster,
     in_s3::{StorageRecord, ownership},
@@ -62,6 +62,11 @@ pub(super) async fn open(
     let degraded_file = Some(config.data_dir.join("degraded.json"));
     let limits = RingLimits { degraded_file, zone: config.zone.clone(), ..RingLimits::default() };
     Ok((Ring::new(caller, cluster.layout(), limits, tasks.clone(), stop.clone()), cluster, node))
+}
+
+/// The id of the file system of the embedded node, which must have started.
+pub(super) fn video_disk(config: &Config) -> Option<String> {
+    disk_id(&config.node(None).dir).filter(|_| matches!(config.storage, Storage::Embedded))
 }
 
 /// The prefix to use, or `None` for nodes. A worker needs no `--storage`: it waits for the metadata to tell.

@@ -1,5 +1,7 @@
 //! The REST types of backups.
 
+use std::{fs, os::unix::fs::MetadataExt as _, path::Path};
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -38,6 +40,17 @@ pub struct Installation {
     /// The destination of its last complete backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_destination: Option<String>,
+    /// An opaque id of the file system with the videos, if this web service stores them itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub video_disk: Option<String>,
+}
+
+/// The value of [`Installation::video_disk`] for a directory. All processes and containers of one machine get the same
+/// value until it restarts, even if they cannot see each other's files.
+pub fn disk_id(dir: &Path) -> Option<String> {
+    let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+    let device = fs::metadata(dir).ok()?.dev();
+    Some(BlobHash::of(format!("{boot}{device}").as_bytes()).to_string())
 }
 
 /// Options for the records of a backup.
@@ -154,4 +167,7 @@ pub struct LastBackup {
     pub videos: u64,
     /// The size of all its files.
     pub bytes: u64,
+    /// True if the destination is on the file system with the videos. Absent if this is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_video_disk: Option<bool>,
 }

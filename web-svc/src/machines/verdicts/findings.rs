@@ -37,6 +37,7 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
     findings.extend(space.days_left.filter(|days| *days <= SPACE_DAYS_MIN).map(space_ending));
     findings.extend(slowness(storage));
     findings.extend(backup(facts));
+    findings.extend(backup_disk(facts));
     findings.extend(videos(facts));
     findings.extend(speech(&facts.services.speech));
     findings.extend(unfinished_work(facts));
@@ -185,6 +186,13 @@ fn backup(facts: &Facts) -> Option<Finding> {
     let text = format!("The last backup is {days} days old");
     let advice = "Run `tritonctl backup create DEST`, or check why the nightly backup fails.";
     (days >= BACKUP_DAYS_MAX).then(|| counting(days, finding(Warning, "backup-old", &text, advice)))
+}
+
+/// This is only advice, because another program may copy the backup elsewhere.
+fn backup_disk(facts: &Facts) -> Option<Finding> {
+    let text = "The last backup is on the same disk as the videos";
+    let advice = "If this disk breaks, you lose both. Back up to another disk, or to S3.";
+    facts.last_backup.as_ref()?.on_video_disk?.then(|| finding(Advice, "backup-same-disk", text, advice))
 }
 
 fn videos(facts: &Facts) -> Vec<Finding> {

@@ -59,7 +59,13 @@ pub(super) fn installation(machines: &[&str], replicas: usize) -> Facts {
         services: Services { has_slots: true, ..Services::default() },
         queue: VideoQueue::default(),
         history: Vec::new(),
-        last_backup: Some(LastBackup { taken_at: days_ago(1), destination: "/backup".into(), videos: 1, bytes: GIB }),
+        last_backup: Some(LastBackup {
+            taken_at: days_ago(1),
+            destination: "/backup".into(),
+            videos: 1,
+            bytes: GIB,
+            on_video_disk: Some(false),
+        }),
         lost_originals: 0,
     }
 }

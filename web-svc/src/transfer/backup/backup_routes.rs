@@ -45,12 +45,16 @@ pub(super) async fn begin(
         if let Some(known) = app.store.get::<Installation>(&RecordKey::installation()).await? {
             return Ok::<_, ApiError>((known.value, None));
         }
-        let new = Installation { id: Uuid::new_v4(), last_destination: None };
+        let new = Installation { id: Uuid::new_v4(), last_destination: None, video_disk: None };
         let change = Change::new().put(RecordKey::installation(), Expect::Absent, &new)?;
         Ok((new, Some(change)))
     });
     let last = app.store.get::<LastBackup>(&RecordKey::last_backup()).await?;
-    Ok(Json(Installation { last_destination: last.map(|last| last.value.destination), ..installation.await? }))
+    Ok(Json(Installation {
+        last_destination: last.map(|last| last.value.destination),
+        video_disk: app.video_disk.as_deref().map(str::to_owned),
+        ..installation.await?
+    }))
 }
 
 /// Get the records for a backup.

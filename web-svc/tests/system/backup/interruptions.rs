@@ -38,7 +38,8 @@ async fn kill_while_copying(backups: &Backups, web: &WebService) {
 async fn killed_commands_harm_no_backup_and_are_completed_by_repeating_them() {
     let (backups, old) = (Backups::in_directory(), WebService::start(NO_ENCODING).await);
     let mut videos = vec![backups.upload(&old, "first.mp4", MIB).await];
-    backups.run(&old, "create", 0);
+    assert!(backups.run(&old, "create", 0).contains("on the same disk as the videos"));
+    assert!(old.client().health().await.unwrap().findings.iter().any(|finding| finding.code == "backup-same-disk"));
     videos.push(backups.upload(&old, "large.mp4", 30 * MIB).await);
     kill_while_copying(&backups, &old).await;
     let unfinished = || walk(&backups.path("")).iter().any(|file| file.to_str().unwrap().ends_with("mp4#1"));
@@ -78,7 +79,7 @@ async fn full_destination_harms_no_backup() {
     let (mut backups, web) = (Backups::in_directory(), WebService::start(NO_ENCODING).await);
     disk.data().to_str().unwrap().clone_into(&mut backups.destination);
     backups.upload(&web, "first.mp4", MIB).await;
-    backups.run(&web, "create", 0);
+    assert!(!backups.run(&web, "create", 0).contains("same disk"));
     backups.upload(&web, "second.mp4", 17 * MIB).await;
     let filler = fs::File::options().write(true).open(disk.fill()).unwrap();
     for free_bytes in [0, 12 * MIB] {

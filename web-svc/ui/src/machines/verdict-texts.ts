@@ -34,6 +34,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'older-processes': [m.machines_older, m.machines_older_hint],
   'space-ending': [m.machines_space_ending, m.machines_space_ending_hint],
   'backup-missing': [m.machines_no_backup, m.machines_no_backup_hint],
+  'backup-same-disk': [m.machines_same_disk, m.machines_same_disk_hint],
   'backup-old': [m.machines_old_backup, m.machines_old_backup_hint],
   'lost-originals': [m.machines_lost, m.machines_lost_hint],
   'videos-failed': [m.machines_failed, m.machines_failed_hint],
