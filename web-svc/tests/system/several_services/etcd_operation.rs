@@ -165,8 +165,9 @@ async fn history_of_other_programs_stays_until_etcd_is_almost_full() {
         // Without the other key, one of the next three checks would compact.
         tokio::time::sleep(Duration::from_secs(4)).await;
         assert!(has_history());
+        // This makes 74 % of the quota. The file also has free pages, so etcd may refuse the last writes.
         for _ in 0..16 {
-            assert!(write(&etcd, 0).await);
+            write(&etcd, 0).await;
         }
         eventually(SETTLE_DEADLINE, || async { !has_finding(&web, "etcd-not-compacted").await }).await;
         assert!(!has_history());
