@@ -20,6 +20,17 @@ impl Audio {
         self.split(range, PART)
     }
 
+    /// Cuts at every silence that was shortened.
+    pub(crate) fn utterances(&self, range: Range<usize>) -> Vec<Range<usize>> {
+        let mut end = range.start;
+        let runs = self.frames[range].chunk_by(|before, after| before.original_index + 1 == after.original_index);
+        runs.map(|run| {
+            end += run.len();
+            end - run.len()..end
+        })
+        .collect()
+    }
+
     /// The original frame at which the first piece ends, or `None` if it reaches the end of the recording.
     ///
     /// A piece has two windows, which halves the cost of loading the model. Near the end of the recording it has one, so

@@ -15,7 +15,7 @@ const CERTAINTY_MIN: f32 = 0.65;
 /// Returns `None` if nobody speaks before the frame `end`. The audio after it helps to judge speech that starts late.
 pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Result<Option<Language>> {
     let Some((first, heard_until)) = first_language(model, audio, end)? else { return Ok(None) };
-    // Two later parts outvote the beginning, if they agree.
+    // Two later parts outvote the beginning, if they agree. One is early, so that a film within a lesson does not.
     let later = audio.parts(heard_until..audio.len());
     if later.len() < 2 {
         return Ok(Some(first));
@@ -24,7 +24,7 @@ pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Re
         let hearing = model.listen(audio.samples(later[index].clone()), first)?;
         Ok(Some(hearing.likeliest.0).filter(|language| *language != first && certainty(&hearing) >= CERTAINTY_MIN))
     };
-    match other_language((later.len() - 1) / 2)? {
+    match other_language(later.len() / 5)? {
         Some(other) if other_language(later.len() * 3 / 4)? == Some(other) => Ok(Some(other)),
         _ => Ok(Some(first)),
     }

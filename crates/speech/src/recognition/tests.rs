@@ -57,6 +57,13 @@ fn speech_that_music_has_hidden_is_found_in_a_shorter_part() {
 }
 
 #[test]
+fn each_repetition_of_a_dictation_is_heard() {
+    let audio = Audio::new([tone(SECOND * 4 / 5, 0.1), tone(2 * SECOND, 0.0)].concat().repeat(2));
+    let once = || timed(" Write| this", &[25, 40]);
+    assert_eq!(transcript(&audio, [once(), once(), once()]).len(), 4);
+}
+
+#[test]
 fn retries_end_and_silence_costs_nothing() {
     assert_eq!(transcript(&sound(10), [hearing(" a"), hearing(" b"), hearing(" c")]).len(), 3);
     assert!(transcript(&sound(10), [music()]).is_empty());

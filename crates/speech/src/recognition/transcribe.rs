@@ -13,8 +13,10 @@ use crate::{
 
 /// Less sound than this between two words is a breath, or an error in their times.
 const MIN_MISSED_SOUND: usize = SECOND;
-/// A piece takes at most three times as long as without retries.
+/// The number of times that missed sound is decoded again.
 const RETRIES: u8 = 2;
+/// A window with more utterances than this has single words, which the model cannot understand alone.
+const UTTERANCES_MAX: usize = 12;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct TimedWord {
@@ -57,6 +59,23 @@ impl<L: Listener> Piece<'_, L> {
         if retries == 0 || would_repeat {
             return Ok(heard);
         }
+        // The model writes a repeated sentence once, and spreads its words over all copies. So it has to hear each alone.
+        let explained: usize = heard.iter().map(|word| self.audio.sound_in(word.frames.clone())).sum();
+        let is_sparse = !heard.is_empty() && explained * 3 < self.audio.sound_in(range.clone()) * 2;
+        let heard_count = heard.len();
+        let filled = self.fill_gaps(heard, &range, retries)?;
+        let may_repeat = is_sparse || (filled.len() > heard_count && repeats_two_words(&filled));
+        let (utterances, mut apart) = (self.audio.utterances(range.clone()), Vec::new());
+        if retries == RETRIES && may_repeat && (2..=UTTERANCES_MAX).contains(&utterances.len()) {
+            for utterance in utterances {
+                apart.extend(self.decode(utterance, 0)?);
+            }
+        }
+        // Filled gaps repeat some words, so a few more of them prove nothing.
+        Ok(if apart.len() * 5 > filled.len() * 4 { apart } else { filled })
+    }
+
+    fn fill_gaps(&mut self, heard: Vec<Word>, range: &Range<usize>, retries: u8) -> Result<Vec<Word>> {
         let mut words: Vec<Word> = Vec::new();
         for next in heard.into_iter().map(Some).chain([None]) {
             let start = words.last().map_or(range.start, |word| word.frames.end);
@@ -90,11 +109,19 @@ fn place(mut words: Vec<Word>, window: &Range<usize>) -> Vec<Word> {
 
 /// The times of words are inexact, so a retry may hear the words on both sides of its gap again.
 fn drop_neighbours(found: &mut Vec<Word>, before: Option<&Word>, after: Option<&Word>) {
-    let letters = |word: &Word| word.text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
     if after.is_some() && found.last().map(letters) == after.map(letters) {
         found.pop();
     }
     if before.is_some() && found.first().map(letters) == before.map(letters) {
         found.remove(0);
     }
+}
+
+fn repeats_two_words(words: &[Word]) -> bool {
+    let words: Vec<String> = words.iter().map(letters).collect();
+    words.windows(2).enumerate().any(|(at, pair)| words.windows(2).skip(at + 2).take(6).any(|later| later == pair))
+}
+
+fn letters(word: &Word) -> String {
+    word.text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "")
 }
