@@ -14,6 +14,7 @@ use triton_api::{
     BlobHash, Generation, Language,
     rest::{
         caption::CAPTIONS_MAX,
+        feature::Feature,
         transcription::{TranscriptionCause, TranscriptionState},
     },
 };
@@ -170,7 +171,8 @@ impl SpeechJob<'_> {
             captions = Some(Vec::from_iter(self.grow(former, language, &piece_ms, words).await?));
         }
         let mut next = None;
-        if transcription.state == TranscriptionState::NoSpeech {
+        // Workers from before drafts always decode the first track, which would leave gaps.
+        if transcription.state == TranscriptionState::NoSpeech && app.membership.require(Feature::Drafts).is_ok() {
             let presentation = presentation::complete(&app.store, video.value.id, leased.job.generation).await?;
             let tracks = presentation.audio().iter().filter(|audio| !audio.describes_video).count();
             next = transcription.try_next_track(tracks).then(|| self.next_job(0, &transcription));

@@ -33,6 +33,9 @@ fn names_of_phones_and_meetings_have_a_time() {
         ("1998-12-24 Christmas.avi", "1998-12-24 12:00:00"),
         ("1970-12-24 Christmas.avi", "1970-12-24 12:00:00"),
         ("1965-12-24 Christmas.avi", "1965-12-24 12:00:00"),
+        ("Cam_01_01_2025-07-12_14-12-13.mkv", "2025-07-12 14:12:13"),
+        ("2025-07-12 10.00.00 PMO meeting.mp4", "2025-07-12 10:00:00"),
+        ("About 1944-06-06, lesson of 2025-03-10.mp4", "2025-03-10 12:00:00"),
         ("Demo_1920_1024.mp4", ""),
         ("IMG_1234.MOV", ""),
         ("20251345.mp4", ""),
@@ -79,7 +82,7 @@ proptest! {
     #[test]
     fn time_is_found_between_any_words(second in 40_000_000_i64..1_700_000_000, before in "\\PN{0,9}", after in "\\PN.{0,9}") {
         let time = Timestamp::from_second(second).unwrap();
-        for format in ["%Y%m%d_%H%M%S", "%Y-%m-%d %H.%M.%S", "%Y-%m-%d at %-I.%M.%S %p", "%d.%m.%Y %H-%M-%S"] {
+        for format in ["%Y%m%d_%H%M%S", "%Y-%m-%d %H.%M.%S", "%Y-%m-%d at %-I.%M.%S %p ", "%d.%m.%Y %H-%M-%S"] {
             prop_assert_eq!(time_in_text(&format!("{before}{}{after}", time.strftime(format))), Some(time));
         }
     }

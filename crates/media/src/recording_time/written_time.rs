@@ -8,11 +8,11 @@ use jiff::{
 
 /// Stands for a whole day. It is the same day in nearly all time zones.
 pub(super) const NOON: Time = Time::constant(12, 0, 0, 0);
-/// The first hour of each half of the day, and its marks before and after a time, without spaces. macOS decomposes
+/// The first hour of each half of the day, and its marks before and after a time. macOS decomposes
 /// Korean syllables.
-const HALVES: [(i8, [&str; 4], [&str; 3]); 2] = [
-    (0, ["上午", "午前", "오전", "\u{110b}\u{1169}\u{110c}\u{1165}\u{11ab}"], ["AM", "am.", "a.m"]),
-    (12, ["下午", "午後", "오후", "\u{110b}\u{1169}\u{1112}\u{116e}"], ["PM", "pm", "p.m"]),
+const HALVES: [(i8, [&str; 4], [&str; 4]); 2] = [
+    (0, ["上午", "午前", "오전", "\u{110b}\u{1169}\u{110c}\u{1165}\u{11ab}"], ["AM", "am.", "a.m", "a. m"]),
+    (12, ["下午", "午後", "오후", "\u{110b}\u{1169}\u{1112}\u{116e}"], ["PM", "pm", "p.m", "p. m"]),
 ];
 
 /// Digits, and the text up to the next ones.
@@ -50,13 +50,16 @@ pub(super) fn time_in_text(text: &str) -> Option<Timestamp> {
     let is_year_last = |at: usize| {
         let around = numbers.get(at.saturating_sub(2)..=at).unwrap_or_default();
         matches!(*around, [(one, mark), (two, same), (year, gap)]
-            if one.len().max(two.len()) <= 2 && year.len() == 4 && mark == same && gap != mark)
+            if one.len().max(two.len()) <= 2 && year.len() == 4 && mark == same && gap != mark
+                && numbers.get(at + 1).is_none_or(|(_, next_gap)| *next_gap != gap))
     };
     let found = (0..numbers.len()).filter(|at| !is_year_last(*at)).filter_map(time_at);
     found
         .chain((0..numbers.len()).filter_map(with_year_last))
         .filter_map(|(date, time)| TimeZone::UTC.to_timestamp(date.to_datetime(time.unwrap_or(NOON))).ok())
-        .find(|time| super::is_plausible(*time))
+        .filter(|time| super::is_plausible(*time))
+        // Beside a recent day, an old one is the subject.
+        .min_by_key(|time| *time < Timestamp::UNIX_EPOCH)
 }
 
 fn numbers(text: &str) -> Vec<Number<'_>> {
@@ -87,9 +90,12 @@ fn time_of_day(before: &str, numbers: &[Number<'_>]) -> Option<Time> {
         }
         _ => return None,
     };
-    let after = after.replace(|c: char| c.is_whitespace() || matches!(c, '_' | '-'), "");
+    let after = after.trim_start_matches(|c: char| !c.is_alphabetic()).replace(char::is_whitespace, " ");
+    let follows = |mark: &str| {
+        after.strip_prefix(mark).is_some_and(|rest| mark.ends_with('.') || !rest.starts_with(char::is_alphabetic))
+    };
     let half = HALVES.iter().filter(|_| time.hour() <= 12).find(|(_, marks_before, marks_after)| {
-        marks_before.iter().any(|mark| before.contains(mark)) || marks_after.iter().any(|mark| after.starts_with(mark))
+        marks_before.iter().any(|mark| before.contains(mark)) || marks_after.iter().any(|mark| follows(mark))
     });
     half.map_or(Some(time), |(first, ..)| time.with().hour(first + time.hour() % 12).build().ok())
 }

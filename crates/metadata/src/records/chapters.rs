@@ -43,7 +43,9 @@ pub(super) fn entries(description: &str, duration_ms: Option<u64>) -> Vec<Entry<
     [after_time, entry_before_time, entry_before_two_times]
         .into_iter()
         .map(|read| {
-            let entry = |(line, text)| read(text).map(|(start_ms, title)| Entry { line, start_ms, title });
+            let entry = |(line, text)| {
+                read(text).map(|(start_ms, title)| Entry { line, start_ms, title: without_emphasis(title, text) })
+            };
             list(description.lines().enumerate().filter_map(entry), duration_ms)
         })
         .find(|entries| has_several_chapters(entries))
@@ -83,7 +85,7 @@ fn entry_after_time(line: &str, has_decimal_commas: bool) -> Option<(u64, &str)>
     };
     let (start_ms, rest) = split_time(line).or_else(|| split_time(without_number())).or_else(without_label)?;
     let rest = after_time(rest);
-    let title = without_emphasis(split_time(rest).map_or(rest, |(_, rest)| after_time(rest)).trim_end());
+    let title = split_time(rest).map_or(rest, |(_, rest)| after_time(rest)).trim_end();
     (!title.is_empty()).then_some((start_ms, title))
 }
 
@@ -92,15 +94,14 @@ fn after_time(text: &str) -> &str {
         .trim_start_matches(is_separator)
 }
 
-/// Removes the marks around a whole title, and the rest of those around its line.
-fn without_emphasis(title: &str) -> &str {
-    let inner = title.trim_matches(EMPHASIS);
-    // A single mark may belong to a name, such as `A*`.
-    if title.len() - inner.len() < 2 || inner.contains("**") || inner.contains('`') {
-        title
-    } else {
-        inner.trim_matches(|c: char| c.is_whitespace() || c == '-')
-    }
+/// Removes the marks around a whole title, or a mark whose partner is elsewhere in the line. Names such as `**kwargs` stay.
+fn without_emphasis<'a>(title: &'a str, line: &str) -> &'a str {
+    let inner = ["**", "*", "`"].into_iter().find_map(|mark| match title.matches(mark).count() {
+        1 if line.matches(mark).count().is_multiple_of(2) => title.strip_suffix(mark).or(title.strip_prefix(mark)),
+        2 => title.strip_prefix(mark)?.strip_suffix(mark),
+        _ => None,
+    });
+    inner.map_or(title, str::trim)
 }
 
 /// Returns true for `1.2`, `b)` or `IV.`, for example.
@@ -126,7 +127,6 @@ fn entry_with_title((title, start_ms): (&str, u64)) -> Option<(u64, &str)> {
     let title = title.trim_end_matches(|c| EMPHASIS.contains(&c) || matches!(c, '(' | '['));
     let title = title.trim_end_matches(|c| is_separator(c) || matches!(c, '(' | '[' | '（' | '【'));
     let title = title.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, '-' | '*' | '•' | '·'));
-    let title = without_emphasis(title);
     (is_separate && !title.is_empty()).then_some((start_ms, title))
 }
 
@@ -222,6 +222,7 @@ mod tests {
             assert_eq!(found(description), expected, "{description}");
         }
         assert_eq!(found("0:00 A*\n0:05 `let` and `mut`"), ["0 A*", "5 `let` and `mut`"]);
+        assert_eq!(found("0:00 **kwargs\n0:05 `__init__`"), ["0 **kwargs", "5 __init__"]);
         assert_eq!(found("John 3:16 0:00\nMark 4:39 5:00"), ["0 John 3:16", "300 Mark 4:39"]);
         assert_eq!(found("0:00 \"Hello\" (again)\n0:05東京"), ["0 \"Hello\" (again)", "5 東京"]);
     }

@@ -129,9 +129,9 @@ fn access(operation: &str) -> Option<Access> {
             Access::SignedIn
         }
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
-        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" => Access::Admins,
-        "editUsers" | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup"
-        | "endGroupShares" | "showBelongings" | "handOver" => Access::Admins,
+        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers"
+        | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" | "endGroupShares"
+        | "showBelongings" | "handOver" => Access::Admins,
         _ => return None,
     })
 }
