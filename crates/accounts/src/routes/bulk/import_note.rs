@@ -26,7 +26,7 @@ impl Note {
             }
             Self::GuessedRole => ("guessed-role", format!("\"{value}\" means the role {context}, also in later rows.")),
             Self::UnclearDate => {
-                ("unclear-date", format!("{value} is imported, although a date is unclear ({context})."))
+                ("unclear-date", format!("{value} is imported, although a date or status is unclear ({context})."))
             }
             Self::LeftOut => ("left-out", format!("{value} is left out as inactive or external ({context}).")),
             Self::KeepsAccount => (

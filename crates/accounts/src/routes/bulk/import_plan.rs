@@ -35,7 +35,6 @@ pub(super) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<Str
         groups,
         spellings: groups.iter().map(|group| (group_look(group), group.clone())).collect(),
         first_rows: HashMap::new(),
-        has_foreign_names: file.has_foreign_names,
         free_accounts: (USERS_MAX as usize).saturating_sub(users.len()),
     };
     let mut import =
@@ -64,13 +63,12 @@ struct Planner<'a> {
     /// The first spelling of each group, so that `7B` and `7b` do not become two.
     spellings: HashMap<String, String>,
     first_rows: HashMap<String, usize>,
-    has_foreign_names: bool,
     free_accounts: usize,
 }
 
 impl Planner<'_> {
     fn person(&mut self, row: PersonRow) -> Result<ImportedPerson, RowProblem> {
-        let PersonRow { number, name, display_name, role, groups } = row;
+        let PersonRow { number, name, display_name, former_display_name, role, groups } = row;
         let is_bad = |name: &&String| checked_visible_name(name, "name").is_err();
         if let Some(bad) = display_name.iter().chain([&name]).find(is_bad).or(is_reserved(&name).then_some(&name)) {
             return Err(Reason::BadName.at(number, bad));
@@ -87,9 +85,9 @@ impl Planner<'_> {
             return Err(Reason::BadGroup.at(number, surplus));
         }
         let (name, display_name, role) = if let Some(user) = user {
-            let can_compare = !self.has_foreign_names || user.display_name != user.name;
+            let differs = |given: String| folded_name(&given) != folded_name(&user.display_name);
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.
-            if can_compare && display_name.is_some_and(|given| folded_name(&given) != folded_name(&user.display_name)) {
+            if display_name.is_some_and(differs) && former_display_name.is_none_or(differs) {
                 return Err(Reason::OtherPerson.at(number, &name));
             }
             (user.name.clone(), user.display_name.clone(), user.role)
@@ -173,6 +171,26 @@ mod tests {
         let ida = UserRecord::new("BergIda".to_owned(), "BergIda".to_owned(), Role::Viewer, Vec::new());
         let file = people_file::read(b"name,longName,foreName,klasse.name\nBergIda,Berg,Ida,7b").unwrap();
         assert_eq!(plan(file, &[ida], &BTreeSet::new()).people[0].added_groups, ["7b"]);
+    }
+
+    #[test]
+    fn account_with_a_part_of_the_name_is_no_namesake() {
+        for (text, former) in [
+            ("Username,Forename,Surname,Class\nida,Ida,Berg,7b", "Berg"),
+            ("Benutzername;Vorname;Langname\nida;Ida;Berg", "Ida"),
+            ("username,Member Name\nida,Ida Berg", "ida"),
+        ] {
+            for (stored, problems) in [(former, 0), ("Ida Berg", 0), ("Ida Roth", 1)] {
+                let ida = UserRecord::new("ida".to_owned(), stored.to_owned(), Role::Viewer, Vec::new());
+                let import = plan(people_file::read(text.as_bytes()).unwrap(), &[ida], &BTreeSet::new());
+                assert_eq!(import.problems.len(), problems, "{stored}: {text}");
+            }
+        }
+    }
+
+    #[test]
+    fn foreign_group_column_can_have_lists() {
+        assert_eq!(preview("user;cohort1\nben;A, B").people[0].groups, ["A", "B"]);
     }
 
     #[test]

@@ -15,6 +15,7 @@ const SCHOOL_ROLES: [(Role, &str); 2] = [
     (Role::Creator, "teacher editingteacher lehrer lehrerin lehrkraft"),
 ];
 const NO: &str = "0 - n no false nein falsch non faux falso nee nej não";
+const YES: &str = "1 -1 x y j yes true ja wahr oui vrai sí si sì sim verdadero verdadeiro vero waar";
 const INACTIVE: &str = "suspended deleted tobedeleted archived disabled deactivated inactive blocked locked bot \
                         gesperrt gelöscht archiviert deaktiviert inaktiv";
 const DATE_FORMATS: [&str; 5] = ["%Y-%m-%d", "%d.%m.%Y", "%d.%m.%y", "%d/%m/%Y", "%m/%d/%Y"];
@@ -34,12 +35,13 @@ fn role_in(roles: &[(Role, &str)], name: &str) -> Option<Role> {
     roles.iter().find(|(_, words)| is_among(&word, words)).map(|(role, _)| *role)
 }
 
-/// Returns true if a filled cell says that the person is no active member, and `None` for an unclear date.
+/// Returns true if a filled cell says that the person is no active member, and `None` for an unclear value.
 pub(super) fn excludes(column: Column, cell: &str, today: Date) -> Option<bool> {
     let word = || folded_name(cell);
     Some(match column {
         Column::Enabled => is_among(&word(), NO) || is_among(&word(), INACTIVE),
-        Column::Locked => !is_among(&word(), NO) && !is_among(&word(), "null never active aktiv"),
+        Column::Locked if is_among(&word(), YES) || is_among(&word(), INACTIVE) || dates(cell).next().is_some() => true,
+        Column::Locked if !is_among(&word(), NO) && !is_among(&word(), "null never active aktiv") => return None,
         Column::Status => is_among(&letters(cell), INACTIVE),
         Column::ExitDate => is_past(cell, today)?,
         // Microsoft's directories mark guests from other organisations in this way.
@@ -50,17 +52,35 @@ pub(super) fn excludes(column: Column, cell: &str, today: Date) -> Option<bool> 
 
 /// The order of the day and the month matters only if the readings disagree.
 fn is_past(cell: &str, today: Date) -> Option<bool> {
-    let day = cell.split([' ', 'T']).next()?;
-    let dates = DATE_FORMATS.into_iter().filter_map(|format| Date::strptime(format, day).ok());
-    // Some systems write an early date for "never".
-    let mut readings = dates.filter(|date| date.year() >= 2000).map(|date| date < today);
+    let mut readings = dates(cell).map(|date| date < today);
     let first = readings.next()?;
     readings.all(|other| other == first).then_some(first)
+}
+
+/// All readings of a cell as a date.
+fn dates(cell: &str) -> impl Iterator<Item = Date> {
+    let day = cell.split([' ', 'T']).next().unwrap_or(cell);
+    let readings = DATE_FORMATS.into_iter().filter_map(move |format| Date::strptime(format, day).ok());
+    // Some systems write an early date for "never".
+    readings.filter(|date| date.year() >= 2000)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_yes_or_a_date_locks_a_person() {
+        for (cells, expected) in [
+            (["TRUE", "Gesperrt", "01/12/2026 10:00"], Some(true)),
+            (["0", "Nein", "never"], Some(false)),
+            (["n/a", "None", "0000-00-00"], None),
+        ] {
+            for cell in cells {
+                assert_eq!(excludes(Column::Locked, cell, jiff::civil::date(2026, 6, 15)), expected, "{cell}");
+            }
+        }
+    }
 
     #[test]
     fn exit_dates_count_only_if_they_are_clear() {

@@ -26,7 +26,7 @@ const FOREIGN: [(Column, &str); 12] = [
     (Column::DisplayName, "namefullname membername"),
     (Column::FirstName, "forename namegivenname"),
     (Column::LastName, "longname langname namefamilyname"),
-    (Column::Group, "cohort klassename groupemail"),
+    (Column::Groups, "cohort klassename groupemail"),
     (Column::Enabled, "enabled accountenabled enableduser active aktiv"),
     (
         Column::Locked,
@@ -99,11 +99,13 @@ impl Column {
 /// The columns of a header. Returns `None` if none of them has user names.
 pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
     // A row with an address describes a person, even if another cell says "User".
-    if headers.iter().any(|header| before_note(header).contains('@')) {
+    if headers.iter().any(|header| is_address(before_note(header).trim())) {
         return None;
     }
     let found: Vec<_> = headers.iter().map(|header| look_up(header)).collect();
-    let name = meaning_of_name(&found);
+    // A foreign header must not change the accounts that a file named in release 0.2.0.
+    let own_name = own_columns(headers).into_iter().zip(&found).find(|(_, (column, _))| *column == Column::Name);
+    let name = own_name.map_or_else(|| meaning_of_name(&found), |(meaning, _)| meaning);
     // In Moodle, `role1` is the role in `course1`.
     let is_numbered = |header: &str| header.ends_with(|letter: char| letter.is_ascii_digit());
     let has_courses = headers.iter().any(|header| is_numbered(header) && letters(header) == "course");
@@ -116,6 +118,21 @@ pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
     });
     let columns = without_runners_up(&settled.collect::<Vec<_>>());
     columns.contains(&Column::UserName).then_some(columns)
+}
+
+/// The columns without the foreign headers, as release 0.2.0 read them. Empty if none of them has user names.
+pub(super) fn own_columns(headers: &[String]) -> Vec<Column> {
+    let own = |(column, rank): (Column, usize)| (if rank < OWN.len() { column } else { Column::Ignored }, rank);
+    let found: Vec<_> = headers.iter().map(|header| own(look_up(header))).collect();
+    let name = meaning_of_name(&found);
+    let settled: Vec<_> = found.iter().map(|&(column, _)| if column == Column::Name { name } else { column }).collect();
+    if settled.contains(&Column::UserName) { settled } else { Vec::new() }
+}
+
+fn is_address(cell: &str) -> bool {
+    let Some((mailbox, domain)) = cell.split_once('@') else { return false };
+    // Microsoft Graph has headers such as `manager@odata.type`.
+    !mailbox.is_empty() && !cell.contains(char::is_whitespace) && domain.contains('.') && !domain.starts_with("odata.")
 }
 
 /// The meaning of a header, and its line in the tables.

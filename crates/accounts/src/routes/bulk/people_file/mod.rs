@@ -30,8 +30,6 @@ pub(super) struct PeopleFile {
     pub(super) rows: Vec<Result<PersonRow, RowProblem>>,
     pub(super) left_out: Vec<LeftOut>,
     pub(super) notes: Vec<ImportNote>,
-    /// True if release 0.2.0 ignored the first names in this file, and so made accounts without a display name.
-    pub(super) has_foreign_names: bool,
 }
 
 /// A person whom the file marks as inactive or external.
@@ -48,6 +46,8 @@ pub(super) struct PersonRow {
     pub(super) number: usize,
     pub(super) name: String,
     pub(super) display_name: Option<String>,
+    /// The display name that release 0.2.0 made from this row, if it differs.
+    pub(super) former_display_name: Option<String>,
     pub(super) role: Option<Role>,
     pub(super) groups: Vec<GroupCell>,
 }
@@ -70,13 +70,20 @@ struct Header {
     separator: u8,
     row: Row,
     columns: Vec<Column>,
+    own_columns: Vec<Column>,
 }
 
-impl Header {
-    /// The filled cell of a row in such a column.
-    fn cell<'a>(&self, row: &'a Row, wanted: Column) -> Option<&'a str> {
-        let mut cells = self.columns.iter().zip(&row.cells);
+impl Row {
+    /// The filled cell in such a column.
+    fn cell(&self, columns: &[Column], wanted: Column) -> Option<&str> {
+        let mut cells = columns.iter().zip(&self.cells);
         cells.find(|(column, cell)| **column == wanted && !cell.is_empty()).map(|(_, cell)| cell.as_str())
+    }
+
+    fn display_name(&self, columns: &[Column]) -> Option<String> {
+        let cell = |wanted: Column| self.cell(columns, wanted);
+        let parts: Vec<&str> = [Column::FirstName, Column::LastName].into_iter().filter_map(cell).collect();
+        cell(Column::DisplayName).map(str::to_owned).or((!parts.is_empty()).then(|| parts.join(" ")))
     }
 }
 
@@ -97,7 +104,6 @@ pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
             found.ignored_columns.push(name.clone());
         }
         let guess = column.guessed_meaning(name);
-        found.has_foreign_names |= *column == Column::FirstName && guess.is_some();
         found.notes.extend(guess.map(|meaning| Note::GuessedColumn.at(header.row.number, name, meaning)));
     }
     // Lists that were pasted together repeat their header.
@@ -120,14 +126,14 @@ pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
 impl PeopleFile {
     fn add_people(&mut self, header: &Header, rows: &[Row]) {
         let has_school_roles =
-            rows.iter().any(|row| header.cell(row, Column::Role).and_then(cell_values::school_role).is_some());
+            rows.iter().any(|row| row.cell(&header.columns, Column::Role).and_then(cell_values::school_role).is_some());
         let mut guessed_roles = HashSet::new();
         for row in rows {
             if check_shape(header, row).is_ok() && self.leave_out_if_marked(header, row) {
                 continue;
             }
             let mut person = person(header, row);
-            if let (Ok(person), Some(word)) = (&mut person, header.cell(row, Column::Role)) {
+            if let (Ok(person), Some(word)) = (&mut person, row.cell(&header.columns, Column::Role)) {
                 // The administrators of a school are its office, who must not get everybody's private videos.
                 if has_school_roles && person.role == Some(Role::Admin) {
                     person.role = Some(Role::Creator);
@@ -144,7 +150,7 @@ impl PeopleFile {
     /// Returns true if the row is left out.
     fn leave_out_if_marked(&mut self, header: &Header, row: &Row) -> bool {
         let today = TimeZone::UTC.to_datetime(clock::now()).date();
-        let name = header.cell(row, Column::UserName).unwrap_or("?");
+        let name = row.cell(&header.columns, Column::UserName).unwrap_or("?");
         let cells = header.columns.iter().zip(&header.row.cells).zip(&row.cells);
         let mut unclear = None;
         for ((column, title), cell) in cells.filter(|(_, cell)| !cell.is_empty()) {
@@ -166,10 +172,14 @@ impl PeopleFile {
 /// Finds the separator and the row that give the most known columns.
 fn find_header(text: &str) -> Option<Header> {
     let candidates = SEPARATORS.into_iter().flat_map(|separator| {
-        let header = move |row: Row| Some(Header { separator, columns: columns::columns(&row.cells)?, row });
+        let header = move |row: Row| {
+            let columns = columns::columns(&row.cells)?;
+            let own_columns = columns::own_columns(&row.cells);
+            Some(Header { separator, row, columns, own_columns })
+        };
         rows(text, separator).take(HEADER_ROWS_MAX).filter_map(header)
     });
-    candidates.max_by_key(|Header { separator, row, columns }| {
+    candidates.max_by_key(|Header { separator, row, columns, .. }| {
         let known = columns.iter().filter(|column| column.is_stored()).count();
         (known, Reverse(row.number), columns.len(), text.matches(char::from(*separator)).count())
     })
@@ -204,7 +214,7 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     if let Some((_, cell)) = filled().find(|(column, cell)| column.is_stored() && cell_text::is_damaged(cell)) {
         return Err(Reason::DamagedText.at(row.number, cell));
     }
-    let cell = |wanted: Column| header.cell(row, wanted);
+    let cell = |wanted: Column| row.cell(&header.columns, wanted);
     let name = cell(Column::UserName).ok_or_else(|| Reason::NoUserName.at(row.number, ""))?;
     let is_sum = folded_name(name).split([' ', ':']).next().is_some_and(|word| SUMS.contains(&word));
     let has_only_numbers = filled().all(|(column, cell)| *column == Column::UserName || cell.parse::<f64>().is_ok());
@@ -216,14 +226,19 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
         let known = cell_values::own_role(name).or_else(|| cell_values::school_role(name));
         known.ok_or_else(|| Reason::UnknownRole.at(row.number, name))
     };
-    let parts: Vec<&str> = [Column::FirstName, Column::LastName].into_iter().filter_map(cell).collect();
+    let display_name = row.display_name(&header.columns);
+    let former_display_name = row
+        .display_name(&header.own_columns)
+        .or_else(|| row.cell(&header.own_columns, Column::UserName).map(str::to_owned))
+        .filter(|former| display_name.as_ref() != Some(former));
     let groups = filled().filter(|(column, _)| matches!(column, Column::Group | Column::Groups));
     let group =
         |(column, text): (&Column, &String)| GroupCell { text: text.clone(), is_list: *column == Column::Groups };
     Ok(PersonRow {
         number: row.number,
         name: name.to_owned(),
-        display_name: cell(Column::DisplayName).map(str::to_owned).or((!parts.is_empty()).then(|| parts.join(" "))),
+        display_name,
+        former_display_name,
         role: cell(Column::Role).map(role).transpose()?,
         groups: groups.map(group).collect(),
     })

@@ -49,7 +49,7 @@ const FILES: &[(&str, &str, &str, &str, &[usize])] = &[
     (
         "Active Directory, Export-Csv",
         "#TYPE Selected.Microsoft.ActiveDirectory.Management.ADUser\n\
-         UserPrincipalName;GivenName;Surname;SamAccountName;Name;Enabled\n\
+         UserPrincipalName;GivenName;Surname;SamAccountName;DisplayName;Enabled\n\
          berg@s.example;Ida;Berg;ida;Ida Berg;True\n\
          ;;;Guest;Guest;False",
         "ida",

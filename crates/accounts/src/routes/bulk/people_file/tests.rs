@@ -14,6 +14,10 @@ fn other_columns_decide_what_name_means() {
         ("Name,Login\nAnna Berg,anna", "anna", Some("Anna Berg")),
         ("Name,Email\nanna,a@example.org", "anna", None),
         ("Name;Vorname;E-Mail\nBerg;Anna;a@example.org", "a@example.org", Some("Anna Berg")),
+        ("name,group,userPrincipalName\nanna,7b,a@example.org", "anna", None),
+        ("SamAccountName,name\naberg,anna", "anna", None),
+        ("Name;Vorname;login_id\nBerg;Anna;anna", "anna", Some("Anna Berg")),
+        ("user,E-Mail @schule.de,@odata.type,manager@odata.type\nanna,a,b,c", "anna", None),
         ("login,note\nuser1,active", "user1", None),
         ("name,display_name\nanna,Anna Berg", "anna", Some("Anna Berg")),
         ("Name;Vorname;Benutzername\nBerg;Anna;anna", "anna", Some("Anna Berg")),
@@ -29,6 +33,7 @@ fn ambiguous_files_are_refused_with_the_row() {
     for (file, reason, row) in [
         ("PK\u{3}\u{4}", "not-csv", 1),
         ("anna,7b\nben,7b", "no-header", 1),
+        ("a@example.org,User\nb@example.org,User", "no-header", 1),
         ("Vorname;Name\nAnna;Berg", "no-header", 1),
         ("7b\n\nLogin;Benutzername\na;b", "repeated-column", 3),
         ("user,group\n,\n", "no-people", 1),
@@ -85,7 +90,14 @@ fn every_form_of_a_table_gives_the_same_people() {
             lines.push(line([&name, display_name, "7b", "Creator"], order, separator, rng));
             let groups = vec![GroupCell { text: "7b".to_owned(), is_list: false }];
             let (display_name, role) = (Some(display_name.to_owned()), Some(Role::Creator));
-            expected.push(Ok(PersonRow { number: lines.len(), name, display_name, role, groups }));
+            expected.push(Ok(PersonRow {
+                number: lines.len(),
+                name,
+                display_name,
+                former_display_name: None,
+                role,
+                groups,
+            }));
         }
         let text = lines.join(["\n", "\r\n", "\r"].choose(rng).unwrap());
         let mut file = encoded(&text, rng);
