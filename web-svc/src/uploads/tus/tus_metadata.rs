@@ -61,9 +61,9 @@ fn must_be_readable(name: &str) -> bool {
 }
 
 impl Metadata {
-    fn add_pair(&mut self, name: &str, value: &str) -> Result<(), TusError> {
+    fn add_pair(&mut self, name: &str, encoded: &str) -> Result<(), TusError> {
         let value = || {
-            let bytes = STANDARD.decode(value).ok();
+            let bytes = STANDARD.decode(encoded).ok();
             let unreadable =
                 || TusError::Header(format!("Upload-Metadata: `{}` is not UTF-8 text in base64.", short(name)));
             bytes.and_then(|bytes| String::from_utf8(bytes).ok()).ok_or_else(unreadable)
@@ -73,7 +73,7 @@ impl Metadata {
             // Some clients send `name` instead of `filename`. If both are present, `filename` wins.
             "name" if self.file_name.is_empty() => self.file_name = value()?,
             "from" => self.sender = value().unwrap_or_default(),
-            "released" => self.details.is_draft = value()?.trim().eq_ignore_ascii_case("false"),
+            "released" => self.details.is_draft = is_no(encoded) || is_no(&value()?),
             "replaces" => {
                 let invalid = |_| TusError::Header("Upload-Metadata: `replaces` must be the id of a video.".to_owned());
                 self.details.replaces = Some(value()?.trim().parse().map_err(invalid)?);
@@ -83,6 +83,10 @@ impl Metadata {
         }
         Ok(())
     }
+}
+
+fn is_no(text: &str) -> bool {
+    matches!(text.trim().to_ascii_lowercase().as_str(), "false" | "no" | "0")
 }
 
 fn short(name: &str) -> String {
@@ -138,6 +142,17 @@ mod tests {
             assert_eq!(parsed.map(|metadata| metadata.details.has_unreadable_target), expected, "{name} {value}");
         }
         assert_eq!(parse("tags !,FileName /w==,name YQ==").unwrap().file_name, "a");
+    }
+
+    #[test]
+    fn every_form_of_not_released_makes_a_draft() {
+        for (word, is_draft) in
+            [("False", true), ("no", true), ("0", true), ("true", false), ("1999", false), ("", false)]
+        {
+            for value in [word.to_owned(), STANDARD.encode(word)] {
+                assert_eq!(parse(&format!("released {value}")).unwrap().details.is_draft, is_draft, "{value}");
+            }
+        }
     }
 
     #[test]
