@@ -42,14 +42,14 @@ pub(super) async fn locked<T, F: Future<Output = Result<T, Failure>>>(
     let own = Path::from(format!("locks/{}", Uuid::new_v4()));
     let holding = async {
         for _ in 0..LOSSES_MAX {
-            acquire(destination, output, &own).await?;
+            let renewed_at = acquire(destination, output, &own).await?;
             tokio::select! {
                 biased;
-                () = keep(destination, &own) => output.note(&format!("Cannot renew the lock in {destination}.")),
+                () = keep(destination, &own, renewed_at) => output.note(&format!("Cannot renew the lock in {destination}.")),
                 result = work() => return result,
             }
         }
-        Err(Failure::Failed(format!("Cannot keep the lock in {destination}. Run the command again to continue.")))
+        Err(lost(destination))
     };
     let result = tokio::select! {
         result = holding => result,
@@ -57,6 +57,10 @@ pub(super) async fn locked<T, F: Future<Output = Result<T, Failure>>>(
     };
     timeout(RENEW_INTERVAL, destination.delete(&own)).await.ok();
     result
+}
+
+fn lost(destination: &Destination) -> Failure {
+    Failure::Failed(format!("Cannot keep the lock in {destination}. Run the command again to continue."))
 }
 
 fn in_use(destination: &Destination) -> Failure {
@@ -92,13 +96,20 @@ fn remove_unfinished_files(dir: &std::path::Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Waits until all other locks are gone or stale. Fails if one of them is renewed.
-async fn acquire(destination: &Destination, output: Output, own: &Path) -> Result<(), Failure> {
-    let mut first_seen = HashMap::new();
-    loop {
+/// Waits until all other locks are gone or stale. Fails if one of them is renewed. Returns the time of the last renewal.
+async fn acquire(destination: &Destination, output: Output, own: &Path) -> Result<SystemTime, Failure> {
+    let (mut first_seen, mut slow_rounds) = (HashMap::new(), 0);
+    while slow_rounds < LOSSES_MAX {
+        let renewed_at = SystemTime::now();
+        // Requests are retried for minutes. Meanwhile, another command may delete this lock as stale.
+        let is_slow = || renewed_at.elapsed().is_ok_and(|age| age > STALE_AFTER / 2);
         renew(destination, own).await?;
         let (mine, others): (Vec<_>, Vec<_>) =
             destination.list(&"locks".into()).await?.into_iter().partition(|lock| lock.location == *own);
+        if is_slow() {
+            slow_rounds += 1;
+            continue;
+        }
         let unlisted = || Failure::Failed(format!("{destination} does not list new objects at once, as backups need."));
         let now = mine.first().ok_or_else(unlisted)?.last_modified;
         let (is_first_round, mut is_free) = (first_seen.is_empty(), true);
@@ -111,20 +122,25 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
                 return Err(in_use(destination));
             }
         }
+        if is_slow() {
+            slow_rounds += 1;
+            continue;
+        }
         if is_free {
-            return Ok(());
+            return Ok(renewed_at);
         }
         if is_first_round {
             output.note(&format!("Waiting up to {} s for the lock of an earlier command.", STALE_AFTER.as_secs()));
         }
         sleep(RENEW_INTERVAL).await;
     }
+    Err(lost(destination))
 }
 
 /// Renews the lock. Returns when others may soon take it for stale. It reads the wall clock, which also runs while a
 /// laptop sleeps.
-async fn keep(destination: &Destination, own: &Path) {
-    let (mut renewed_at, patience) = (SystemTime::now(), STALE_AFTER * 3 / 4);
+async fn keep(destination: &Destination, own: &Path, mut renewed_at: SystemTime) {
+    let patience = STALE_AFTER * 3 / 4;
     loop {
         sleep(RENEW_INTERVAL).await;
         let now = SystemTime::now();
