@@ -18,7 +18,7 @@
   let token = $state(setupToken(location.hash));
   let name = $state('');
   let password = $state('');
-  /** Undefined while the page counts, and null if that has failed. */
+  /** Undefined while the page counts, and null if the number is unknown. */
   let openCount = $state<number | null>();
   let closesVideos = $state(true);
   let isClosing = $state(false);
@@ -26,7 +26,10 @@
   const { needsSetup, open } = $derived(session);
 
   $effect(() => {
-    if (needsSetup) void countOpenVideos(open).catch(() => null).then((count) => (openCount = count));
+    if (!needsSetup) return;
+    // With a setup token, the visitor cannot list unlisted videos.
+    if (open) void countOpenVideos().catch(() => null).then((count) => (openCount = count));
+    else openCount = null;
   });
 
   async function submit(event: Event): Promise<void> {

@@ -12,9 +12,9 @@ const CLOSED = [
   { from: 'unlisted', to: 'private' },
 ] as const;
 
-/** Without `all`, unlisted videos are missing. */
-export async function countOpenVideos(all: boolean): Promise<number> {
-  const videos = await listAll((cursor) => listVideos({ all, cursor, limit: PAGE_ITEMS }));
+/** Works only while the site is open. */
+export async function countOpenVideos(): Promise<number> {
+  const videos = await listAll((cursor) => listVideos({ all: true, cursor, limit: PAGE_ITEMS }));
   return videos.filter((video) => isOpenToAll(widestVisibility(video))).length;
 }
 
