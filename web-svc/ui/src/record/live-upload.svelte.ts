@@ -20,6 +20,8 @@ const SLOW_BYTES_PER_MS = 50;
 export interface UploadEvents {
   /** The pairs of `Upload-Metadata`. */
   metadata(): Record<string, string>;
+  /** Runs before a new upload gets any bytes. If it rejects, the upload is not used. */
+  check(id: string): Promise<void>;
   /** The video has its address. After a long outage, this happens again with another one. */
   onCreated(id: string, metadata: Record<string, string>): void;
   onDone(id: string): void;
@@ -64,7 +66,9 @@ export class LiveUpload {
     const metadata = this.#events.metadata();
     const headers = { ...UPLOAD_PROTOCOL, 'upload-defer-length': '1', 'upload-metadata': `recording,${encodeMetadata(metadata)}` };
     const answer = await request(UPLOADS, { method: 'POST', headers });
-    this.id = answer.headers.get('location')?.split('/').pop() ?? '';
+    const id = answer.headers.get('location')?.split('/').pop() ?? '';
+    await this.#events.check(id);
+    this.id = id;
     this.#lastRequest_ms = performance.now();
     this.#events.onCreated(this.id, metadata);
   }

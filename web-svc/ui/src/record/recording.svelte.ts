@@ -77,6 +77,7 @@ export class Recording {
         collection: setup.collection ?? '',
         released: 'false',
       }),
+      check: requireDraft,
       onCreated: (id, { title, visibility }) => {
         draft.detach();
         draft.attach(id, { title, visibility: visibility as Visibility });
@@ -99,7 +100,6 @@ export class Recording {
   static async start(setup: Setup): Promise<Recording> {
     const recording = new Recording(setup);
     await recording.upload.create();
-    await requireDraft(recording.upload.id ?? '');
     recording.#record();
     return recording;
   }

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { noAnswer } from '../../src/api/problem';
 import { LiveUpload } from '../../src/record/live-upload.svelte';
 
 /** The uploads of a small tus server. */
@@ -58,6 +59,7 @@ afterEach(() => {
 async function begin(kept_bytes_max = Infinity) {
   const events = {
     metadata: () => ({ title: 'a' }),
+    check: vi.fn(),
     onCreated: vi.fn(),
     onDone: vi.fn(),
     onRefused: vi.fn(),
@@ -94,6 +96,16 @@ it('every byte arrives once and in order, whichever requests fail', async () => 
     const text = pieces.join('');
     expect([uploads, events.onDone.mock.calls], `seed ${seed}`).toMatchObject([[{ text, len: text.length }], [['0']]]);
   }
+});
+
+it('a later upload gets no bytes if it fails the check', async () => {
+  const { events, wait, add } = await begin();
+  await add('one ');
+  uploads[0].len = 4;
+  events.check.mockRejectedValueOnce(noAnswer());
+  await add('two');
+  await wait(20);
+  expect(uploads.map(({ text }) => text)).toEqual(['one ', '', 'one two']);
 });
 
 it('a pause sends an empty chunk every ten seconds', async () => {
