@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Info, MapPin } from 'lucide';
   import { changeVideo } from '../api/client';
-  import { noticesOf, type Video } from '../api/video';
+  import { noticesOf, pendingEdit, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -55,6 +55,8 @@
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
             {m.watch_downloads_off()}
           </button>
+        {:else if kind === 'recovered' && pendingEdit(video)}
+          <div>{m.collections_release_later()}</div>
         {:else if kind === 'recovered'}
           <button class="button primary" type="button" disabled={attempt.busy} onclick={() => void attempt.run(release)}>
             {m.collections_release()}

@@ -1,10 +1,11 @@
 <script lang="ts">
   import { Inbox } from 'lucide';
   import { changeVideo } from '../api/client';
-  import type { Video } from '../api/video';
+  import { pendingEdit, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
 
   interface Props {
@@ -16,6 +17,8 @@
 
   const attempt = new Attempt();
   const isReleased = $derived(video.hand_in?.released ?? false);
+  /** Viewers would get the video as it was before the edit. */
+  const mustWait = $derived(!isReleased && pendingEdit(video) !== null);
   const heading = $derived.by(() => {
     if (!video.hand_in) return m.watch_draft();
     const { from: name, was_signed_in } = video.hand_in;
@@ -24,7 +27,11 @@
   });
 
   async function toggle(): Promise<void> {
-    onChange((await changeVideo(video.id, { released: !isReleased }, null)).video);
+    // An undo runs after this notice has gone, and its props with it.
+    const [id, report, releases] = [video.id, onChange, !isReleased];
+    const set = async (released: boolean): Promise<void> => report((await changeVideo(id, { released }, null)).video);
+    await set(releases);
+    if (releases) toaster.show(m.collections_released({ count: 1 }), () => set(false));
   }
 </script>
 
@@ -33,8 +40,9 @@
   <div>
     <strong>{heading}</strong>
     {#if !isReleased}<p>{m.collections_unreleased()}</p>{/if}
+    {#if mustWait}<p>{m.collections_release_later()}</p>{/if}
   </div>
-  <button class={['button', { primary: !isReleased }]} type="button" onclick={() => void attempt.run(toggle)}>
+  <button class={['button', { primary: !isReleased }]} type="button" disabled={mustWait} onclick={() => void attempt.run(toggle)}>
     {isReleased ? m.collections_unrelease() : m.collections_release()}
   </button>
 </div>

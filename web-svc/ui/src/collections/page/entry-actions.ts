@@ -3,7 +3,7 @@
 import { Check, FolderOutput, ListX } from 'lucide';
 import { changeAllVideos, changeVideos, listAll, listCollectionVideos, placeVideos, removeShortcut } from '../../api/collections';
 import { explain } from '../../api/problem';
-import type { Video } from '../../api/video';
+import { pendingEdit, type Video } from '../../api/video';
 import { removeWithUndo } from '../../cards/video-actions';
 import type { MenuEntry } from '../../components/Menu.svelte';
 import { toaster } from '../../lib/toast.svelte';
@@ -26,7 +26,8 @@ export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
     const label = is_saved ? m.collections_unsave() : m.collections_remove_shortcut();
     entries.push({ label, icon: ListX, onSelect: () => void takeOut(video, id, page) });
   } else if (!isShortcut && video.can_manage) {
-    entries.push({ label: m.collections_take_out(), icon: FolderOutput, onSelect: () => void takeOut(video, id, page) });
+    const hint = video.takes_attendance ? m.collections_take_out_loss() : undefined;
+    entries.push({ label: m.collections_take_out(), hint, icon: FolderOutput, onSelect: () => void takeOut(video, id, page) });
   }
   return entries;
 }
@@ -39,12 +40,16 @@ export async function releaseAll(id: string, page: OpenCollection): Promise<void
 }
 
 async function release(videos: Video[], page: OpenCollection): Promise<void> {
+  // Viewers would get the others as they were before the edit.
+  const ready = videos.filter((video) => !pendingEdit(video));
+  const skipped = ready.length < videos.length ? m.collections_edit_first({ count: videos.length - ready.length }) : '';
+  if (skipped && ready.length === 0) return toaster.show(skipped);
   const set = async (released: boolean): Promise<void> => {
-    await changeAllVideos(videos, { released });
+    await changeAllVideos(ready, { released });
     await page.load();
   };
   await set(true);
-  toaster.show(m.collections_released({ count: videos.length }), () => set(false));
+  toaster.show(`${m.collections_released({ count: ready.length })} ${skipped}`.trim(), () => set(false));
 }
 
 function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> {

@@ -1,0 +1,22 @@
+import { expect, it, vi } from 'vitest';
+import { changeAllVideos, listAll } from '../../src/api/collections';
+import { entryActions, releaseAll } from '../../src/collections/page/entry-actions';
+import { toaster } from '../../src/lib/toast.svelte';
+
+vi.mock('../../src/api/collections', () => ({ changeAllVideos: vi.fn(), listAll: vi.fn() }));
+vi.mock('../../src/cards/video-actions', () => ({}));
+
+const page = { collection: { id: 'home' }, load: vi.fn() };
+
+it('a release skips videos with pending edits, and says so', async () => {
+  const ready = { id: 'a', collection: 'home', audience: { withheld: 'hand-in' } };
+  listAll.mockResolvedValue([ready, { ...ready, id: 'b', cuts: { pending: {} } }, { ...ready, id: 'c', files: { replacement: {} } }]);
+  await releaseAll('home', page);
+  expect(changeAllVideos.mock.calls).toEqual([[[ready], { released: true }]]);
+  expect(toaster.current.text).toContain('1 video is released. 2 videos cannot');
+});
+
+it('taking a video out warns only if attendance is recorded', () => {
+  const hint = (takes_attendance) => entryActions({ collection: 'home', can_manage: true, takes_attendance }, page)[0].hint;
+  expect([hint(true), hint(false)]).toEqual([expect.stringContaining('Who has watched'), undefined]);
+});
