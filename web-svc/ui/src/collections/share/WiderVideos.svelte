@@ -1,5 +1,6 @@
 <!-- Offers to make the videos private that reach further than their home. -->
 <script lang="ts">
+  import { changeVideo } from '../../api/client';
   import { changeAllVideos, listAll, listCollectionVideos, type Collection } from '../../api/collections';
   import type { Video } from '../../api/video';
   import Notice from '../../components/Notice.svelte';
@@ -12,8 +13,14 @@
   }
   const { collection, onChange }: Props = $props();
 
+  const TITLES_MAX = 3;
+
   const attempt = new Attempt();
   let wider: Video[] = $state.raw([]);
+  /** The videos as they were before they became private. */
+  let changed: Video[] = $state.raw([]);
+  let withGuests = $state(0);
+  const titles = $derived(wider.slice(0, TITLES_MAX).map(({ title }) => title));
 
   const { id, visibility } = $derived(collection);
   /** A text, so that it only changes when the people do. */
@@ -21,10 +28,16 @@
 
   $effect(() => {
     wider = [];
+    changed = [];
+    withGuests = 0;
     if (visibility === 'public' || !chosen) return;
     const [home, abort] = [id, new AbortController()];
     listAll((cursor) => listCollectionVideos(home, { cursor }, abort.signal)).then(
-      (videos) => (wider = videos.filter((video) => video.collection === home && video.audience?.wider_than_home)),
+      (videos) => {
+        const own = videos.filter((video) => video.collection === home);
+        wider = own.filter(({ audience }) => audience?.wider_than_home);
+        withGuests = own.filter(({ audience }) => audience?.own.some(({ kind }) => kind === 'guests')).length;
+      },
       // The cards mark these videos, too.
       () => undefined,
     );
@@ -33,18 +46,35 @@
 
   async function makePrivate(): Promise<void> {
     await changeAllVideos(wider, { visibility: 'private', shared_with: { users: [], groups: [] } });
+    changed = wider;
     wider = [];
+    await onChange();
+  }
+
+  async function undo(): Promise<void> {
+    for (const video of changed) {
+      await changeVideo(video.id, { visibility: video.visibility, shared_with: video.shared_with ?? undefined }, null);
+    }
+    wider = changed;
+    changed = [];
     await onChange();
   }
 </script>
 
-{#if wider.length > 0}
-  <div class="notice warning">
+{#if wider.length > 0 || changed.length > 0 || withGuests > 0}
+  <div class={['notice', { warning: wider.length > 0 || withGuests > 0 }]}>
     <div>
-      <p role="status">{m.collections_more_visible({ count: wider.length })}</p>
-      <button class="link-button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(makePrivate)}>
-        {m.collections_make_private({ count: wider.length })}
-      </button>
+      {#if wider.length > 0}
+        <p role="status">{m.collections_more_visible({ count: wider.length })}</p>
+        <p>{titles.join(', ')}{wider.length > TITLES_MAX ? ', …' : ''}</p>
+        <button class="link-button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(makePrivate)}>
+          {m.collections_make_private({ count: wider.length })}
+        </button>
+      {:else if changed.length > 0}
+        <p role="status">{m.collections_made_private({ count: changed.length })}</p>
+        <button class="link-button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(undo)}>{m.shell_undo()}</button>
+      {/if}
+      {#if withGuests > 0}<p>{m.collections_guest_links_stay({ count: withGuests })}</p>{/if}
       {#if attempt.error}<Notice error={attempt.error} />{/if}
     </div>
   </div>
@@ -53,5 +83,6 @@
 <style>
   .notice {
     flex: 1 0 100%;
+    overflow-wrap: anywhere;
   }
 </style>
