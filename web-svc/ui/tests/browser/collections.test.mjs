@@ -255,6 +255,10 @@ describe('collections', () => {
     await mark.waitFor({ state: 'attached' });
     await button('Make it private, so that the collection decides').click();
     await mark.waitFor({ state: 'detached' });
+    await owner.page.locator('.notice', { hasText: '1 video is private now.' }).getByRole('button', { name: 'Undo' }).click();
+    await mark.waitFor({ state: 'attached' });
+    await button('Make it private, so that the collection decides').click();
+    await mark.waitFor({ state: 'detached' });
     assert.equal((await entries())[0].visibility, 'private');
   });
 

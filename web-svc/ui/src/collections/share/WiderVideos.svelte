@@ -31,24 +31,25 @@
     changed = [];
     withGuests = 0;
     if (visibility === 'public' || !chosen) return;
-    const [home, abort] = [id, new AbortController()];
-    listAll((cursor) => listCollectionVideos(home, { cursor }, abort.signal)).then(
-      (videos) => {
-        const own = videos.filter((video) => video.collection === home);
-        wider = own.filter(({ audience }) => audience?.wider_than_home);
-        withGuests = own.filter(({ audience }) => audience?.own.some(({ kind }) => kind === 'guests')).length;
-      },
-      // The cards mark these videos, too.
-      () => undefined,
-    );
+    const abort = new AbortController();
+    // The cards mark these videos, too.
+    load(id, abort.signal).catch(() => undefined);
     return () => abort.abort();
   });
+
+  async function load(home: string, signal?: AbortSignal): Promise<void> {
+    const videos = await listAll((cursor) => listCollectionVideos(home, { cursor }, signal));
+    const own = videos.filter((video) => video.collection === home);
+    wider = own.filter(({ audience }) => audience?.wider_than_home);
+    withGuests = own.filter(({ audience }) => audience?.own.some(({ kind }) => kind === 'guests')).length;
+  }
 
   async function makePrivate(): Promise<void> {
     await changeAllVideos(wider, { visibility: 'private', shared_with: { users: [], groups: [] } });
     changed = wider;
     wider = [];
-    await onChange();
+    // The audience of a public video does not name its guest links.
+    await Promise.all([onChange(), load(id)]);
   }
 
   async function undo(): Promise<void> {
