@@ -122,7 +122,7 @@ fn is_film(rate: u64, around: u64) -> bool {
 
 fn median(values: &mut [u64]) -> u64 {
     values.sort_unstable();
-    values.get(values.len() / 2).copied().unwrap_or(0)
+    values.get(values.len().saturating_sub(1) / 2).copied().unwrap_or(0)
 }
 
 #[cfg(test)]
