@@ -73,7 +73,8 @@ async fn cut_may_end_with_the_last_block_of_the_audio() {
     let tone = ["-f", "lavfi", "-i", "sine=r=48000:d=8"].map(str::to_owned).to_vec();
     make(&clip, &[numbered("25", 200, "160:90"), tone].concat(), "-c:v libx264 -preset ultrafast -c:a aac");
     let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
-    assert_eq!(video.cut(std::slice::from_ref(&(5000..8000))).await["duration_ms"], 3000);
+    video.cut(std::slice::from_ref(&(5000..8000))).await;
+    video.assert_shows(std::slice::from_ref(&(125..200))).await;
 }
 
 /// Each click of the original lies at a full second.

@@ -68,7 +68,10 @@ async fn write(etcd: &Etcd, key: u32) -> bool {
 
 async fn small_etcd(members: usize) -> Etcd {
     let args = vec![format!("--quota-backend-bytes={QUOTA_BYTES}"), "--backend-batch-interval=10ms".to_owned()];
-    Etcd::start_with(EtcdOptions { members, args, ..EtcdOptions::default() }).await
+    let etcd = Etcd::start_with(EtcdOptions { members, args, ..EtcdOptions::default() }).await;
+    // The key with which the test kit waits for etcd would count as another program's.
+    assert!(shell(&etcd, Path::new("."), "etcdctl del triton-testkit"));
+    etcd
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -18,8 +18,9 @@ const DEADLINE_MS = 60_000;
 /** Repeats `read` until it returns `expected`. */
 async function untilEqual(read, expected) {
   const end = Date.now() + DEADLINE_MS;
-  while (Date.now() < end && JSON.stringify(await read()) !== JSON.stringify(expected)) await sleep(100);
-  assert.deepEqual(await read(), expected);
+  let value = await read();
+  while (JSON.stringify(value) !== JSON.stringify(expected) && Date.now() < end) value = await sleep(100).then(read);
+  assert.deepEqual(value, expected);
 }
 
 describe('collections', () => {

@@ -35,8 +35,9 @@ async function send(method, path, options) {
 
 async function eventually(read, expected) {
   const end = Date.now() + 20_000;
-  while (JSON.stringify(await read()) !== JSON.stringify(expected) && Date.now() < end) await sleep(100);
-  assert.deepEqual(await read(), expected);
+  let value = await read();
+  while (JSON.stringify(value) !== JSON.stringify(expected) && Date.now() < end) value = await sleep(100).then(read);
+  assert.deepEqual(value, expected);
 }
 
 const button = (name, within = teacher.page) => within.getByRole('button', { name, exact: true });
