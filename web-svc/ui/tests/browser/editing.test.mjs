@@ -194,6 +194,8 @@ test('leaving asks first, and an open player continues in the cut video', async 
   await eventually(() => shownFrame(viewer), 75);
   await viewer.close();
 
+  // The transcript has to survive a garbage collection while it loads.
+  await page.route('**/uncut/en.vtt', (route) => page.requestGC().then(() => route.continue()), { times: 1 });
   await page.reload();
   await eventually(edges, kept);
   await page.getByRole('button', { name: 'The password is swordfish.', pressed: true }).waitFor();

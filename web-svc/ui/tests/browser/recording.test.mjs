@@ -211,7 +211,7 @@ test('a recording in full size has its link at once, goes on at other pages, and
   assert.equal(video.title, 'Fractions');
   assert.ok(video.duration_ms > (recorded_s - 2) * 1000, `${video.duration_ms} ms of ${recorded_s} s`);
   await button(page, 'Release').click();
-  await button(page, 'Who can watch: Everyone').waitFor();
+  await button(page, 'Who can watch: Everyone. Change').waitFor();
   await session.visit('/');
   await session.forget(id);
 });
