@@ -14,6 +14,8 @@ let installation, session;
 before(async () => {
   installation = await Installation.start();
   session = await Session.open(installation.url, [], ['--no-proxy-server', `--host-resolver-rules=MAP ${NAME} 127.0.0.1, MAP * ~NOTFOUND`]);
+  // Swagger UI needs seven seconds of processor time to draw the document and its first operation.
+  session.context.setDefaultTimeout(90_000);
   await session.send('POST', '/api/v1/setup', JSON.stringify(ADMIN));
 });
 
