@@ -82,3 +82,9 @@
     </form>
   </Entrance>
 {/if}
+
+<style>
+  .check-row {
+    margin-block: var(--space-2);
+  }
+</style>

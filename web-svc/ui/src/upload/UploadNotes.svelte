@@ -59,6 +59,11 @@
     overflow-wrap: anywhere;
   }
 
+  /* A long text stays beside its icon. */
+  span {
+    max-width: calc(100% - 1.5rem);
+  }
+
   /* Above the title, which makes the whole row clickable. */
   a,
   button {

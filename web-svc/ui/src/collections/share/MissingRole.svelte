@@ -13,3 +13,9 @@
 {#if names.length > 0}
   <div class="notice warning" role="status"><div>{m.sharing_editors_without_role({ names: formatList(names) })}</div></div>
 {/if}
+
+<style>
+  .notice {
+    margin-top: var(--space-2);
+  }
+</style>

@@ -86,4 +86,8 @@
     flex: 1 0 100%;
     overflow-wrap: anywhere;
   }
+
+  button {
+    text-align: start;
+  }
 </style>
