@@ -17,7 +17,7 @@ const SPELLED_OUT: &str = "%A %B %d,%Y %I:%M %p GMT";
 /// Gives the video the first readable one of these dates.
 pub(super) fn apply(texts: impl IntoIterator<Item = String>, video: &mut PlannedVideo, remarks: &mut Remarks) {
     for text in texts.into_iter().filter(|text| !text.is_empty()) {
-        let text = in_iso_form(text);
+        let text = in_iso_form(text.replace(char::is_whitespace, " "));
         if let Some(start) = start_of_period(&text) {
             if !video.recorded_at.is_some_and(|time| time.to_string().starts_with(&text)) {
                 let reason =
