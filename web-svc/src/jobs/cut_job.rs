@@ -1,11 +1,10 @@
 //! The work that only cut generations need: their chunks, their poster, and the index of their download.
 
 use bytes::Bytes;
-use futures_util::TryStreamExt as _;
 use triton_api::{BlobKey, Generation, rest::storage::BLOB_BYTES_MAX};
 use triton_media::{
     Encoded, INIT_FILE, PipelineError, Plan, Presentation, RenditionName, Source, UncutSegments,
-    download::{HEAD_FILE, Index, PARTS_FILE, SEGMENT_HEAD_BYTES_MAX},
+    download::{HEAD_FILE, PARTS_FILE},
     poster_size, segment_file,
 };
 use triton_metadata::records::{Published, VideoRecord};
@@ -15,7 +14,13 @@ use super::{
     lease::Leased,
     stills_job::{POSTER, is_stored, put},
 };
-use crate::{app::App, playback::presentation};
+use crate::{
+    app::App,
+    playback::{
+        mp4_index::{self, IndexError, Mp4Index},
+        presentation,
+    },
+};
 
 /// The places that are tried for the poster, in percent of the duration.
 const POSTER_PERCENTS: [u64; 3] = [10, 30, 50];
@@ -81,21 +86,13 @@ async fn make_poster(
 
 /// Stores the index of the download, and returns the size of the whole file.
 async fn index_download(app: &App, leased: &Leased, presentation: &Presentation) -> Result<u64, WorkError> {
-    let (generation, tracks, mut index) = (leased.job.generation, presentation.download_tracks(), Index::default());
-    for track in &tracks {
-        index.add_track(&read(app, leased, generation, &track.name, INIT_FILE).await?)?;
-    }
-    // Players read the file from its start, so the segments of the same time follow each other.
-    for at in 0..tracks.iter().map(|track| track.segments.len()).max().unwrap_or(0) {
-        for (position, track) in tracks.iter().enumerate() {
-            let Some(segment) = track.segments.get(at) else { continue };
-            let key = key(leased, generation, &track.name, &segment_file(segment.number))?;
-            let head = app.ring.open(&key, Some(0..segment.bytes_len.min(SEGMENT_HEAD_BYTES_MAX))).await?;
-            let head: Vec<Bytes> = head.stream.try_collect().await?;
-            index.add_segment(position, &track.name, segment, &head.concat())?;
-        }
-    }
-    let (head, parts) = index.finish(presentation)?;
+    let index = mp4_index::build(&app.ring, leased.job.video_id, leased.job.generation, presentation).await;
+    let Mp4Index { head, parts } = index.map_err(|error| match error {
+        IndexError::Ring(error) => error.into(),
+        IndexError::Pipeline(error) => error.into(),
+        IndexError::Gone => WorkError::Gone,
+        other => std::io::Error::other(other).into(),
+    })?;
     let len_bytes = head.len() as u64 + parts.iter().map(|part| part.len_bytes).sum::<u64>();
     put(app, leased, HEAD_FILE, head).await?;
     put(app, leased, PARTS_FILE, serde_json::to_vec(&parts).map_err(std::io::Error::from)?.into()).await?;

@@ -46,7 +46,7 @@ pub(crate) struct Mp4Indexes {
 }
 
 #[derive(Debug, Error)]
-enum IndexError {
+pub(crate) enum IndexError {
     #[error("too many indexes are being built")]
     Busy,
     #[error("the generation has no renditions any more")]
@@ -86,7 +86,8 @@ impl Mp4Indexes {
     }
 }
 
-async fn build(
+/// Reads the beginning of every segment. A cut stores the result for its download.
+pub(crate) async fn build(
     ring: &Ring,
     id: VideoId,
     generation: Generation,
