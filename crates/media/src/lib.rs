@@ -36,6 +36,7 @@ mod plan;
 pub mod probe;
 mod recording_time;
 pub mod sandbox;
+pub mod slides;
 pub mod speech;
 
 pub use content::Sight;

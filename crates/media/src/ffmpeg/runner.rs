@@ -1,4 +1,4 @@
-//! Runs ffmpeg, ffprobe and the speech engine with limits and bounded output. Each run has its own process group, which
+//! Runs ffmpeg, ffprobe, tesseract and the speech engine with limits and bounded output. Each run has its own process group, which
 //! is killed as a whole.
 
 use std::ffi::OsString;
@@ -198,6 +198,7 @@ fn spawn(input: Stdio, invocation: &Invocation) -> Result<Child, RunError> {
         .env_clear()
         .env("PATH", std::env::var_os("PATH").unwrap_or_else(|| "/usr/bin:/bin".into()))
         .envs([("LC_ALL", "C"), ("SVT_LOG", "1")]) // SVT-AV1 would fill the standard error with its settings.
+        .env("OMP_THREAD_LIMIT", "1") // The threads of tesseract mostly wait for each other.
         .stdin(input)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
