@@ -5,6 +5,8 @@
 readonly CLIP_SECONDS=20 CLIP_FPS=30
 # No test may download a speech model. `TRITON_SPEECH_MODEL=$TEST_SPEECH_MODEL start_server` turns automatic captions on.
 export TRITON_SPEECH_MODEL=off
+# Reading slides would add jobs and revisions to every test.
+export TRITON_SLIDES=off
 
 # clip SIZE FILE: makes the clip. Large ones take longer to process.
 clip() {

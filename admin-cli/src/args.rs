@@ -10,7 +10,7 @@ use crate::backup::BackupArguments;
 use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
     job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
-    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    slides_command::SlidesCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
 };
 use crate::import::ImportArguments;
 
@@ -64,6 +64,9 @@ pub(crate) enum Command {
     Collection(CollectionCommand),
     /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams
     Import(ImportArguments),
+    /// The slides in videos: list, read, hide, show
+    #[command(subcommand)]
+    Slides(SlidesCommand),
     /// Show transcoding jobs
     #[command(subcommand)]
     Job(JobCommand),

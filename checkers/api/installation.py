@@ -68,6 +68,7 @@ class Installation:
             "--replicas": "2",
             "--reclaim-grace-seconds": "0",
             "--x264-preset": "ultrafast",
+            "--slides": "on",
             # Transcriptions can be started, but they wait for a model.
             "--speech-model": str(self.folder / "no-model"),
         }
@@ -99,6 +100,15 @@ class Installation:
         self.failed_video = self._upload("failed")
         (self.folder / "broken").unlink()
         self.video = self._upload("ready")
+        self._upload_lecture()
+
+    def _upload_lecture(self):
+        source = "color=white:size=160x90:duration=3,drawtext=text=Morning:fontsize=16:x=20:y=30"
+        clip = self.folder / "lecture.mp4"
+        subprocess.run(["ffmpeg", "-v", "error", "-f", "lavfi", "-i", source, str(clip)], check=True)
+        self.lecture = self._post("/api/v1/videos", files={"file": (clip.name, clip.read_bytes())})["id"]
+        path = f"{self.web.url}/api/v1/videos/{self.lecture}/slides"
+        self._wait(VIDEO_SECONDS_MAX, lambda: self.http.get(path).json()["items"])
 
     def _upload(self, state: str) -> str:
         """Uploads the clip, and returns its id when the video has this state."""
@@ -129,6 +139,7 @@ class Installation:
             "credentials": {"name": "admin", "password": PASSWORD},
             "clip": str(self.clip),
             "video": self.video,
+            "lecture": self.lecture,
             "failed_video": self.failed_video,
             "nodes": [node.url for node in self.nodes],
         })

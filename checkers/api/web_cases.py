@@ -71,6 +71,12 @@ def existing(operation: str) -> dict[str, str]:
     match operation:
         case "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "putPoster":
             return {"id": FACTS["video"]}
+        case "slidePicture":
+            return {"id": FACTS["lecture"], "file": "1-0.jpg"}
+        case "listSlides":
+            return {"id": FACTS["lecture"]}
+        case "readSlides":
+            return {"id": FACTS["video"]}
         case "downloadEpisode":
             return {"id": FACTS["video"], "file": "episode.mp4"}
         case "mediaFile":

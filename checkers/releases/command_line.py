@@ -33,6 +33,7 @@ SAMPLES = {
     "--recorded-at": "2026-07-12",
     "--available-from": "2026-07-12",
     "--ladder": "auto full",
+    "--slides": "on off",
     "--speech-model": "auto tiny base small off",
     **dict.fromkeys(["--video", "--collection", "VIDEO", "FILE_ID"], UNKNOWN_ID),
 }

@@ -97,7 +97,7 @@ class Programs:
             client.address = announced and announced[1]
             return announced and client.status("/readyz") == 200
 
-        env = {"TRITON_SPEECH_MODEL": "off", **(env or {})}
+        env = {"TRITON_SPEECH_MODEL": "off", "TRITON_SLIDES": "off", **(env or {})}
         with self.running(self.bin_dir / program, ["--listen", ANY_PORT, *args], is_ready, env):
             yield client
 

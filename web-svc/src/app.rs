@@ -7,7 +7,7 @@ use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::Accounts;
 use triton_http::{ApiError, PublicUrl};
-use triton_media::Pipeline;
+use triton_media::{Pipeline, slides::Tesseract};
 use triton_metadata::{
     journal::{Fenced, Journal, Term},
     membership::Membership,
@@ -54,6 +54,8 @@ pub struct App {
     pub pipeline: Pipeline,
     /// Provides the program and the model for speech jobs.
     pub speech: Speech,
+    /// Reads the text of slides, unless it is missing or turned off.
+    pub tesseract: Option<Tesseract>,
     /// Serves originals to ffmpeg.
     pub sources: Sources,
     /// The uploads that this process is receiving.

@@ -1,6 +1,9 @@
 //! `tritonctl doctor`.
 
-use triton_api::rest::health::{Finding, Health, Machine, VideoQueue, VideoSpace};
+use triton_api::rest::{
+    health::{Finding, Health, Machine, VideoQueue, VideoSpace},
+    slides::SlideSupport,
+};
 
 use super::cluster_command::bucket_usage;
 use crate::{
@@ -39,6 +42,7 @@ fn render(health: &Health) -> String {
         ("Storage", health.bucket.as_ref().map(|bucket| bucket.address.clone()).unwrap_or_default()),
         ("Space", health.bucket.as_ref().map_or_else(|| space(&health.space), bucket_usage)),
         ("Queue", queue(&health.queue)),
+        ("Slides", health.slides.map(slides).unwrap_or_default()),
         ("Last backup", backup),
         ("Version", health.version.clone()),
     ]);
@@ -60,6 +64,13 @@ fn space(space: &VideoSpace) -> String {
     let free = space.free_bytes.map_or_else(|| "an unknown amount".to_owned(), bytes);
     let end = space.days_left.map(|days| format!(", for about {days} days")).unwrap_or_default();
     format!("{} used, {free} free{end}", bytes(space.used_bytes))
+}
+
+fn slides(support: SlideSupport) -> String {
+    match support {
+        SlideSupport::Missing => "not read. Install tesseract-ocr and tesseract-ocr-deu, then restart".to_owned(),
+        SlideSupport::On | SlideSupport::Off => enum_name(&support),
+    }
 }
 
 fn queue(queue: &VideoQueue) -> String {

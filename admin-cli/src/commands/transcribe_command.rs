@@ -49,7 +49,7 @@ pub(crate) struct TranscribeCommand {
 /// The result of `--all`.
 #[derive(Debug, Default, Serialize)]
 struct Summary {
-    /// The videos whose transcription was started or cancelled.
+    /// The videos whose work was started or cancelled.
     changed: Vec<VideoId>,
     /// The number of videos that needed no request.
     skipped: usize,
@@ -73,12 +73,12 @@ pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result
         }
         Some(id) => start(session, id, &new, wait).await,
         None if cancel => {
-            let cancel = async |id| session.client.cancel_transcription(id).await;
-            change_all(session, "Cancelled", is_open, cancel).await
+            let cancel = async |id| session.client.cancel_transcription(id).await.map(|()| true);
+            change_all(session, "Cancelled", "transcription", is_open, cancel).await
         }
         None => {
-            let start = async |id| session.client.transcribe(id, &new).await.map(drop);
-            change_all(session, "Started", needs_captions, start).await
+            let start = async |id| session.client.transcribe(id, &new).await.map(|_| true);
+            change_all(session, "Started", "transcription", needs_captions, start).await
         }
     }
 }
@@ -132,11 +132,13 @@ async fn follow(session: &Session, id: VideoId, mut last: Transcription) -> Resu
 }
 
 /// Sends a request for each wanted video that the caller manages. Continues after a refusal that concerns one video.
-async fn change_all(
+/// `change` returns false if the video needs no change after all.
+pub(super) async fn change_all(
     session: &Session,
     verb: &str,
+    noun: &str,
     is_wanted: fn(&Video) -> bool,
-    change: impl AsyncFn(VideoId) -> Result<(), ClientError>,
+    mut change: impl AsyncFnMut(VideoId) -> Result<bool, ClientError>,
 ) -> Result<(), Failure> {
     let mut summary = Summary::default();
     let mut query = VideoQuery { all: true, limit: Some(100), ..VideoQuery::default() };
@@ -148,7 +150,8 @@ async fn change_all(
                 continue;
             }
             match change(video.id).await {
-                Ok(()) => summary.changed.push(video.id),
+                Ok(true) => summary.changed.push(video.id),
+                Ok(false) => summary.skipped += 1,
                 Err(error) if concerns_one_video(&error) => {
                     session.output.note(&table::plain(&format!("{} ({}): {error}", video.id, video.title)));
                     summary.refused.push(Refusal { id: video.id, reason: error.to_string() });
@@ -161,7 +164,7 @@ async fn change_all(
         page = session.client.videos(&query).await?;
     }
     session.output.show(&summary, |Summary { changed, skipped, .. }| {
-        format!("{verb} {}, and skipped {}.", counted(changed.len(), "transcription"), counted(*skipped, "video"))
+        format!("{verb} {}, and skipped {}.", counted(changed.len(), noun), counted(*skipped, "video"))
     })?;
     match summary.refused.len() {
         0 => Ok(()),

@@ -37,6 +37,8 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         playback: None,
         download: None,
         allow_download: true,
+        slide_count: None,
+        slides_hidden: false,
         notices: Vec::new(),
         deleted_at: None,
         owner: None,

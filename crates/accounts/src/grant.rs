@@ -107,13 +107,14 @@ fn seconds(time: Timestamp) -> u32 {
     u32::try_from(time.as_second()).unwrap_or(u32::MAX)
 }
 
-/// Splits a path with a grant into the grant and the path without it. Only media and downloads can have a grant.
+/// Splits a path with a grant into the grant and the path without it. Only media, slides and downloads can have a grant.
 pub fn split(path: &str) -> Option<(&str, &str)> {
     let rest = path.strip_prefix(PREFIX)?;
     let (grant, path) = rest.split_at_checked(rest.find('/')?)?;
     let is_download = ["/api/v1/videos/", "/api/v1/collections/"].iter().any(|folder| path.starts_with(folder))
         && path.ends_with("/download");
-    (path.starts_with("/media/") || is_download).then_some((grant, path))
+    let is_slides = path.starts_with("/api/v1/videos/") && path.ends_with("/slides");
+    (path.starts_with("/media/") || is_download || is_slides).then_some((grant, path))
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use tokio::sync::watch;
 use triton_api::rest::{
     cluster::Worker,
     feature::Feature,
+    slides::SlideSupport,
     transcription::{SpeechState, SpeechStatus},
 };
 
@@ -131,6 +132,22 @@ impl Membership {
             .iter()
             .filter_map(|process| process.speech.as_ref())
             .any(|speech| speech.state != SpeechState::UnsupportedProcessor)
+    }
+
+    /// Publishes that this process is meant to read slides, and if it can.
+    pub fn set_reads_slides(&self, has_tesseract: bool) {
+        self.own.send_modify(|own| own.reads_slides = Some(has_tesseract));
+    }
+
+    /// Tells if any process reads slides.
+    pub fn slide_support(&self) -> SlideSupport {
+        // The others may not have heard of this process's ability yet.
+        let own = self.own.borrow().reads_slides;
+        match self.processes().iter().filter_map(|process| process.reads_slides).chain(own).max() {
+            Some(true) => SlideSupport::On,
+            Some(false) => SlideSupport::Missing,
+            None => SlideSupport::Off,
+        }
     }
 
     /// Publishes the number of occupied slots.

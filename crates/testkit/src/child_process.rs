@@ -107,6 +107,7 @@ impl Program {
         command
             // No test may download a speech model by accident. Arguments of a test take precedence.
             .env("TRITON_SPEECH_MODEL", "off")
+            .env("TRITON_SLIDES", "off")
             .args(&self.args)
             .envs(self.env.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())

@@ -7,6 +7,7 @@ mod download;
 mod own_upload;
 mod playable;
 mod video_view;
+mod watching;
 
 use std::{marker::PhantomData, str::FromStr, time::Duration};
 
@@ -31,6 +32,7 @@ pub(crate) use self::{
     own_upload::{OwnUpload, hand_in_token},
     playable::{Freshness, Playable, with_grants_in_paths},
     video_view::{link_maker, media_prefix, view, view_through, view_with_link},
+    watching::Watching,
 };
 use crate::{app::App, videos::not_found};
 

@@ -132,6 +132,9 @@ pub struct Config {
         value_name = "auto|tiny|base|small|DIR|off"
     )]
     speech_model: ModelChoice,
+    /// Find the slides in videos, and read their text for the search. This needs the program tesseract
+    #[arg(long, global = true, env = "TRITON_SLIDES", default_value = "on", value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
+    slides: String,
     /// The sandbox for ffmpeg, which reads files from strangers: `auto` uses all that this machine supports and warns
     /// about the rest, `required` refuses to start if anything is missing, `off` only limits resources
     #[arg(long, global = true, env = "TRITON_SANDBOX", default_value = "auto", value_name = "MODE")]
@@ -309,6 +312,11 @@ impl Config {
     pub fn speech_model(&self) -> Option<&ModelChoice> {
         let (slots, _) = self.slots_and_threads();
         (slots > 0).then_some(&self.speech_model)
+    }
+
+    /// Returns true if this process is meant to read slides.
+    pub fn reads_slides(&self) -> bool {
+        self.slides == "on" && self.slots_and_threads().0 > 0
     }
 
     /// The number of concurrent transcode jobs, and the number of threads for each.

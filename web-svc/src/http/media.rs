@@ -20,7 +20,7 @@ use triton_http::{
 };
 use triton_media::{Presentation, RenditionName, TextRendition, small_poster};
 use triton_metadata::{
-    records::{CaptionRecord, Published, VideoRecord},
+    records::{CaptionRecord, DeckRecord, Published, VideoRecord},
     store::Publication,
 };
 
@@ -158,6 +158,8 @@ pub(super) async fn file(
         return media_playlist(&app, &playable, generation, &rendition, is_event, &headers).await;
     }
     let key = VideoRecord::media_file(playable.id(), generation, &rendition, &file);
+    // Slides can be hidden, so only their own routes serve them.
+    let key = key.filter(|_| rendition != DeckRecord::FOLDER);
     let key = key.ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
     let meta = segment_meta(&playable, &rendition);
     match playable.publication() {

@@ -38,7 +38,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use self::{
     captions::transcription_routes,
-    viewing::{history_routes, search_routes},
+    viewing::{history_routes, search_routes, slide_routes},
 };
 use crate::{access::with_grants_in_paths, app::App, machines, transfer};
 
@@ -143,6 +143,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .routes(routes!(captions::post))
         .routes(routes!(captions::delete))
         .routes(routes!(transcription_routes::start, transcription_routes::cancel))
+        .routes(routes!(slide_routes::list, slide_routes::read))
         .routes(routes!(site_routes::show, site_routes::edit))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
         .merge(edits::routes())
@@ -161,6 +162,7 @@ fn media_routes() -> OpenApiRouter<Arc<App>> {
         .routes(routes!(media::storyboard))
         .routes(routes!(media::storyboard_sprite))
         .routes(routes!(captions::file))
+        .routes(routes!(slide_routes::picture))
         .routes(routes!(media::file))
         .routes(routes!(site_routes::show_logo))
 }

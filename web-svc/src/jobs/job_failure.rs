@@ -20,7 +20,7 @@ use triton_metadata::{
     records::{Event, JobKind, JobRecord},
 };
 
-use super::{WorkError, lease::Leased, speech_job};
+use super::{WorkError, lease::Leased, slides_job, speech_job};
 use crate::{
     app::App,
     videos::lifecycle::{Commit, generation},
@@ -61,6 +61,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
         return match leased.job.kind {
             kind if kind.rules().is_needed => fail_video(app, leased, error).await,
             JobKind::Speech(piece) => speech_job::give_up(app, leased, piece).await,
+            JobKind::Slides(piece) => Box::pin(slides_job::give_up(app, leased, piece)).await,
             _ => skip(app, leased, &error_chain(error)).await,
         };
     }

@@ -8,6 +8,7 @@ mod lease;
 mod publish;
 pub mod reaper;
 mod run_job;
+mod slides_job;
 mod speech_job;
 pub(crate) mod stills_job;
 mod worker;

@@ -19,7 +19,7 @@ use crate::{
     playback::generation_output::GenerationOutput,
     videos::{
         lifecycle::{self, Commit, complete_captions::move_captions},
-        transcription,
+        slides, transcription,
     },
 };
 
@@ -85,6 +85,7 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     if after.file_id() != video.value.file_id() {
         transcription::queue_for_upload(app, &mut after, plan)?;
     }
+    slides::queue(app, &mut after, plan)?;
     if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {
         let note = SourceNote { original: after.original.clone(), keep: after.timeline().0.to_vec(), is_noted: true };
         let json = serde_json::to_vec(&note).map_err(std::io::Error::from)?;

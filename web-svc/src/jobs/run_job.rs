@@ -14,7 +14,7 @@ use super::{
     job_failure::failed,
     lease::Leased,
     publish::{self, publish, publish_extra},
-    speech_job, stills_job,
+    slides_job, speech_job, stills_job,
 };
 use crate::app::App;
 
@@ -89,6 +89,7 @@ async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
         JobKind::Finalize => return Box::pin(publish(app, leased, &plan)).await,
         JobKind::FinalizeExtra => return publish_extra(app, leased).await,
         JobKind::Speech(piece) => return Box::pin(speech_job::run(app, leased, piece)).await,
+        JobKind::Slides(piece) => return Box::pin(slides_job::run(app, leased, &video.value, piece)).await,
     };
     let result = result.map_err(|error| match error {
         WorkError::Pipeline(_) if source.is_away() && !error.is_cancelled() => WorkError::SourceUnavailable,

@@ -3,7 +3,7 @@
 //! A video plays when its first chunk, a single short segment, exists and all audio tracks have begun. These jobs are
 //! urgent and have extra slots. While a worker encodes a first chunk, it starts only other urgent jobs.
 //!
-//! A worker cancels its speech jobs when it leases a job that a video needs, and begins none while such a job runs. The
+//! A worker cancels its jobs for speech and slides when it leases a job that a video needs, and begins none while such a job runs. The
 //! extra set comes after the ladders of all videos. A video is ready without it, and stays ready if it fails.
 
 use std::{collections::HashMap, time::Duration};
@@ -100,9 +100,11 @@ impl Worker {
 
     /// The abilities that this worker offers now. It begins no job that would have to yield at once.
     fn abilities(&self, running: &Running) -> Vec<Ability> {
+        let is_idle = running.count(|job| job.rules().is_needed) == 0;
         let has = |ability: &Ability| match ability {
             Ability::Av1 => self.app.pipeline.toolchain().has_av1(),
-            Ability::Speech => self.app.speech.is_ready() && running.count(|job| job.rules().is_needed) == 0,
+            Ability::Speech => self.app.speech.is_ready() && is_idle,
+            Ability::Slides => self.app.tesseract.is_some() && is_idle,
         };
         Ability::ALL.into_iter().filter(has).collect()
     }

@@ -62,6 +62,7 @@ fn services(app: &App) -> Services {
         obstacle: app.journal.obstacle(),
         etcd: app.membership.etcd_condition(),
         feature_warnings: app.membership.feature_warnings(),
+        slides: app.membership.slide_support(),
         speech: processes.into_iter().filter_map(|process| process.speech).collect(),
     }
 }

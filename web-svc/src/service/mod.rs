@@ -140,6 +140,17 @@ async fn build_app(
     stop: CancellationToken,
 ) -> Result<App, StartError> {
     let (_, threads) = config.slots_and_threads();
+    let pipeline = pipeline(config, threads).await?;
+    let mut tesseract = None;
+    if config.reads_slides() {
+        match pipeline.find_tesseract().await {
+            Ok(found) => tesseract = Some(found),
+            Err(error) => {
+                tracing::warn!(%error, "this process reads no slides: install tesseract, or set --slides off")
+            }
+        }
+        metadata.membership.set_reads_slides(tesseract.is_some());
+    }
     Ok(App {
         store: metadata.store.clone(),
         captions: CaptionIndex::new(&config.data_dir.join("captions.db"), &metadata.store),
@@ -151,7 +162,8 @@ async fn build_app(
         mp4_indexes: Mp4Indexes::default(),
         job_summaries: JobSummaries::default(),
         beginning: Beginning::default(),
-        pipeline: pipeline(config, threads).await?,
+        pipeline,
+        tesseract,
         speech: Speech::default(),
         sources,
         uploads: Uploads::new(config.upload_expiry_hours),
@@ -233,6 +245,7 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
         version: Some(env!("CARGO_PKG_VERSION").to_owned()),
         commit: config.commit.map(str::to_owned),
         speech: config.speech_model().and_then(ModelChoice::first_status),
+        reads_slides: None,
     }
 }
 

@@ -77,9 +77,10 @@ impl Content {
 
     /// Earlier releases refuse a file with an unknown kind of job.
     fn omits(self, key: &RecordKey) -> bool {
-        let is_speech = |name: &str| name.starts_with(JobRules::SPEECH.label);
+        let is_newer =
+            |name: &str| name.starts_with(JobRules::SPEECH.label) || name.starts_with(JobRules::SLIDES.label);
         matches!((self, key.kind()), (Self::ForEarlierRelease, RecordKind::Job))
-            && key.as_str().rsplit('/').next().is_some_and(is_speech)
+            && key.as_str().rsplit('/').next().is_some_and(is_newer)
     }
 }
 
@@ -236,9 +237,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_export_for_an_earlier_release_omits_speech_jobs() {
+    fn only_the_export_for_an_earlier_release_omits_newer_kinds_of_jobs() {
         let job = |name| RecordKey::job(VideoId::generate(), Generation::new(1), name);
         assert!(Content::ForEarlierRelease.omits(&job("speech-1-00000")));
+        assert!(Content::ForEarlierRelease.omits(&job("slides-1-00000")));
         assert!(!Content::ForEarlierRelease.omits(&job("poster")) && !EXPORT.omits(&job("speech-1-00000")));
     }
 

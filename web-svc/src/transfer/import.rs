@@ -115,6 +115,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     let video: VideoRecord =
         record.key.strip_prefix("video/").and_then(|_| serde_json::from_str(record.value.get()).ok())?;
+    if video.slides.is_some() {
+        return Some(Feature::Slides);
+    }
     if video.is_draft() {
         return Some(Feature::Drafts);
     }

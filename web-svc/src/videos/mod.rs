@@ -7,6 +7,7 @@ pub(crate) mod duplicates;
 pub mod job_summary;
 pub(crate) mod lifecycle;
 pub(crate) mod posters;
+pub(crate) mod slides;
 pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 
@@ -51,7 +52,7 @@ pub(crate) fn over_quota(bytes_left: u64) -> Refusal {
     Refusal::new(ProblemType::InsufficientStorage, reason)
 }
 
-/// Stores captions, a poster or a note before a record refers to it. After a crash, the search for orphans finds the blob.
+/// Stores captions, slides, a poster or a note before a record refers to it. After a crash, the search for orphans finds the blob.
 pub(crate) async fn store_blob(app: &App, id: VideoId, set: BlobSet, content: Bytes) -> Result<(), RingError> {
     let key = set.key(id).expect("new names consist of language tags, numbers and ids, which fit the grammar of keys");
     app.ring.put(&key, content).await.map(drop)

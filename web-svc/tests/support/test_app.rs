@@ -18,7 +18,8 @@ use web_svc::{
     service::{self, Running},
 };
 
-const DEFAULTS: [&str; 4] = ["web-svc", "--speech-model=off", "--x264-preset=ultrafast", "--log-format=json"];
+const DEFAULTS: [&str; 5] =
+    ["web-svc", "--speech-model=off", "--slides=off", "--x264-preset=ultrafast", "--log-format=json"];
 
 static LOG: OnceLock<File> = OnceLock::new();
 

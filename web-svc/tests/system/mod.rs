@@ -11,6 +11,7 @@ mod pipeline;
 mod s3_storage;
 mod several_services;
 mod shared_accounts;
+mod slide_reading;
 mod speech_models;
 mod transcription;
 mod uploads;

@@ -18,6 +18,7 @@ use crate::{
     rest::{
         caption::{self, Caption, CaptionQuery},
         share::{self, NewShareLink, ShareLink},
+        slides::{self, Slides},
         storage::HASH_HEADER,
         transcription::{self, NewTranscription, Transcription},
         video::{self, PosterTime, Video, VideoPatch, VideoQuery},
@@ -187,6 +188,16 @@ impl WebClient {
     /// Cancels the transcription of a video. The captions so far stay.
     pub async fn cancel_transcription(&self, id: VideoId) -> Result<(), ClientError> {
         self.send_delete(&video_path(transcription::route::TRANSCRIPTION, id)).await
+    }
+
+    /// The slides of a video.
+    pub async fn slides(&self, id: VideoId) -> Result<Slides, ClientError> {
+        self.get(&video_path(slides::route::SLIDES, id)).await
+    }
+
+    /// Queues the reading of a video's slides.
+    pub async fn read_slides(&self, id: VideoId) -> Result<Slides, ClientError> {
+        self.post(&video_path(slides::route::SLIDES, id)).await
     }
 
     /// Chooses a picture as the poster. Its media type is `image/jpeg`, `image/png` or `image/webp`.

@@ -188,6 +188,9 @@ pub struct Worker {
     /// Its speech recognition. Absent if the process never transcribes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speech: Option<super::transcription::SpeechStatus>,
+    /// True if it reads slides, and false if it lacks tesseract. Absent if this is turned off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reads_slides: Option<bool>,
 }
 
 impl Worker {

@@ -27,11 +27,13 @@ pub enum Feature {
     Drafts,
     /// Hand-in links whose videos begin with downloads off.
     HandInDownloads,
+    /// The slides of videos, with their blobs and jobs.
+    Slides,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -44,6 +46,7 @@ impl Feature {
         Self::Reviews,
         Self::Drafts,
         Self::HandInDownloads,
+        Self::Slides,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -61,6 +64,7 @@ impl Feature {
             Self::Reviews => "reviews",
             Self::Drafts => "drafts",
             Self::HandInDownloads => "hand-in-downloads",
+            Self::Slides => "slides",
         }
     }
 
@@ -79,6 +83,7 @@ impl Feature {
             Self::Reviews => "show recovered videos that nobody has checked",
             Self::Drafts => "show recordings before their release",
             Self::HandInDownloads => "offer handed-in files for download",
+            Self::Slides => "keep the slides of deleted videos",
         }
     }
 
@@ -97,6 +102,7 @@ impl Feature {
             Self::Reviews => "Importing recovered videos",
             Self::Drafts => "Recording on the page",
             Self::HandInDownloads => "Collecting videos with downloads off",
+            Self::Slides => "Reading slides",
         }
     }
 }

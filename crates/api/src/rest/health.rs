@@ -9,6 +9,7 @@ use super::{
     cluster::{BucketStatus, Node},
     open_enum::OpenEnum,
     rebalance::Rebalance,
+    slides::SlideSupport,
     transcription::SpeechStatus,
     video::VideoState,
 };
@@ -54,6 +55,9 @@ pub struct Health {
     #[serde(default)]
     #[schema(required)]
     pub speech: Vec<SpeechStatus>,
+    /// Tells if the slides of new videos are read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slides: Option<SlideSupport>,
     /// The version of the web service that answers.
     pub version: String,
 }

@@ -21,6 +21,7 @@ pub mod rebalance;
 pub mod schema;
 pub mod share;
 pub mod site;
+pub mod slides;
 pub mod statistics;
 pub mod storage;
 pub mod transcription;

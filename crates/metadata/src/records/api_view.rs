@@ -47,6 +47,8 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         notices: Vec::new(),
         captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
+        slide_count: record.shown_slides().map(|deck| deck.count),
+        slides_hidden: record.slides_hidden,
         chapters: record.shown_chapters(),
         cuts: record.cuts_view(false),
         files: None,
@@ -153,8 +155,8 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
         JobKind::Poster => "poster and captions".to_owned(),
         JobKind::Finalize => "storyboard and publication".to_owned(),
         JobKind::FinalizeExtra => "publication of AV1".to_owned(),
-        JobKind::Speech(Piece { start_ms, .. }) => {
-            format!("speech, from {}:{:02}", start_ms / 60_000, start_ms / 1000 % 60)
+        JobKind::Speech(Piece { start_ms, .. }) | JobKind::Slides(Piece { start_ms, .. }) => {
+            format!("{}, from {}:{:02}", record.kind.label(), start_ms / 60_000, start_ms / 1000 % 60)
         }
     }
 }
@@ -175,6 +177,7 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
     let slot = match rules.ability {
         Some(Ability::Av1) => "a free transcode slot of a worker with libsvtav1, after all videos' H.264",
         Some(Ability::Speech) => "a worker with a speech model that has no video to encode",
+        Some(Ability::Slides) => "a worker with tesseract that has nothing else to do",
         None => "a free transcode slot",
     };
     Some(slot.to_owned())

@@ -35,18 +35,20 @@ pub enum JobKind {
     FinalizeExtra,
     /// Transcribes one piece of the audio, and creates the job for the next one.
     Speech(Piece),
+    /// Reads the slides in one piece of the video, and creates the job for the next one.
+    Slides(Piece),
 }
 
-/// The part of the audio that one job transcribes.
+/// The part of a video that one job transcribes or reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Piece {
-    /// The transcription that it belongs to.
+    /// The transcription or reading that it belongs to.
     pub run: u64,
     /// Its position among the pieces, from 0.
     pub index: u32,
     /// Its start in the video.
     pub start_ms: u64,
-    /// Its end. The job finds a pause for it, and stores it together with the next job, so a retry cuts at the same place.
+    /// Its end. A speech job finds a pause for it, and stores it together with the next job, so a retry cuts at the same place.
     #[serde(default)]
     pub end_ms: Option<u64>,
 }
@@ -58,10 +60,12 @@ pub enum Ability {
     Av1,
     /// It has the speech engine and a model.
     Speech,
+    /// It has tesseract.
+    Slides,
 }
 
 impl Ability {
-    pub const ALL: [Self; 2] = [Self::Av1, Self::Speech];
+    pub const ALL: [Self; 3] = [Self::Av1, Self::Speech, Self::Slides];
 }
 
 /// The conditions that a job waits for.
@@ -99,10 +103,19 @@ impl JobRules {
         Self { after: After::Ready(&[Self::EXTRA.label]), ..Self::optional("finalize-extra") };
     pub const SPEECH: Self =
         Self { ability: Some(Ability::Speech), after: After::Ready(&[]), yields: true, ..Self::optional("speech") };
+    pub const SLIDES: Self = Self { label: "slides", ability: Some(Ability::Slides), ..Self::SPEECH };
 
     /// The rules of all kinds. Workers lease only these.
-    pub const ALL: [Self; 7] =
-        [Self::CHUNK, Self::AUDIO, Self::POSTER, Self::FINALIZE, Self::EXTRA, Self::FINALIZE_EXTRA, Self::SPEECH];
+    pub const ALL: [Self; 8] = [
+        Self::CHUNK,
+        Self::AUDIO,
+        Self::POSTER,
+        Self::FINALIZE,
+        Self::EXTRA,
+        Self::FINALIZE_EXTRA,
+        Self::SPEECH,
+        Self::SLIDES,
+    ];
 
     const fn needed(label: &'static str) -> Self {
         Self { label, ability: None, is_needed: true, after: After::Nothing, yields: false }
@@ -132,6 +145,7 @@ impl JobKind {
             Self::Finalize => JobRules::FINALIZE,
             Self::FinalizeExtra => JobRules::FINALIZE_EXTRA,
             Self::Speech(_) => JobRules::SPEECH,
+            Self::Slides(_) => JobRules::SLIDES,
         }
     }
 
@@ -148,7 +162,9 @@ impl fmt::Display for JobKind {
         match self {
             Self::Chunk { index } | Self::Extra { index } => write!(f, "{label}-{index:05}"),
             Self::Audio { index } => write!(f, "{label}-{index}"),
-            Self::Speech(Piece { run, index, .. }) => write!(f, "{label}-{run}-{index:05}"),
+            Self::Speech(Piece { run, index, .. }) | Self::Slides(Piece { run, index, .. }) => {
+                write!(f, "{label}-{run}-{index:05}")
+            }
             Self::Poster | Self::Finalize | Self::FinalizeExtra => f.write_str(label),
         }
     }

@@ -79,8 +79,11 @@ impl JobRecord {
     /// The lowest priority number of jobs in the extra set. They come after the captions of new videos.
     pub const EXTRA_PRIORITY: i64 = 1 << 40;
 
-    /// The priority number of work on a whole library, which comes last.
+    /// The priority number of the transcription of a whole library.
     pub const BACKGROUND_PRIORITY: i64 = 1 << 41;
+
+    /// The lowest priority number of jobs that read slides, which come last.
+    pub const SLIDES_PRIORITY: i64 = 1 << 42;
 
     /// After this many failures, the job gives up. Attempts that an outage ended do not count. The API calls it
     /// `attempts_max`.

@@ -39,7 +39,7 @@ pub use transcription_record::{Occasion, TranscriptionRecord};
 pub use trash_record::TrashRecord;
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video_media::{
-    BlobSet, CaptionSources, CompleteCaption, CutsRecord, Download, Event, FormerFileRecord, FoundFiles, FoundVideos,
-    Media, MovedCaptions, Refusal, SourceNote, Work, cut_chapters,
+    BlobSet, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download, Event, FormerFileRecord, FoundFiles,
+    FoundVideos, Media, MovedCaptions, Refusal, SlidesRecord, SourceNote, Work, cut_chapters,
 };
 pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};

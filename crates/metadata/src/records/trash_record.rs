@@ -34,6 +34,9 @@ pub struct TrashRecord {
     /// The name of a note about the edits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// The name of a blob of slides.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slides: Option<String>,
     /// True if the generation may have the files of an edited video.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_edited: bool,
@@ -76,6 +79,7 @@ impl TrashRecord {
             captions: Vec::new(),
             chosen_poster: None,
             note: None,
+            slides: None,
             is_edited: false,
             not_before,
             rest: UnknownFields::new(),
@@ -92,6 +96,7 @@ impl TrashRecord {
             .chain(generation)
             .chain(poster)
             .chain(note)
+            .chain(self.slides.clone().map(BlobSet::Slides))
     }
 
     /// Every key that may exist.

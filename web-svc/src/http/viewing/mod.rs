@@ -1,7 +1,8 @@
-//! The routes for viewers: search, watch positions and history.
+//! The routes for viewers: search, slides, watch positions and history.
 
 pub(super) mod history_routes;
 pub(super) mod search_routes;
+pub(super) mod slide_routes;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use triton_http::ApiError;

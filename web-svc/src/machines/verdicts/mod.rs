@@ -20,6 +20,7 @@ use triton_api::{
         cluster::BucketStatus,
         health::{Health, Machine, SpaceSample, VideoQueue},
         rebalance::Rebalance,
+        slides::SlideSupport,
         transcription::SpeechStatus,
     },
 };
@@ -71,6 +72,7 @@ pub(super) struct Services {
     pub(super) feature_warnings: Vec<String>,
     /// The speech recognition of each process that has it turned on.
     pub(super) speech: Vec<SpeechStatus>,
+    pub(super) slides: SlideSupport,
 }
 
 /// Turns the facts into verdicts.
@@ -105,6 +107,7 @@ pub(super) fn judge(facts: &Facts) -> Health {
         rebalance: facts.rebalance.clone(),
         last_backup: facts.last_backup.clone(),
         speech: facts.services.speech.clone(),
+        slides: Some(facts.services.slides),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     }
 }

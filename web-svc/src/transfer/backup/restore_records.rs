@@ -35,15 +35,14 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
         let (mut records, mut batch) = (spool.records().await?, Batch::default());
         while let Some(record) = records.next().await.map_err(ImportError::from)? {
             if RecordKind::of(&record.key).admits_people() == admits_people
-                && let Some((record, job)) = Box::pin(files.adapt(app, record, &mut restored)).await?
+                && let Some((record, jobs)) = Box::pin(files.adapt(app, record, &mut restored)).await?
                 && is_needed(app, &record).await?
             {
-                // A video and its job are one change, because a repeated restore skips the video.
-                let has_job = job.is_some();
-                if has_job || !batch.fits(&record) {
+                // A video and its jobs are one change, because a repeated restore skips the video.
+                if !jobs.is_empty() || !batch.fits(&record) {
                     write(app, &mut batch).await?;
                 }
-                std::iter::once(record).chain(job).for_each(|record| batch.push(record));
+                std::iter::once(record).chain(jobs).for_each(|record| batch.push(record));
             }
         }
         write(app, &mut batch).await?;
@@ -79,13 +78,13 @@ struct RestoredFiles(HashMap<VideoId, BTreeSet<BlobSet>>);
 
 impl RestoredFiles {
     /// The record as it has to be written here, or `None` if its content is missing. Backups have no jobs, so a video with an
-    /// unfinished transcription gets one that begins it again.
+    /// unfinished transcription or reading of slides gets one that begins it again.
     async fn adapt(
         &self,
         app: &App,
         record: MetadataRecord,
         restored: &mut Restored,
-    ) -> Result<Option<(MetadataRecord, Option<MetadataRecord>)>, ApiError> {
+    ) -> Result<Option<(MetadataRecord, Vec<MetadataRecord>)>, ApiError> {
         let kind = RecordKind::of(&record.key);
         restored.people += u64::from(kind == RecordKind::User);
         if kind == RecordKind::Video {
@@ -99,14 +98,14 @@ impl RestoredFiles {
             }
             restored.videos += 1;
             restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
-            let job = video.new_job(&before).map(|job| written(job.key().to_string(), &job)).transpose()?;
-            return Ok(Some((written(record.key, &video)?, job)));
+            let jobs = video.new_jobs(&before).into_iter().map(|job| written(job.key().to_string(), &job));
+            return Ok(Some((written(record.key, &video)?, jobs.collect::<Result<_, _>>()?)));
         }
         let is_of_generation = matches!(kind, RecordKind::Plan | RecordKind::Track | RecordKind::Renditions);
         let is_here = |(id, number)| self.0.get(&id).is_some_and(|blobs| blobs.contains(&BlobSet::Generation(number)));
         let is_missing =
             is_of_generation && !RecordKey::from_stored(record.key.clone()).generation().is_some_and(is_here);
-        Ok((!is_missing && kind != RecordKind::BackupFile).then_some((record, None)))
+        Ok((!is_missing && kind != RecordKind::BackupFile).then_some((record, Vec::new())))
     }
 }
 

@@ -144,7 +144,7 @@ impl Records<'_> {
         if video != *before {
             self.forget_generations(id, &video.blobs()).await?;
             let mut change = Change::new().put(RecordKey::video(id), Expect::Anything, &video)?;
-            if let Some(job) = video.new_job(before) {
+            for job in video.new_jobs(before) {
                 change = change.put(job.key(), Expect::Anything, &job)?;
             }
             self.journal.commit(change).await?;

@@ -106,6 +106,9 @@ impl CheckedPatch {
         video.title = patch.title.unwrap_or_else(|| video.title.clone());
         let reviewed = (patch.released == Some(true)).then_some(Event::Reviewed);
         patch.description.map(Event::Described).into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
+        if let Some(is_hidden) = patch.slides_hidden {
+            video.apply(Event::SlidesHidden(is_hidden))?;
+        }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);

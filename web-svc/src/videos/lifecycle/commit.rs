@@ -56,7 +56,7 @@ impl<'a> Commit<'a> {
         }
         let (Stored { value: before, revision }, after) = (&*commit.before, &*commit.after);
         let mut change = trash(app, before, Some(after)).await?;
-        if let Some(job) = after.new_job(before) {
+        for job in after.new_jobs(before) {
             change = change.put(job.key(), Expect::Anything, &job)?;
         }
         if commit.changes_video() {
@@ -155,6 +155,7 @@ pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> R
             BlobSet::Poster(name) => {
                 (RecordKey::file_trash(id, &name), TrashRecord { chosen_poster: Some(name), ..empty() })
             }
+            BlobSet::Slides(name) => (RecordKey::file_trash(id, &name), TrashRecord { slides: Some(name), ..empty() }),
             // No client reads a note, and a recovery is in doubt while there are two.
             BlobSet::Note(name) => (
                 RecordKey::file_trash(id, &name),

@@ -96,6 +96,8 @@ fn access(operation: &str) -> Option<Access> {
         | "downloadVideoStatistics"
         | "reportAttendance"
         | "reportPlayed"
+        | "listSlides"
+        | "readSlides"
         | "startTranscription"
         | "cancelTranscription" => Access::OfVideo,
         "showCollection"
@@ -118,9 +120,8 @@ fn access(operation: &str) -> Option<Access> {
         | "listHandInLinks"
         | "createHandInLink"
         | "deleteHandInLink" => Access::OfCollection,
-        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile" => {
-            Access::Media
-        }
+        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
+        | "slidePicture" => Access::Media,
         // Creators search for people and groups to share a video with.
         "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
         | "deleteUpload" | "createCollection" | "findFile" => Access::Uploaders,

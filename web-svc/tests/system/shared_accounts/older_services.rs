@@ -71,6 +71,8 @@ async fn features_wait_until_every_process_knows_them() {
     let draft = owner.request(Method::POST, "/api/v1/uploads").header("tus-resumable", "1.0.0");
     let draft = draft.header("upload-length", 10).header("upload-metadata", "released ZmFsc2U=");
     assert_eq!(draft.send().await.unwrap().status(), 409);
+    let refused = owner.send(Method::POST, &format!("{path}/slides"), json!({}), 409).await;
+    assert!(refused["detail"].as_str().unwrap().contains("would keep the slides"), "{refused}");
     let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");

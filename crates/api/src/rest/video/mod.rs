@@ -212,6 +212,12 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub transcription: Option<Transcription>,
+    /// The number of slides that viewers get. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slide_count: Option<u32>,
+    /// True if the slides are hidden from everybody.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub slides_hidden: bool,
     /// The chapters, from the time stamps in the description, or else from the file. Empty if there are none.
     #[serde(default)]
     #[schema(required)]

@@ -35,6 +35,9 @@ pub struct VideoPatch {
     /// Set this to false so that only the people who manage the video can download it. It also applies to share links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// Set this to true to hide the slides from their list and from the search.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slides_hidden: Option<bool>,
     /// The new home, which the caller must be allowed to edit. Null takes the video out of its home.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<CollectionId>)]

@@ -32,6 +32,7 @@ impl VideoRecord {
                 set.is_irreplaceable() || !is_growing || self.captions.iter().all(|shown| shown.file != *name)
             }
             BlobSet::Note(_) => false,
+            BlobSet::Slides(_) => with_renditions && self.slides.as_ref().is_some_and(|slides| slides.is_complete),
             // A former file is encoded again if somebody brings it back.
             BlobSet::Generation(generation) => {
                 with_renditions && self.published.iter().chain(self.uncut()).any(|one| one.generation == *generation)
@@ -49,6 +50,11 @@ impl VideoRecord {
             BlobSet::Caption(name) => named(format!("captions/{name}")),
             BlobSet::Poster(name) => named(format!("posters/{name}.jpg")),
             BlobSet::Note(name) => named(format!("notes/{name}")),
+            BlobSet::Slides(name) => {
+                let file =
+                    |key| BackupFile { is_encoded: true, ..single(self, &format!("encoded/slides/{name}"), key) };
+                set.key(self.id).map(file).into_iter().collect()
+            }
             BlobSet::Generation(generation) => {
                 let Some(published) = self.publication(*generation) else { return Vec::new() };
                 let renditions = tracks.iter().filter_map(|track| rendition(self, *generation, track));

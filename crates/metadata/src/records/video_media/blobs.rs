@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use triton_api::{BlobKey, Generation, VideoId, rest::video::VideoState};
 
-use crate::records::{CaptionRecord, CutsRecord, Media, Original, Published, VideoRecord, poster::frame_ms};
+use crate::records::{
+    CaptionRecord, CutsRecord, DeckRecord, Media, Original, Published, SlidesRecord, VideoRecord, poster::frame_ms,
+};
 
 /// Blobs that are kept or deleted together.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -17,6 +19,8 @@ pub enum BlobSet {
     Poster(String),
     /// The note about the edits with this name.
     Note(String),
+    /// The text or the pictures of the slides, with this name.
+    Slides(String),
     /// Everything that the jobs of a generation store.
     Generation(Generation),
 }
@@ -30,6 +34,7 @@ impl BlobSet {
             (0, Some(("captions", name))) => Self::Caption(name.to_owned()),
             (0, Some(("posters", name))) => Self::Poster(name.to_owned()),
             (0, Some(("notes", name))) => Self::Note(name.to_owned()),
+            (0, Some((DeckRecord::FOLDER, name))) => Self::Slides(name.to_owned()),
             (0, _) => key.is_of_upload().then_some(Self::Original(id))?,
             (number, _) => Self::Generation(Generation::new(number)),
         };
@@ -42,6 +47,7 @@ impl BlobSet {
             Self::Caption(name) => ("captions", name),
             Self::Poster(name) => ("posters", name),
             Self::Note(name) => ("notes", name),
+            Self::Slides(name) => (DeckRecord::FOLDER, name),
             Self::Original(_) | Self::Generation(_) => return None,
         };
         VideoRecord::media_file(video, Generation::new(0), folder, name)
@@ -58,7 +64,7 @@ impl BlobSet {
             Self::Original(_) => true,
             Self::Caption(name) => !CaptionRecord::is_automatic_file(name),
             Self::Poster(name) => frame_ms(name).is_none(),
-            Self::Note(_) | Self::Generation(_) => false,
+            Self::Note(_) | Self::Slides(_) | Self::Generation(_) => false,
         }
     }
 }
@@ -75,6 +81,7 @@ impl Media {
         all.extend(captions.map(|caption| BlobSet::Caption(caption.file.clone())));
         all.extend(posters.cloned().map(BlobSet::Poster));
         all.extend(self.note.clone().map(BlobSet::Note));
+        all.extend(self.slides.iter().flat_map(SlidesRecord::blobs));
         all.extend(self.set_aside.iter().filter_map(|key| Some(BlobSet::of(key)?.1)));
         all.extend(self.publications().map(|published| published.generation).chain(in_work).map(BlobSet::Generation));
         all
@@ -117,6 +124,9 @@ impl Media {
         self.former_files.retain(|former| exists(&BlobSet::Original(former.original.id(self.id))));
         self.set_aside.retain(|key| BlobSet::of(key).is_none_or(|(_, set)| exists(&set)));
         self.note.take_if(|name| !exists(&BlobSet::Note(name.clone())));
+        if let Some(slides) = self.slides.as_mut().filter(|slides| slides.blobs().any(|set| !exists(&set))) {
+            (slides.deck, slides.is_complete) = (None, false);
+        }
         let current = (&mut self.published, &mut self.cuts, &mut self.captions, &mut self.chosen_poster);
         let former = self.former_files.iter_mut();
         let former = former.map(|one| (&mut one.published, &mut one.cuts, &mut one.captions, &mut one.chosen_poster));

@@ -69,7 +69,7 @@ impl Media {
             }
         }
         let transcription = self.transcription.take().filter(|_| note.file_id() == self.file_id());
-        let Self { id, state, generation, last_generation, deleted_at, .. } = *self;
+        let Self { id, state, generation, last_generation, deleted_at, slides_hidden, .. } = *self;
         *self = Self {
             id,
             state,
@@ -77,6 +77,8 @@ impl Media {
             last_generation,
             deleted_at,
             transcription,
+            slides: self.slides.take(),
+            slides_hidden,
             reason: None,
             cause: None,
             ..note

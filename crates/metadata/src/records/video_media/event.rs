@@ -13,8 +13,8 @@ use triton_api::{
 };
 
 use crate::records::{
-    BlobSet, CaptionRecord, FoundVideos, Media, MovedCaptions, Occasion, Original, Published, TranscriptionRecord,
-    poster::is_picture,
+    BlobSet, CaptionRecord, FoundVideos, Media, MovedCaptions, Occasion, Original, Published, SlidesRecord,
+    TranscriptionRecord, poster::is_picture,
 };
 
 /// Something that happens to a video. The results of jobs name their generation, so late and repeated ones are refused.
@@ -52,6 +52,13 @@ pub enum Event<'a> {
     TranscriptionCancelled,
     /// A speech job of this generation has made progress. If there are captions, they replace all automatic ones.
     Transcribed(Generation, TranscriptionRecord, Option<Vec<CaptionRecord>>),
+    /// The slides are to be read from the beginning.
+    SlidesQueued {
+        is_requested: bool,
+    },
+    /// A job has read a piece of the video.
+    SlidesRead(SlidesRecord),
+    SlidesHidden(bool),
     /// The poster with this name was made while this file was playing.
     PosterChosen(VideoId, String),
     PosterReset,
@@ -104,7 +111,7 @@ impl Media {
     /// The media after an event.
     pub(in crate::records) fn after(mut self, event: Event<'_>, now: Timestamp) -> Result<Self, Refusal> {
         let is_possible_during_upload = matches!(event, Event::Received(_) | Event::Planned(_) | Event::Recovered(_))
-            || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _))
+            || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _) | Event::SlidesHidden(_))
             || matches!(
                 event,
                 Event::Described(_) | Event::Reviewed | Event::TranscriptionCancelled | Event::Undeleted
@@ -166,6 +173,12 @@ impl Media {
                 self.captions.extend(captions.unwrap_or_default());
                 self.transcription = Some(transcription);
             }
+            Event::SlidesQueued { is_requested } => self.begin_slides(is_requested, now),
+            Event::SlidesRead(slides) => {
+                require(self.is_reading_slides(slides.generation, slides.run), LATE)?;
+                self.slides = Some(slides);
+            }
+            Event::SlidesHidden(is_hidden) => self.slides_hidden = is_hidden,
             Event::PosterChosen(file, name) => {
                 require(file == self.file_id() || is_picture(&name), LATE)?;
                 self.chosen_poster = Some(name);

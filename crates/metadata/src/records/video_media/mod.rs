@@ -1,4 +1,4 @@
-//! The model of a video's media: its files, cuts, generations, captions, chapters and pictures. It performs no I/O.
+//! The model of a video's media: its files, cuts, generations, captions, slides, chapters and pictures. It performs no I/O.
 //!
 //! [`Media`] alone answers four questions:
 //!
@@ -20,6 +20,7 @@ mod former_file;
 mod moved_captions;
 mod reach;
 mod recovery;
+mod slides_record;
 #[cfg(test)]
 mod tests;
 mod work;
@@ -44,6 +45,7 @@ pub use former_file::FormerFileRecord;
 pub use moved_captions::{CaptionSources, MovedCaptions};
 pub use reach::Download;
 pub use recovery::{FoundFiles, FoundVideos};
+pub use slides_record::{DeckRecord, SlidesRecord};
 pub use work::Work;
 
 /// The part of a video's record that describes its media.
@@ -84,6 +86,12 @@ pub struct Media {
     /// The latest transcription.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transcription: Option<TranscriptionRecord>,
+    /// The latest reading of the slides.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slides: Option<SlidesRecord>,
+    /// True if nobody gets the slides, whichever file plays.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub slides_hidden: bool,
     /// The name of the poster that somebody chose. Without one, viewers see the poster of the generation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     chosen_poster: Option<String>,

@@ -111,6 +111,7 @@ impl Media {
             BlobSet::Original(id) => all.get(id).is_some_and(|files| files.has_file(*id)),
             // After later work, parts of a generation can be gone without a trace.
             BlobSet::Generation(_) => is_settled && found.live.contains_key(set),
+            BlobSet::Slides(_) => found.live.contains_key(set),
             BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) => !found.deleted.contains(set),
         };
         // A pending edit may have been refused or cancelled.
@@ -214,7 +215,7 @@ impl Media {
                     let shown = self.captions.extract_if(.., |caption| caption.language == new.language).last();
                     self.captions.extend(shown.into_iter().chain([new]).max_by_key(rank));
                 }
-                BlobSet::Original(_) | BlobSet::Note(_) | BlobSet::Generation(_) => {}
+                BlobSet::Original(_) | BlobSet::Note(_) | BlobSet::Slides(_) | BlobSet::Generation(_) => {}
             }
         }
     }

@@ -46,6 +46,8 @@ impl Media {
             published: None,
             captions: Vec::new(),
             transcription: None,
+            slides: None,
+            slides_hidden: false,
             chosen_poster: None,
             deleted_at: None,
             needs_review: false,
@@ -82,6 +84,7 @@ impl Media {
     pub fn needs(&self, job: &JobRecord) -> bool {
         match job.kind {
             JobKind::Speech(piece) => self.is_transcribing(job.generation, piece.run),
+            JobKind::Slides(piece) => self.is_reading_slides(job.generation, piece.run),
             _ => job.generation == self.generation && self.state != VideoState::Failed,
         }
     }
@@ -90,15 +93,19 @@ impl Media {
     pub fn has_left_jobs(&self, before: &Self) -> bool {
         let has_left_run =
             before.open_transcription().is_some_and(|one| !self.is_transcribing(self.generation, one.run));
-        has_left_run || self.generation != before.generation || self.state == VideoState::Failed
+        let has_left_slides = before.slides_job().is_some_and(|job| !self.needs(&job));
+        has_left_run || has_left_slides || self.generation != before.generation || self.state == VideoState::Failed
     }
 
-    /// The first job of a transcription that has begun since `before`. Commit it together with the record.
-    pub fn new_job(&self, before: &Self) -> Option<JobRecord> {
+    /// The first jobs of a transcription and a reading of slides that have begun since `before`. Commit them with the record.
+    pub fn new_jobs(&self, before: &Self) -> Vec<JobRecord> {
+        self.speech_job().into_iter().chain(self.slides_job()).filter(|job| !before.needs(job)).collect()
+    }
+
+    fn speech_job(&self) -> Option<JobRecord> {
         let transcription = self.open_transcription().filter(|_| self.state == VideoState::Ready)?;
         let piece = Piece { run: transcription.run, index: 0, start_ms: 0, end_ms: None };
-        let job = JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece));
-        (!before.needs(&job)).then_some(job)
+        Some(JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece)))
     }
 
     /// Returns true if viewers may get the beginning of this generation. Cuts and replacements take over in one step, and an
@@ -164,6 +171,7 @@ impl Media {
         }
         self.published = Some(published);
         self.enter(VideoState::Ready, self.generation);
+        self.renew_slides(now);
         self.begin_transcription(now);
         Ok(())
     }
@@ -178,6 +186,7 @@ impl Media {
             None => self.enter(VideoState::Queued, skipped.next()),
         }
         self.last_generation = Some(skipped.max(self.generation));
+        self.renew_slides(now);
         self.begin_transcription(now);
     }
 

@@ -44,6 +44,7 @@ impl World {
             BlobSet::Caption(name) => captions.iter().any(|one| one.record.file == *name && one.record.is_automatic()),
             BlobSet::Poster(name) => video.shown_poster() == Some(name),
             BlobSet::Note(_) => false,
+            BlobSet::Slides(_) => video.shown_slides().is_some_and(|deck| [deck.text(), deck.pictures()].contains(set)),
             BlobSet::Generation(generation) => {
                 let plays = video.published.as_ref().is_some_and(|published| published.generation == *generation);
                 plays || !video.hides_other_generations() || download == Some(Download::Cut(*generation, 1))
@@ -76,6 +77,9 @@ impl World {
                 self.read(&set);
             }
         }
+        if let Some(deck) = video.shown_slides() {
+            assert_eq!(self.read(&deck.text()), self.read(&deck.pictures()));
+        }
         assert!(
             owned.is_disjoint(&self.trash) && owned.is_disjoint(&self.storage.tombstones),
             "an owned blob is deleted"
@@ -94,8 +98,8 @@ impl World {
             let retry = self.plan();
             self.deliver(retry);
         }
-        // Two generations with three steps each, and two pieces of speech.
-        for _ in 0..8 {
+        // Two generations with three steps each, and two pieces each of speech and of slides.
+        for _ in 0..10 {
             if self.work() {
                 self.check();
             }
@@ -105,6 +109,7 @@ impl World {
             (VideoState::Ready, None),
             "the work does not end"
         );
+        assert_eq!(self.video.shown_slides().is_some(), self.video.slides.is_some() && !self.video.slides_hidden);
     }
 
     pub(super) fn check_that_nothing_outlives_the_video(&mut self) {

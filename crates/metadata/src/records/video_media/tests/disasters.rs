@@ -59,6 +59,7 @@ impl World {
         let blobs = backup.paths.iter().map(|(set, path)| (set.clone(), self.names[path].clone())).collect();
         (self.storage, self.copy) = (Storage { blobs, ..Storage::default() }, None);
         (self.video, self.plans, self.trash, self.truth) = (backup.video, backup.plans, BTreeSet::new(), backup.truth);
+        self.jobs.clear();
         self.restart(Event::Restored(&backup.paths.into_keys().collect()));
         if let Some((name, content)) = self.video.missing_note() {
             self.store(BlobSet::Note(name.clone()), String::from_utf8(content).unwrap());
@@ -82,6 +83,8 @@ impl World {
             .any(|file| lost.file(file.id(lost.id)).is_some() && Some(file) != self.video.replacement.as_ref());
         let has_damaged_notes = has_damaged_notes && has_known_file;
         let found = self.inventory(has_damaged_notes);
+        // A copy of the catalog has the jobs that read slides.
+        self.jobs = Vec::from_iter(self.video.slides_job());
         self.restart(Event::Recovered(&found));
         let owned = self.video.blobs();
         let is_exact = !self.video.needs_review && !self.storage.has_refused_note;
@@ -123,7 +126,9 @@ impl World {
         self.video.apply(event).unwrap();
         let owned = self.video.blobs();
         self.plans.retain(|generation, _| owned.contains(&BlobSet::Generation(*generation)));
-        (self.speech_job, self.outcomes) = (self.video.new_job(&before), Vec::new());
+        self.jobs.extend(self.video.new_jobs(&before));
+        self.outcomes.clear();
+        assert_eq!(self.video.slides_hidden, before.slides_hidden);
     }
 
     fn inventory(&self, has_damaged_notes: bool) -> FoundVideos {
@@ -133,7 +138,9 @@ impl World {
             let (key, len_bytes) = match set {
                 BlobSet::Original(file) => (VideoRecord::original_part(*file, 0), self.truth.files[file].bytes),
                 BlobSet::Generation(generation) => (VideoRecord::still_file(id, *generation, "poster.jpg"), 1),
-                BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) => (set.key(id).unwrap(), 1),
+                BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) | BlobSet::Slides(_) => {
+                    (set.key(id).unwrap(), 1)
+                }
             };
             let hash = BlobHash::of(content.unwrap_or_default());
             let entry = InventoryEntry { key, hash, len_bytes, deleted: content.is_none(), age_ms: 0 };

@@ -15,7 +15,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 29;
+const KINDS_OF_EVENTS: usize = 32;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -49,6 +49,9 @@ fn kind(event: &Event<'_>) -> usize {
         Event::Restored(..) => 26,
         Event::Recovered(..) => 27,
         Event::Retried => 28,
+        Event::SlidesQueued { .. } => 29,
+        Event::SlidesRead(..) => 30,
+        Event::SlidesHidden(..) => 31,
     }
 }
 

@@ -11,8 +11,8 @@ use triton_api::{
 
 use super::world::{PART_MS, WHOLE, World, parts, ranges, set_of, word};
 use crate::records::{
-    BlobSet, CaptionRecord, Event, MovedCaptions, Occasion, Original, Published, TranscriptionRecord, VideoRecord,
-    Work, caption_record::tests::caption,
+    BlobSet, CaptionRecord, DeckRecord, Event, JobRules, MovedCaptions, Occasion, Original, Published, SlidesRecord,
+    TranscriptionRecord, VideoRecord, Work, caption_record::tests::caption,
 };
 
 /// A result of work, which knows only the state at its beginning.
@@ -21,6 +21,7 @@ pub(super) enum Outcome {
     Plain(Event<'static>),
     Encoded(Generation, u8),
     Heard(Generation, TranscriptionRecord, String),
+    Read(SlidesRecord, String),
     Frame(VideoId, u64),
 }
 
@@ -101,7 +102,7 @@ impl World {
         let (file, shown, mut blobs) = (self.truth.playing, self.file().shown, Vec::new());
         let record = caption(["en", "de"].choose(&mut self.rng).unwrap(), "");
         let part = *parts(shown).collect::<Vec<_>>().choose(&mut self.rng).unwrap();
-        let event = match self.rng.random_range(0..20) {
+        let event = match self.rng.random_range(0..24) {
             _ if self.video.needs_review && !self.truth.is_guessed => Event::Reviewed,
             number @ 0..4 => {
                 let text = self.captions(if number == 0 { 1 << part } else { shown });
@@ -130,6 +131,8 @@ impl World {
             14 => Event::Described(format!("Hello\n{}", self.video.description)),
             15..18 => Event::TranscriptionRequested(Occasion::Request, None),
             18 => Event::TranscriptionCancelled,
+            19..22 => Event::SlidesQueued { is_requested: true },
+            22 => Event::SlidesHidden(!self.video.slides_hidden),
             _ if self.video.deleted_at.is_some() => Event::Undeleted,
             _ => Event::Deleted,
         };
@@ -181,15 +184,23 @@ impl World {
                 self.outcomes.push(Outcome::Plain(Event::Extended(generation, beginning.renditions)));
                 Outcome::Encoded(generation, set)
             }
-            (VideoState::Ready, _) if self.speech_job.as_ref().is_some_and(|job| self.video.needs(job)) => {
+            (VideoState::Ready, _) if self.has_job(JobRules::SPEECH) => {
                 let mut transcription = self.video.transcription.clone().unwrap();
                 transcription.add_piece(1, true, 2);
                 Outcome::Heard(generation, transcription, self.captions(WHOLE))
             }
+            (VideoState::Ready, _) if self.has_job(JobRules::SLIDES) => Outcome::Read(
+                self.video.slides.clone().unwrap(),
+                self.read(&BlobSet::Generation(generation)).to_owned(),
+            ),
             _ => return false,
         };
         self.report(outcome);
         true
+    }
+
+    fn has_job(&self, rules: JobRules) -> bool {
+        self.jobs.iter().any(|job| job.kind.rules() == rules && self.video.needs(job))
     }
 
     fn fail_or_retry(&mut self) {
@@ -216,6 +227,11 @@ impl World {
                     Event::PosterChosen(file, name.clone()),
                     vec![(BlobSet::Poster(name), word(file, 1_u8 << part))],
                 );
+            }
+            Outcome::Read(slides, text) => {
+                let (deck, is_complete) = (DeckRecord::new(1), slides.deck.is_some());
+                let blobs = vec![(deck.text(), text.clone()), (deck.pictures(), text)];
+                self.commit(Event::SlidesRead(SlidesRecord { deck: Some(deck), is_complete, ..slides }), blobs);
             }
             Outcome::Heard(generation, transcription, text) => {
                 let record = caption("fr", ".auto.vtt").with_text(&text);

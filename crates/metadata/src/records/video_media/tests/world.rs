@@ -74,7 +74,8 @@ pub(super) struct World {
     pub(super) trash: BTreeSet<BlobSet>,
     /// The file and the parts of each planned generation.
     pub(super) plans: BTreeMap<Generation, (VideoId, u8)>,
-    pub(super) speech_job: Option<JobRecord>,
+    /// The first jobs of all transcriptions and readings of slides.
+    pub(super) jobs: Vec<JobRecord>,
     /// Results that can arrive at any later time, and any number of times.
     pub(super) outcomes: Vec<Outcome>,
     pub(super) copy: Option<Saved>,
@@ -96,7 +97,7 @@ impl World {
             storage: Storage::default(),
             trash: BTreeSet::new(),
             plans: BTreeMap::new(),
-            speech_job: None,
+            jobs: Vec::new(),
             outcomes: Vec::new(),
             copy: None,
             backups: Vec::new(),
@@ -134,10 +135,12 @@ impl World {
         } else {
             format!("{event:?}")
         };
+        let hides_slides = if let Event::SlidesHidden(hides) = &event { *hides } else { after.slides_hidden };
         if after.apply(event).is_err() {
             return false;
         }
         self.log.push(line);
+        assert_eq!(after.slides_hidden, hides_slides);
         if let Some((name, content)) = after.missing_note() {
             if self.fault() {
                 self.log.push("  the storage refuses the note".to_owned());
@@ -160,7 +163,7 @@ impl World {
         }
         let dropped = self.video.dropped_blobs(Some(&after)).into_iter();
         self.trash.extend(dropped.filter(|set| set.generation().is_none_or(|one| self.plans.contains_key(&one))));
-        self.speech_job = after.new_job(&self.video).or(self.speech_job.take());
+        self.jobs.extend(after.new_jobs(&self.video));
         self.kinds.extend(kinds);
         self.video = after;
         true
