@@ -98,6 +98,7 @@ x-web: &web
     TRITON_SANDBOX: ${TRITON_SANDBOX:-auto}
     # Only the worker transcribes. Several engines that each expect all cores slow each other down.
     TRITON_SPEECH_MODEL: "off"
+    TRITON_SLIDES: ${TRITON_SLIDES:-on}
     HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
     TRITON_EMBED_ORIGINS: ${TRITON_EMBED_ORIGINS:-}

@@ -44,7 +44,7 @@ LABEL org.opencontainers.image.title="TritonTube web-svc" \
       org.opencontainers.image.description="API, page, transcoding and cluster control of TritonTube, and tritonctl" \
       org.opencontainers.image.licenses="MIT OR Apache-2.0"
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ffmpeg \
+ && apt-get install -y --no-install-recommends ffmpeg tesseract-ocr tesseract-ocr-deu \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 ENV TRITON_LISTEN=0.0.0.0:8080 TRITON_DATA_DIR=/var/lib/tritontube
 USER tritontube

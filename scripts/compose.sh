@@ -369,7 +369,7 @@ test_all() {
 }
 
 # No test may download a speech model.
-case "${1:-}" in test | smoke | upgrade) export TRITON_SPEECH_MODEL=off ;; esac
+case "${1:-}" in test | smoke | upgrade) export TRITON_SPEECH_MODEL=off TRITON_SLIDES=off ;; esac
 
 case "${1:-}" in
   up)

@@ -31,6 +31,11 @@ speech_packages() {
   need cmake cmake
 }
 
+slide_packages() {
+  need tesseract tesseract-ocr
+  [[ "$(tesseract --list-langs 2>/dev/null)" == *deu* ]] || missing+=(tesseract-ocr-deu)
+}
+
 needs_password() { [ "$(id -u)" -ne 0 ] && ! sudo -n -k true 2>/dev/null; }
 
 packages() {
@@ -47,6 +52,7 @@ packages() {
   need_file /usr/include/openssl/ssl.h libssl-dev
   # `make run` installs these later, in the background. Nobody can enter a password there.
   if [ "$1" != run ] || needs_password; then speech_packages; fi
+  if [ "$1" = bench ] || [ "$1" = system ]; then slide_packages; fi
   if [ "$1" = bench ]; then
     need nginx nginx-light
     need etcd etcd-server
@@ -237,6 +243,11 @@ command -v cargo >/dev/null || fail "please install Rust first: https://rustup.r
 update_rust
 packages "${1:?run, speech, check, test, system, bench, package or compose}"
 install_packages
+if [ "$1" = run ] && [ "${TRITON_SLIDES:-}" != off ]; then
+  missing=()
+  slide_packages
+  (install_packages) || say "Everything works without these packages, except reading the text of slides"
+fi
 install_node
 [[ "$1" =~ ^(check|test|system)$ ]] || exit 0
 if [ "$1" = check ]; then
