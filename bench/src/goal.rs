@@ -44,6 +44,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     TRANSCODING,
     WORKERS,
     LECTURES,
+    SLIDES,
     CUTS,
     SPEECH,
     SEARCH,
@@ -104,6 +105,21 @@ const LECTURES: Topic = Topic {
         ratio("camera-cpu", "processor time of camera footage", AtMost(1.05)),
     ],
     remarks: &["A goal of 1.05 means no slower, and allows for noise."],
+};
+
+const SLIDES: Topic = Topic {
+    title: "Slides",
+    method: "The lectures are generated in 720p30: light and dark slides of 24 words that build up, with a pointer and \
+             a moving speaker. One has 30 slides of 6 s. For the cost, another has 3 slides of a minute. Neither is \
+             passed through. Processor time is that of the service and all its programs.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("slides-count", "slides too many or too few, of 30", AtMost(2.0), "slides"),
+        figure("slides-words", "words that are read correctly", AtLeast(90.0), "%"),
+        ratio("slides-cpu", "processor time of reading / of encoding, at one slide a minute", AtMost(0.1)),
+        ratio("slides-camera", "the same for 16 s of camera footage in 1080p", AtMost(0.02)),
+    ],
+    remarks: &[],
 };
 
 const CUTS: Topic = Topic {
