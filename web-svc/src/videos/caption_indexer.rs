@@ -15,7 +15,7 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use triton_api::{BlobKey, RecordKind};
 use triton_http::background::BackgroundWork;
-use triton_media::captions::sentences;
+use triton_media::{captions::sentences, slides};
 use triton_metadata::{
     journal::RecordKey,
     store::{
@@ -75,21 +75,26 @@ impl CaptionIndexer {
         if has_new_videos(&mut self.changes) {
             self.position = i64::MAX;
         }
+        // Details are short and need no storage node, so they come first.
+        let has_more_details = self.position == i64::MAX && self.app.captions.add_details().await?;
         let missing = self.app.captions.missing(self.position, BATCH).await?;
         if self.position == i64::MAX {
             // The common case needs no second query.
-            let count = if missing.is_empty() { 0 } else { self.app.captions.count_missing().await? };
+            let count =
+                if missing.is_empty() && !has_more_details { 0 } else { self.app.captions.count_missing().await? };
             metrics::gauge!(UNINDEXED).set(count);
+        }
+        if has_more_details {
+            return Ok(true);
         }
         self.position = missing.last().map_or(i64::MAX, |last| last.position);
         if missing.is_empty() {
             return self.app.captions.remove_unused().await;
         }
         self.unreadable.end_pauses(Instant::now());
-        let blobs = missing.into_iter().map(|MissingCaption { blob, .. }| blob);
-        let blobs: Vec<BlobKey> = blobs.filter(|blob| !self.unreadable.0.contains_key(blob)).collect();
+        let missing: Vec<_> = missing.into_iter().filter(|one| !self.unreadable.0.contains_key(&one.blob)).collect();
         let app = &self.app;
-        let reads = stream::iter(blobs).map(|blob| async move { read(app, &blob).await.ok_or(blob) });
+        let reads = stream::iter(missing).map(|one| async move { read(app, one.clone()).await.ok_or(one.blob) });
         // Add what has been read, because a new caption must not wait for others that are slow to read.
         let mut reads = pin!(reads.buffer_unordered(READS).ready_chunks(READS));
         while let Some(read) = reads.next().await {
@@ -135,7 +140,8 @@ impl BackgroundWork for CaptionIndexer {
 }
 
 /// Reads a caption file and prepares its text. `None` if it cannot be read now.
-async fn read(app: &App, blob: &BlobKey) -> Option<CaptionText> {
+async fn read(app: &App, missing: MissingCaption) -> Option<CaptionText> {
+    let blob = &missing.blob;
     let text = match app.ring.read_all(blob, STORED_BYTES_MAX).await {
         Ok(text) => text,
         Err(error) => {
@@ -143,8 +149,11 @@ async fn read(app: &App, blob: &BlobKey) -> Option<CaptionText> {
             return None;
         }
     };
-    let key = blob.clone();
-    let prepare = move || CaptionText::new(key, &sentences(&String::from_utf8_lossy(&text)));
+    let prepare = move || {
+        let sentences =
+            if missing.is_slides { slides::sentences(&text) } else { sentences(&String::from_utf8_lossy(&text)) };
+        CaptionText::new(&missing, &sentences)
+    };
     tokio::task::spawn_blocking(prepare).await.ok()
 }
 

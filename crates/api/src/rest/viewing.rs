@@ -21,12 +21,35 @@ pub mod route {
 /// Maximum number of sentences per video in the answer to a search. Counting stops there, too.
 pub const SENTENCES_MAX: u32 = 100;
 
+/// Maximum number of characters in a search with `match=best`.
+pub const QUESTION_CHARS_MAX: usize = 500;
+
+/// The kind of a search.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Matching {
+    /// Ranks videos and moments by the words that they share with a question.
+    Best,
+    /// Needs all words in one sentence, or in the title and the description.
+    All,
+}
+
 /// Parameters of a search.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct SearchQuery {
-    /// The words to search for.
+    /// The words to search for. With `match=best`, at most 500 characters, and quotes ask for exact words.
     pub q: String,
+    /// `best` answers questions, also from slides. The default is `all`, which needs all words in one sentence.
+    #[serde(default, rename = "match", skip_serializing_if = "Option::is_none")]
+    #[param(inline)]
+    pub matching: Option<Matching>,
+    /// With `match=best`: only videos that were recorded, or else uploaded, at this time or later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_from: Option<Timestamp>,
+    /// With `match=best`: only videos from before this time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_before: Option<Timestamp>,
     /// The `next_cursor` of the previous page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cursor: Option<String>,
@@ -53,13 +76,16 @@ pub struct FoundVideo {
     pub video: Video,
     /// The number of matching sentences. Counting stops at 100. 0 if only the title or the description matches.
     pub matches: u32,
-    /// The best matching sentences in the order of the video.
+    /// The best matching sentences in the order of the video. With `match=best`, the best comes first.
     pub sentences: Vec<Sentence>,
     /// The starts of all matching sentences in order, at most 100.
     pub match_times_ms: Vec<u64>,
+    /// With `match=best`: the words that matched, as the sentences, title, tags, chapters and description write them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub matched_words: Vec<String>,
 }
 
-/// A sentence of a video's captions.
+/// A sentence of a video's captions, or the text of a slide.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Sentence {
     /// The start, in milliseconds.
@@ -70,6 +96,22 @@ pub struct Sentence {
     pub text: String,
     /// The language.
     pub language: Language,
+    /// With `match=best`: the origin of the text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<SentenceSource>,
+    /// The address of the picture of a slide.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<String>,
+}
+
+/// The origin of a sentence.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SentenceSource {
+    /// The captions.
+    Speech,
+    /// A slide in the picture.
+    Slide,
 }
 
 /// The position at which a person stopped watching.

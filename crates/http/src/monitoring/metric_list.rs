@@ -74,7 +74,11 @@ const JOBS: Group = Group {
             "Attempts at jobs in this process. `outcome` is `done`, `failed` or `cancelled`",
         ),
         histogram("triton_job_duration_seconds", &["kind"], "Duration of the attempts at jobs"),
-        gauge("triton_captions_unindexed", &[], "Captions that the search of this web service does not find yet"),
+        gauge(
+            "triton_captions_unindexed",
+            &[],
+            "Captions and other texts that the search of this web service does not find yet",
+        ),
         counter(
             "triton_cluster_duties_lost_total",
             &[],

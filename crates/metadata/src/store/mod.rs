@@ -198,6 +198,7 @@ fn migrator() -> Migrator {
         migration(7, "typed letters", include_str!("../../../../migrations/0007_typed_letters.sql")),
         migration(8, "joined words", include_str!("../../../../migrations/0008_joined_words.sql")),
         migration(9, "collections", include_str!("../../../../migrations/0009_collections.sql")),
+        migration(10, "search sources", include_str!("../../../../migrations/0010_search_sources.sql")),
     ])
 }
 

@@ -8,10 +8,12 @@ use triton_api::{
     rest::{job::JobState, video::VideoState},
 };
 
-use super::{During, StoreError, library::audience_rows, search_words, title_order};
+use super::{
+    During, StoreError, caption_index::sources::shown_texts, library::audience_rows, search_words, title_order,
+};
 use crate::{
     journal::RecordKey,
-    records::{AvailableCaption, CollectionRecord, JobRecord, VideoRecord},
+    records::{CollectionRecord, JobRecord, VideoRecord},
 };
 
 type WriteTx = Transaction<'static, Sqlite>;
@@ -188,16 +190,13 @@ fn listed_from_ms(video: &VideoRecord) -> i64 {
     video.withheld_until().map_or(0, jiff::Timestamp::as_millisecond)
 }
 
-/// Lists the captions that viewers can select. Those that stay keep their rows, because new rows are indexed first.
+/// Lists the texts that viewers can search. Those that stay keep their rows, because new rows are indexed first.
 async fn put_captions(transaction: &mut WriteTx, row_id: i64, video: &VideoRecord) -> Result<(), StoreError> {
-    let row = |caption: &AvailableCaption| {
-        Some(serde_json::json!([caption.blob(video.id)?.as_str(), caption.record.language.to_string()]))
-    };
-    let captions: Vec<serde_json::Value> = video.shown_captions().iter().filter_map(row).collect();
-    let captions = serde_json::Value::from(captions).to_string();
+    let captions = serde_json::json!(shown_texts(video)).to_string();
     for statement in [
         "DELETE FROM captions WHERE video = ?1 AND blob NOT IN (SELECT value ->> 0 FROM json_each(?2))",
-        "INSERT INTO captions (video, blob, language) SELECT ?1, value ->> 0, value ->> 1 FROM json_each(?2) WHERE TRUE
+        "INSERT INTO captions (video, blob, language, source)
+         SELECT ?1, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?2) WHERE TRUE
          ON CONFLICT (blob) DO NOTHING",
     ] {
         let query = sqlx::query(statement).bind(row_id).bind(&captions);

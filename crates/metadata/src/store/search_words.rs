@@ -23,7 +23,7 @@ const WORDS_MAX: usize = 16;
 const SEARCH_CHARS_MAX: usize = triton_api::rest::video::TITLE_CHARS_MAX;
 
 /// The characters within words that people leave out.
-const CONNECTORS: [char; 10] = ['-', '\u{2010}', '\u{2011}', '\u{ad}', '\'', '’', '‘', '`', '´', '.'];
+pub(super) const CONNECTORS: [char; 10] = ['-', '\u{2010}', '\u{2011}', '\u{ad}', '\'', '’', '‘', '`', '´', '.'];
 
 /// The scripts that are indexed as pairs. Korean has spaces, but attaches particles and compounds to words.
 const PAIRED: [Script; 15] = [
@@ -109,6 +109,23 @@ pub(super) fn match_expression(text: &str) -> Option<String> {
 /// The same for the words exactly as they were typed.
 pub(super) fn exact_expression(text: &str) -> Option<String> {
     expression(&words(&limited(text)), |_, _| BTreeSet::new())
+}
+
+/// An FTS5 phrase for exactly these words in a row. `None` if there are no words.
+pub(super) fn phrase_expression(text: &str) -> Option<String> {
+    let (words, mut terms) = (words(text), Vec::new());
+    for (at, word) in words.iter().enumerate() {
+        if !word.is_paired {
+            terms.push(term(&word.text, false));
+            continue;
+        }
+        let pairs = pairs(&word.text);
+        terms.extend(pairs.iter().map(|pair| term(pair, false)));
+        if pairs.is_empty() || at + 1 < words.len() {
+            terms.extend(word.text.chars().next_back().map(|last| term(&last.to_string(), true)));
+        }
+    }
+    (!terms.is_empty()).then(|| terms.join(" + "))
 }
 
 fn limited(text: &str) -> String {
@@ -204,12 +221,15 @@ fn words(text: &str) -> Vec<Word> {
 }
 
 /// The overlapping pairs of characters.
-fn pairs(text: &str) -> Vec<String> {
+pub(super) fn pairs(text: &str) -> Vec<String> {
     let pairs = text.chars().zip(text.chars().skip(1));
     pairs.map(|(first, second)| format!("{first}{second}")).collect()
 }
 
-fn is_paired(c: char) -> bool {
+pub(super) fn is_paired(c: char) -> bool {
+    if c.is_ascii() {
+        return false;
+    }
     let scripts = c.script_extension();
     !scripts.is_common() && !scripts.is_inherited() && PAIRED.iter().any(|script| scripts.contains_script(*script))
 }

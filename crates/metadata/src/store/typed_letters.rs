@@ -39,6 +39,9 @@ const BREVE: char = '\u{306}';
 
 /// The text in lower case, without accents, with letters of normal width.
 pub(super) fn typed_letters(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
     let mut ordinary = String::with_capacity(text.len());
     for c in text.chars() {
         match c {

@@ -4,7 +4,9 @@ use axum::extract::State;
 use triton_accounts::{Identity, list_viewer};
 use triton_api::{
     CollectionId, Page, VideoId,
-    rest::viewing::{FoundVideo, SENTENCES_MAX, SearchQuery, Sentence, route},
+    rest::viewing::{
+        FoundVideo, Matching, QUESTION_CHARS_MAX, SENTENCES_MAX, SearchQuery, Sentence, SentenceSource, route,
+    },
 };
 use triton_http::{
     ApiError,
@@ -14,7 +16,7 @@ use triton_metadata::{
     records::VideoRecord,
     store::{
         EntryListing, ListViewer,
-        caption_index::{FoundPlace, SearchRequest},
+        caption_index::{FoundPlace, RankedRequest, RankedVideo, SearchRequest},
     },
 };
 
@@ -23,12 +25,13 @@ use crate::{
     access::{AuthorizedCollection, Watch, view_through, visible_video},
     app::App,
     collections::entries,
+    videos::slides::picture_url,
 };
 
 /// Sentences per video if the request sets no number.
 const SENTENCES_DEFAULT: u32 = 3;
 
-/// Search in titles, descriptions, tags and in what was said.
+/// Search in titles, descriptions, tags, speech and slides.
 #[utoipa::path(
     get, path = route::SEARCH, tag = "videos", operation_id = "search", params(SearchQuery),
     responses(
@@ -47,6 +50,9 @@ pub(in crate::http) async fn search(
         let detail = format!("The number of sentences is {sentences}, but it must be from 0 to {SENTENCES_MAX}.");
         return Err(ApiError::bad_request(detail));
     }
+    if query.matching == Some(Matching::Best) {
+        return ranked(&app, &caller, query, limit as usize, sentences as usize).await.map(Json);
+    }
     let after = query.cursor.as_deref().map(|cursor| place(cursor).ok_or_else(invalid_cursor)).transpose()?;
     let (found, next_cursor) = match query.video {
         Some(id) => (in_video(&app, &caller, &query.q, id).await?.into_iter().collect(), None),
@@ -60,9 +66,46 @@ pub(in crate::http) async fn search(
             matches: u32::try_from(matching.len()).unwrap_or(SENTENCES_MAX),
             match_times_ms: matching.iter().map(|sentence| sentence.start_ms).collect(),
             sentences: best(matching, &query.q, sentences as usize),
+            matched_words: Vec::new(),
         });
     }
     Ok(Json(Page { items, next_cursor }))
+}
+
+/// Answers a search with `match=best`.
+async fn ranked(
+    app: &App,
+    caller: &Identity,
+    query: SearchQuery,
+    limit: usize,
+    sentences: usize,
+) -> Result<Page<FoundVideo>, ApiError> {
+    let SearchQuery { q: question, recorded_from, recorded_before, collection, .. } = query;
+    let chars = question.chars().count();
+    if chars > QUESTION_CHARS_MAX {
+        let detail = format!("The search has {chars} characters. Shorten it to at most {QUESTION_CHARS_MAX}.");
+        return Err(ApiError::bad_request(detail));
+    }
+    let skipped = |cursor: &str| fields(cursor).and_then(|[count]| count.parse().ok()).ok_or_else(invalid_cursor);
+    let skip = query.cursor.as_deref().map_or(Ok(0), skipped)?;
+    let viewer = match query.video {
+        Some(id) => ListViewer::Chosen(visible_video(app, caller, id).await?.iter().map(|video| video.id).collect()),
+        None => viewer(app, caller, collection).await?,
+    };
+    let request = RankedRequest { question, viewer, recorded_from, recorded_before, skip, limit: limit + 1, sentences };
+    let mut found = app.captions.best(request).await?;
+    found.retain(|one| query.video.is_none() || !one.match_times_ms.is_empty());
+    let next_cursor = (found.len() > limit).then(|| cursor(&[(skip + limit).to_string()]));
+    let mut items = Vec::with_capacity(limit);
+    for RankedVideo { video: record, mut sentences, match_times_ms, matched_words } in found.into_iter().take(limit) {
+        let video = view_through(app, caller, &record, app.store.home_of(&record).await?.as_ref(), collection).await?;
+        for slide in sentences.iter_mut().filter(|one| one.source == Some(SentenceSource::Slide)) {
+            slide.picture = picture_url(&record, &video, slide.start_ms);
+        }
+        let matches = u32::try_from(match_times_ms.len()).unwrap_or(SENTENCES_MAX);
+        items.push(FoundVideo { video, matches, sentences, match_times_ms, matched_words });
+    }
+    Ok(Page { items, next_cursor })
 }
 
 /// The videos to search: those that the caller finds in a collection, or else everywhere.
@@ -141,6 +184,8 @@ mod tests {
             end_ms: start_ms + 1,
             text: text.to_owned(),
             language: "en".parse().unwrap(),
+            source: None,
+            picture: None,
         };
         let all = vec![
             sentence(1, "The sea is warm."),

@@ -1,16 +1,20 @@
 //! Adds the texts of captions to the index, and removes those that are not needed any more.
 
+use std::sync::atomic::Ordering;
+
 use sqlx::{Row, Sqlite, SqlitePool, Transaction, sqlite::SqliteRow};
 use triton_api::BlobKey;
 use triton_media::captions::Sentence;
 
 use super::{
-    super::{During, StoreError, search_words},
-    CaptionIndex, NUMBER_BITS, word_seams,
+    super::{During, StoreError, decode_row},
+    CaptionIndex, CaptionText, NUMBER_BITS,
+    sources::details,
 };
+use crate::records::VideoRecord;
 
-/// The maximum number of sentences per caption file. The rest is not searched.
-const INDEXED_SENTENCES_MAX: usize = 100_000;
+/// The number of videos whose details are indexed at once.
+const DETAILS_AT_ONCE: u32 = 500;
 /// The number of texts that are removed at once.
 const REMOVED_AT_ONCE: u32 = 100;
 
@@ -21,33 +25,9 @@ pub struct MissingCaption {
     pub position: i64,
     /// The file with the text.
     pub blob: BlobKey,
-}
-
-/// The text of a caption file, prepared for the index.
-#[derive(Debug)]
-pub struct CaptionText {
-    blob: BlobKey,
-    /// An array of `[start, end, text, words]` as JSON. SQLite inserts all of them with one statement.
-    sentences: String,
-}
-
-impl CaptionText {
-    /// Prepares a text. This takes some milliseconds for a long one.
-    pub fn new(blob: BlobKey, sentences: &[Sentence]) -> Self {
-        let row = |(at, sentence): (usize, &Sentence)| {
-            let mut words = search_words::indexed(&sentence.text);
-            let seam = sentences.get(at + 1).filter(|next| sentence.runs_into(next)).and_then(|next| {
-                word_seams::seam(&search_words::word_sequence(&sentence.text), &search_words::word_sequence(&next.text))
-            });
-            if let Some(seam) = seam {
-                words.extend([" ", &seam]);
-            }
-            serde_json::json!([sentence.start_ms, sentence.end_ms, sentence.text, words])
-        };
-        let sentences: Vec<serde_json::Value> =
-            sentences.iter().take(INDEXED_SENTENCES_MAX).enumerate().map(row).collect();
-        Self { blob, sentences: serde_json::Value::from(sentences).to_string() }
-    }
+    pub language: String,
+    /// True if the file has the text of slides.
+    pub is_slides: bool,
 }
 
 impl CaptionIndex {
@@ -55,8 +35,9 @@ impl CaptionIndex {
     pub async fn missing(&self, position: i64, limit: u32) -> Result<Vec<MissingCaption>, StoreError> {
         let index = self.connections().await?;
         let rows = sqlx::query(
-            "SELECT c.row_id, c.blob FROM captions c
-             WHERE c.row_id < ? AND NOT EXISTS (SELECT 1 FROM texts t WHERE t.blob = c.blob)
+            "SELECT c.row_id, c.blob, c.language, c.source = 'slides' FROM captions c
+             WHERE c.row_id < ? AND c.source <> 'details'
+               AND NOT EXISTS (SELECT 1 FROM texts t WHERE t.blob = c.blob AND t.sentence_count NOT NULL)
              ORDER BY c.row_id DESC LIMIT ?",
         )
         .bind(position)
@@ -65,16 +46,43 @@ impl CaptionIndex {
         .await
         .during("looking for captions to index");
         let rows = self.checked(&index, rows).await?;
-        let missing =
-            |row: &SqliteRow| Some(MissingCaption { position: row.get(0), blob: row.get::<&str, _>(1).parse().ok()? });
+        let missing = |row: &SqliteRow| {
+            Some(MissingCaption {
+                position: row.get(0),
+                blob: row.get::<&str, _>(1).parse().ok()?,
+                language: row.get(2),
+                is_slides: row.get(3),
+            })
+        };
         Ok(rows.iter().filter_map(missing).collect())
     }
 
-    /// The number of captions whose text is not in the index.
+    /// Indexes the missing titles, tags, chapters and descriptions of some videos. Returns true if there may be more.
+    pub async fn add_details(&self) -> Result<bool, StoreError> {
+        let index = self.connections().await?;
+        let rows = sqlx::query(
+            "SELECT r.key, r.revision, r.value, c.blob, c.language
+             FROM captions c CROSS JOIN videos v ON v.row_id = c.video CROSS JOIN records r ON r.key = v.record_key
+             WHERE c.source = 'details' AND c.blob NOT IN (SELECT blob FROM texts) ORDER BY c.row_id DESC LIMIT ?",
+        );
+        let rows = rows.bind(DETAILS_AT_ONCE).fetch_all(&index.readers).await.during("looking for titles to index");
+        let mut texts = Vec::new();
+        for row in self.checked(&index, rows).await? {
+            let details = decode_row::<VideoRecord>(&row).map(|(_, video)| details(&video.value)).unwrap_or_default();
+            let sentences = details.map(|text| Sentence { start_ms: 0, end_ms: 0, text });
+            texts.push(CaptionText::prepare(row.get(3), row.get(4), &sentences, false));
+            tokio::task::yield_now().await;
+        }
+        self.add(&texts).await?;
+        Ok(texts.len() == DETAILS_AT_ONCE as usize)
+    }
+
+    /// The number of texts that are not in the index.
     pub async fn count_missing(&self) -> Result<u32, StoreError> {
         let index = self.connections().await?;
         let row = sqlx::query(
-            "SELECT count(*) FROM captions c WHERE NOT EXISTS (SELECT 1 FROM texts t WHERE t.blob = c.blob)",
+            "SELECT count(*) FROM captions c
+             WHERE NOT EXISTS (SELECT 1 FROM texts t WHERE t.blob = c.blob AND t.sentence_count NOT NULL)",
         )
         .fetch_one(&index.readers)
         .await
@@ -86,6 +94,7 @@ impl CaptionIndex {
     pub async fn add(&self, texts: &[CaptionText]) -> Result<(), StoreError> {
         let index = self.connections().await?;
         let added = add_all(&index.writer, texts).await.during("indexing captions");
+        index.changes.fetch_add(u64::from(!texts.is_empty()), Ordering::SeqCst);
         self.checked(&index, added).await
     }
 
@@ -123,26 +132,32 @@ async fn remove_all(writer: &SqlitePool, ids: &[i64]) -> Result<(), sqlx::Error>
 }
 
 async fn add(transaction: &mut Transaction<'static, Sqlite>, text: &CaptionText) -> Result<(), sqlx::Error> {
-    let added = sqlx::query("INSERT INTO texts (blob) VALUES (?) ON CONFLICT DO NOTHING RETURNING id")
-        .bind(text.blob.as_str())
-        .fetch_optional(&mut **transaction)
-        .await?;
-    let Some(added) = added else { return Ok(()) };
-    let first = added.get::<i64, _>(0) << NUMBER_BITS;
-    for statement in [
+    let new = sqlx::query("INSERT INTO texts (blob) VALUES (?) ON CONFLICT DO NOTHING").bind(&text.name);
+    let is_new = new.execute(&mut **transaction).await?.rows_affected() > 0;
+    let id = sqlx::query_scalar(
+        "UPDATE texts SET sentence_count = json_array_length(?) WHERE blob = ? AND sentence_count IS NULL RETURNING id",
+    );
+    let id: Option<i64> = id.bind(&text.sentences).bind(&text.name).fetch_optional(&mut **transaction).await?;
+    let Some(id) = id else { return Ok(()) };
+    let statements = [
+        "INSERT INTO sentence_terms (rowid, terms) SELECT ?1 + key, value ->> 4 FROM json_each(?2)",
         "INSERT INTO sentences (id, start_ms, end_ms, text)
          SELECT ?1 + key, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?2)",
         "INSERT INTO sentence_words (rowid, words) SELECT ?1 + key, value ->> 3 FROM json_each(?2)",
-    ] {
-        sqlx::query(statement).bind(first).bind(&text.sentences).execute(&mut **transaction).await?;
+    ];
+    // A text from version 4 lacks only its terms.
+    for statement in if is_new { &statements[..] } else { &statements[..1] } {
+        sqlx::query(*statement).bind(id << NUMBER_BITS).bind(&text.sentences).execute(&mut **transaction).await?;
     }
-    Ok(())
+    let stems = sqlx::query("INSERT OR IGNORE INTO known_stems SELECT value FROM json_each(?)").bind(&text.stems);
+    stems.execute(&mut **transaction).await.map(drop)
 }
 
 async fn remove(transaction: &mut Transaction<'static, Sqlite>, id: i64) -> Result<(), sqlx::Error> {
     let (first, last) = (id << NUMBER_BITS, ((id + 1) << NUMBER_BITS) - 1);
     for statement in [
         "DELETE FROM sentence_words WHERE rowid IN (SELECT id FROM sentences WHERE id BETWEEN ? AND ?)",
+        "DELETE FROM sentence_terms WHERE rowid IN (SELECT id FROM sentences WHERE id BETWEEN ? AND ?)",
         "DELETE FROM sentences WHERE id BETWEEN ? AND ?",
     ] {
         sqlx::query(statement).bind(first).bind(last).execute(&mut **transaction).await?;

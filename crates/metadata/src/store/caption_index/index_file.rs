@@ -13,7 +13,9 @@ use super::{
 };
 
 /// The version of the schema and of the texts in it.
-const VERSION: i64 = 4;
+const VERSION: i64 = 5;
+/// The version without the tables of `terms.sql`.
+const WITHOUT_TERMS: i64 = 4;
 /// The version of a file without tables.
 const NEW_FILE: i64 = 0;
 /// The number of searches at the same time. The others wait.
@@ -36,12 +38,12 @@ pub(super) async fn open_or_replace(path: &Path, store_path: &Path) -> Result<Co
         return with_readers(path, store_path, writer).await;
     }
     writer.close().await;
-    if version != NEW_FILE {
+    if ![NEW_FILE, WITHOUT_TERMS].contains(&version) {
         tracing::info!(version, "the index of captions is from another version and will be built again");
         delete(path)?;
     }
     let writer = open_writer(path).await?;
-    create_tables(&writer).await.during("creating the index of captions")?;
+    create_tables(&writer, version).await.during("creating the index of captions")?;
     with_readers(path, store_path, writer).await
 }
 
@@ -92,9 +94,12 @@ async fn version(writer: &SqlitePool) -> Result<i64, StoreError> {
     Ok(version.during("reading the version of the index of captions")?.get(0))
 }
 
-async fn create_tables(writer: &SqlitePool) -> Result<(), sqlx::Error> {
+async fn create_tables(writer: &SqlitePool, earlier: i64) -> Result<(), sqlx::Error> {
     let mut transaction = writer.begin().await?;
-    sqlx::raw_sql(include_str!("schema.sql")).execute(&mut *transaction).await?;
+    if earlier != WITHOUT_TERMS {
+        sqlx::raw_sql(include_str!("schema.sql")).execute(&mut *transaction).await?;
+    }
+    sqlx::raw_sql(include_str!("terms.sql")).execute(&mut *transaction).await?;
     let version = AssertSqlSafe(format!("PRAGMA user_version = {VERSION}"));
     sqlx::raw_sql(version).execute(&mut *transaction).await?;
     transaction.commit().await
@@ -110,5 +115,5 @@ async fn with_readers(path: &Path, store_path: &Path, writer: SqlitePool) -> Res
     });
     let readers = attached.connect_with(options(path).read_only(true)).await;
     let readers = readers.map_err(|source| StoreError::Open { path: path.display().to_string(), source })?;
-    Ok(Connections { readers, writer })
+    Ok(Connections { readers, writer, changes: 0.into(), text_list: tokio::sync::Mutex::default() })
 }

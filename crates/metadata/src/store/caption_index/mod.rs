@@ -1,26 +1,34 @@
-//! The full-text index of captions, in a second SQLite file.
+//! The full-text index of captions, slides and the details of videos, in a second SQLite file.
 //!
-//! The index contains the text of caption files, which never change. The store decides which of them are visible, and
+//! The index contains texts, which never change. The store decides which of them are visible, and
 //! every query joins both. So a deleted or private caption is never found, even while the index is behind. For the same
 //! reason, the file can be deleted at any time: it is built again.
+//!
+//! `search` finds the sentences with all words, and `ranked` answers questions.
 
 mod index_changes;
 mod index_file;
+mod prepared_text;
+mod ranked;
 mod search;
+pub(super) mod sources;
+mod terms;
 #[cfg(test)]
 mod tests;
 mod word_seams;
 
 use std::{
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, atomic::AtomicU64},
 };
 
 use sqlx::SqlitePool;
 use tokio::sync::Mutex;
 
 pub use self::{
-    index_changes::{CaptionText, MissingCaption},
+    index_changes::MissingCaption,
+    prepared_text::CaptionText,
+    ranked::{RankedRequest, RankedVideo},
     search::{FoundPlace, FoundVideo, SearchRequest, SpokenSentences},
 };
 use super::{Store, StoreError};
@@ -46,6 +54,9 @@ struct Connections {
     /// These connections also read the store.
     readers: SqlitePool,
     writer: SqlitePool,
+    /// Grows after texts were added.
+    changes: AtomicU64,
+    text_list: Mutex<Arc<ranked::TextList>>,
 }
 
 impl CaptionIndex {

@@ -108,7 +108,8 @@ impl CaptionIndex {
         let index = self.connections().await?;
         let rows = sqlx::query(
             "SELECT t.id, v.id, c.language FROM json_each(?) wanted JOIN videos v ON v.id = wanted.value
-             JOIN captions c ON c.video = v.row_id JOIN texts t ON t.blob = c.blob ORDER BY t.id",
+             JOIN captions c ON c.video = v.row_id JOIN texts t ON t.blob = c.blob
+             WHERE c.source = 'speech' ORDER BY t.id",
         )
         .bind(&videos)
         .fetch_all(&index.readers)
@@ -127,8 +128,14 @@ impl CaptionIndex {
             for row in self.matching_rows(&index, &words, texts).await? {
                 let Some((video, language)) = by_id.get(&(row.get::<i64, _>(0) >> NUMBER_BITS)) else { continue };
                 let ms = |column: usize| row.get::<i64, _>(column).unsigned_abs();
-                let sentence =
-                    Sentence { start_ms: ms(1), end_ms: ms(2), text: row.get(3), language: language.clone() };
+                let sentence = Sentence {
+                    start_ms: ms(1),
+                    end_ms: ms(2),
+                    text: row.get(3),
+                    language: language.clone(),
+                    source: None,
+                    picture: None,
+                };
                 found.entry(*video).or_default().push(sentence);
             }
         }
@@ -172,7 +179,7 @@ impl CaptionIndex {
 
 /// The FTS5 expressions for all forms of the searched words, and for the typed ones. Both also find the words across
 /// the end of a caption.
-fn expressions(text: &str) -> Option<(String, String)> {
+pub(super) fn expressions(text: &str) -> Option<(String, String)> {
     let seams: Vec<String> = word_seams::phrases(&searched_sequence(text)).collect();
     let with_seams = |words: String| seams.iter().fold(format!("({words})"), |all, seam| all + " OR " + seam);
     Some((with_seams(match_expression(text)?), with_seams(exact_expression(text)?)))
@@ -204,7 +211,8 @@ fn matches(words: &str, typed: &str) -> QueryBuilder<Sqlite> {
         " AND is_common),
           found (video, matches, rank) AS (
               SELECT c.video, s.matches, s.rank
-              FROM spoken s CROSS JOIN texts t ON t.id = s.text CROSS JOIN captions c ON c.blob = t.blob",
+              FROM spoken s CROSS JOIN texts t ON t.id = s.text CROSS JOIN captions c ON c.blob = t.blob
+              WHERE c.source = 'speech'",
     );
     let in_title = |words: &str| format!("title : ({words})");
     let by_rank = [words.to_owned(), typed.to_owned(), in_title(words), in_title(typed)];
@@ -243,7 +251,8 @@ fn search(request: &SearchRequest, words: &str, typed: &str) -> QueryBuilder<Sql
               FROM (SELECT s.start_ms, s.end_ms, s.text, c.language
                     FROM captions c CROSS JOIN texts t ON t.blob = c.blob
                     CROSS JOIN sentence_matches m ON m.text = t.id CROSS JOIN sentences s ON s.id = m.id
-                    WHERE c.video = p.row_id AND NOT is_common ORDER BY s.start_ms, s.id LIMIT ",
+                    WHERE c.video = p.row_id AND c.source = 'speech' AND NOT is_common
+                    ORDER BY s.start_ms, s.id LIMIT ",
     );
     query.push_bind(SENTENCES_MAX).push(
         ")), is_common

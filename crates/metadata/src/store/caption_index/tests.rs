@@ -13,21 +13,21 @@ use super::{
 use crate::journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal};
 
 /// A store with its index of captions.
-struct Library {
-    store: Store,
+pub(super) struct Library {
+    pub(super) store: Store,
     journal: SqliteJournal,
-    index: CaptionIndex,
+    pub(super) index: CaptionIndex,
 }
 
 impl Library {
-    async fn open(dir: &Path) -> Self {
+    pub(super) async fn open(dir: &Path) -> Self {
         let store = Store::open(&dir.join("catalog.db"), Durability::Full).await.unwrap();
         let index = CaptionIndex::new(&dir.join("captions.db"), &store);
         Self { journal: SqliteJournal::new(store.clone()), store, index }
     }
 
     /// Writes a video with captions in these languages.
-    async fn put(&self, id: VideoId, title: &str, captions: &[&str], more: Value) {
+    pub(super) async fn put(&self, id: VideoId, title: &str, captions: &[&str], more: Value) {
         let captions = captions.iter().map(|language| {
             json!({"language": language, "kind": "subtitles", "file": format!("{language}-1.vtt"),
                 "blake3": BlobHash::of(b"")})
@@ -42,12 +42,11 @@ impl Library {
     }
 
     /// Indexes all missing captions with the same text.
-    async fn index_all(&self, lines: &[&str]) -> usize {
+    pub(super) async fn index_all(&self, lines: &[&str]) -> usize {
         let cue = |(second, line): (usize, &&str)| format!("\n00:{second:02}.000 --> 00:{second:02}.900\n{line}\n");
         let webvtt = format!("WEBVTT\n{}", lines.iter().enumerate().map(cue).collect::<String>());
         let missing = self.index.missing(i64::MAX, 100).await.unwrap();
-        let texts: Vec<_> =
-            missing.iter().map(|missing| CaptionText::new(missing.blob.clone(), &sentences(&webvtt))).collect();
+        let texts: Vec<_> = missing.iter().map(|missing| CaptionText::new(missing, &sentences(&webvtt))).collect();
         self.index.add(&texts).await.unwrap();
         while self.index.remove_unused().await.unwrap() {}
         missing.len()
@@ -63,7 +62,7 @@ impl Library {
         found.into_iter().map(|found| (found.video.id, found.place)).collect()
     }
 
-    async fn found(&self, words: &str, viewer: ListViewer) -> Vec<VideoId> {
+    pub(super) async fn found(&self, words: &str, viewer: ListViewer) -> Vec<VideoId> {
         self.page(words, viewer, None).await.into_iter().map(|(id, _)| id).collect()
     }
 }
@@ -246,7 +245,7 @@ async fn very_common_words_find_all_videos_in_the_order_of_their_creation() {
     let missing = library.index.missing(i64::MAX, 10).await.unwrap();
     for (missing, count) in missing.iter().zip([2, 1, 3, COUNTED_SENTENCES_MAX]) {
         let sentence = Sentence { start_ms: 0, end_ms: 1, text: "and the sea".to_owned() };
-        let text = CaptionText::new(missing.blob.clone(), &vec![sentence; count as usize]);
+        let text = CaptionText::new(missing, &vec![sentence; count as usize]);
         library.index.add(&[text]).await.unwrap();
     }
     let first = library.page("the", ListViewer::Public, None).await;

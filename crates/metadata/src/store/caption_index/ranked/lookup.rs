@@ -1,0 +1,206 @@
+//! Looks the words of a question up, the rarest first, and collects the videos that contain them.
+
+use std::collections::HashMap;
+
+use super::{
+    super::{
+        NUMBER_BITS,
+        search::expressions,
+        terms::{PART_CHARS_MIN, tokens},
+    },
+    passages::{Candidate, Evidence, Hit, TitleMatch, rarity},
+    question::{Asked, Question, Terms, exactly},
+    reader::Reader,
+    scope::{HITS_MAX, Scope, Table},
+};
+use crate::store::search_words::word_sequence;
+
+/// The number of sentences from which frequencies are estimated.
+const SAMPLE_SENTENCES: usize = 400;
+/// The words that are looked up may together occur in a tenth of the sentences, within these bounds.
+const BUDGET_MIN: usize = 500;
+const BUDGET_MAX: usize = 60_000;
+/// The maximum number of words per question that are corrected.
+const CORRECTED_WORDS_MAX: usize = 4;
+/// The weights of matches that are less certain than a form of the word.
+const FUNCTION_WORD: f32 = 0.2;
+const COMPOUND: f32 = 0.6;
+const GUESS: f32 = 0.7;
+const PLAIN: f32 = 0.5;
+
+/// The importance of a word of the question.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Weight {
+    /// 0 for an unknown word.
+    pub(super) value: f32,
+    /// True if the word is too frequent for a lookup. It counts only in the passages that are read.
+    pub(super) is_skipped: bool,
+}
+
+pub(super) struct Lookup<'s, 'a> {
+    scope: &'s mut Scope<'a>,
+    /// The candidates by the rows of their videos.
+    candidates: HashMap<i64, Candidate>,
+    weights: Vec<Weight>,
+    corrected_words: usize,
+}
+
+impl<'s, 'a> Lookup<'s, 'a> {
+    /// Returns the videos, and the weight of each word. It adds successful guesses to the question.
+    pub(super) async fn run(
+        scope: &'s mut Scope<'a>,
+        question: &mut Question,
+        text: &str,
+    ) -> sqlx::Result<(Vec<Candidate>, Vec<Weight>)> {
+        let weights = vec![Weight::default(); question.words.len()];
+        let mut lookup = Self { scope, candidates: HashMap::new(), weights, corrected_words: 0 };
+        let phrases = question.words.len()..question.words.len() + question.phrases.len();
+        for (at, phrase) in phrases.clone().zip(&question.phrases) {
+            let ids = lookup.scope.find(Table::Words, &exactly(phrase)).await?;
+            lookup.add(&ids, at, lookup.rarity(ids.len()), Evidence::Phrase);
+        }
+        lookup.words(question).await?;
+        lookup.all_subjects(question).await?;
+        lookup.plain_search(text).await?;
+        let has_phrases = |one: &Candidate| phrases.clone().all(|at| one.hits.iter().any(|hit| hit.word == at));
+        Ok((lookup.candidates.into_values().filter(has_phrases).collect(), lookup.weights))
+    }
+
+    async fn words(&mut self, question: &mut Question) -> sqlx::Result<()> {
+        let counts = self.estimated_counts(question).await?;
+        let mut order: Vec<usize> = (0..counts.len()).collect();
+        order.sort_by_key(|at| (question.words[*at].is_function_word, counts[*at]));
+        let mut budget = (self.scope.sentence_count / 10).clamp(BUDGET_MIN, BUDGET_MAX);
+        for at in order {
+            let word = &mut question.words[at];
+            if !self.candidates.is_empty() && (word.is_function_word || counts[at] > budget) {
+                let share = if word.is_function_word { FUNCTION_WORD } else { 1.0 };
+                self.weights[at] = Weight { value: share * self.rarity(counts[at]), is_skipped: true };
+                continue;
+            }
+            let mut count = self.find(&word.forms, at, 1.0, 0).await?;
+            count += self.find(&word.compounds, at, COMPOUND, count).await?;
+            count += self.halves(word, at, count).await?;
+            if count == 0 {
+                count = self.guess(word, at).await?;
+            }
+            budget = budget.saturating_sub(count);
+        }
+        Ok(())
+    }
+
+    /// Counting a frequent word in the index would take as long as looking it up.
+    async fn estimated_counts(&mut self, question: &Question) -> sqlx::Result<Vec<usize>> {
+        let mut counts = vec![0; question.words.len()];
+        let sample = self.scope.sample(SAMPLE_SENTENCES).await?;
+        let mut reader = Reader::new(question);
+        for line in &sample {
+            let found = reader.occurrences(&tokens(&line.text), &self.scope.text(line.id).languages);
+            for (at, count) in counts.iter_mut().enumerate() {
+                *count += usize::from(found.iter().any(|one| one.word == at));
+            }
+        }
+        Ok(counts.into_iter().map(|count| count * self.scope.sentence_count / sample.len().max(1)).collect())
+    }
+
+    /// Finds `Kreislauf des Wassers` for `Wasserkreislauf`.
+    async fn halves(&mut self, word: &mut Asked, at: usize, better: usize) -> sqlx::Result<usize> {
+        let (halves, mut count) = (word.halves(), 0);
+        let known = self.scope.plausible(halves.concat()).await?;
+        for pair in halves.into_iter().filter(|pair| pair.iter().all(|half| known.contains(half))) {
+            let both = pair.clone().map(|half| Terms(vec![half]).expression()).join(" AND ");
+            let found = self.find_expression(&both, at, COMPOUND, better + count).await?;
+            if found > 0 {
+                word.guesses.0.extend(pair);
+            }
+            count += found;
+        }
+        Ok(count)
+    }
+
+    /// Tries an unknown word as the beginning of a word, if it is the last one, and then as a typing mistake.
+    async fn guess(&mut self, word: &mut Asked, at: usize) -> sqlx::Result<usize> {
+        if at + 1 == self.weights.len() && word.typed.len() > PART_CHARS_MIN {
+            word.guesses = Terms(self.scope.grammars.iter().map(|grammar| grammar.term(&word.typed) + "*").collect());
+        }
+        let count = self.find(&word.guesses, at, GUESS, 0).await?;
+        if count > 0 || self.corrected_words == CORRECTED_WORDS_MAX {
+            return Ok(count);
+        }
+        let corrections = word.corrections(&self.scope.grammars);
+        self.corrected_words += usize::from(!corrections.is_empty());
+        word.guesses = Terms(self.scope.plausible(corrections).await?);
+        self.find(&word.guesses, at, GUESS, 0).await
+    }
+
+    /// Counts the skipped words in the sentences that have all subjects. The rarest word makes this fast.
+    async fn all_subjects(&mut self, question: &Question) -> sqlx::Result<()> {
+        let is_subject = |at: &usize| !question.words[*at].is_function_word && self.weights[*at].value > 0.0;
+        let mut subjects: Vec<usize> = (0..self.weights.len()).filter(is_subject).collect();
+        let terms = |word: &Asked| Terms([&word.forms.0[..], &word.guesses.0].concat()).expression();
+        let all: Vec<String> = subjects.iter().map(|at| terms(&question.words[*at])).collect();
+        subjects.retain(|at| self.weights[*at].is_skipped);
+        if !subjects.is_empty() {
+            let ids = self.scope.find(Table::Terms, &all.join(" AND ")).await?;
+            for at in subjects {
+                self.add(&ids, at, self.weights[at].value, Evidence::Word);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the results of the plain search, which also knows the texts whose terms are not indexed yet.
+    async fn plain_search(&mut self, text: &str) -> sqlx::Result<()> {
+        let Some((words, _)) = expressions(text) else { return Ok(()) };
+        // Without other words, the phrases decide alone.
+        let ids = if self.weights.is_empty() { Vec::new() } else { self.scope.find(Table::Words, &words).await? };
+        for at in 0..self.weights.len().min(HITS_MAX / ids.len().max(1)) {
+            let known = Some(self.weights[at].value).filter(|value| *value > 0.0);
+            self.add(&ids, at, PLAIN * known.unwrap_or(self.rarity(ids.len())), Evidence::AllWords);
+        }
+        if ids.len() == HITS_MAX {
+            for video in self.scope.find_videos(Table::Words, &words).await? {
+                self.candidate(video);
+            }
+        }
+        for (video, _) in self.scope.find_listed(&words).await? {
+            self.candidate(video);
+        }
+        let typed = word_sequence(text);
+        for (video, title) in self.scope.find_listed(&format!("title : ({words})")).await? {
+            let is_typed = word_sequence(&title) == typed;
+            self.candidate(video).title = if is_typed { TitleMatch::Typed } else { TitleMatch::AllWords };
+        }
+        Ok(())
+    }
+
+    async fn find(&mut self, terms: &Terms, word: usize, share: f32, better: usize) -> sqlx::Result<usize> {
+        if terms.0.is_empty() { Ok(0) } else { self.find_expression(&terms.expression(), word, share, better).await }
+    }
+
+    /// Adds matches, and returns their number. Counting the `better` ones keeps a rare compound behind the word itself.
+    async fn find_expression(&mut self, terms: &str, word: usize, share: f32, better: usize) -> sqlx::Result<usize> {
+        let ids = self.scope.find(Table::Terms, terms).await?;
+        let weight = if ids.is_empty() { 0.0 } else { share * self.rarity(better + ids.len()) };
+        self.weights[word].value = self.weights[word].value.max(weight);
+        self.add(&ids, word, weight, Evidence::Word);
+        Ok(ids.len())
+    }
+
+    fn add(&mut self, ids: &[i64], word: usize, weight: f32, evidence: Evidence) {
+        for ids in ids.chunk_by(|a, b| a >> NUMBER_BITS == b >> NUMBER_BITS) {
+            let text = self.scope.text(ids[0]);
+            let hits = ids.iter().map(|&id| Hit { id, word, weight, evidence, source: text.source });
+            self.candidate(text.video).hits.extend(hits);
+        }
+    }
+
+    fn candidate(&mut self, video: i64) -> &mut Candidate {
+        let age = || self.scope.videos[&video];
+        self.candidates.entry(video).or_insert_with(|| Candidate { video, age: age(), ..Candidate::default() })
+    }
+
+    fn rarity(&self, count: usize) -> f32 {
+        rarity(count, self.scope.sentence_count)
+    }
+}

@@ -1,0 +1,79 @@
+//! Finds the words of a question in a text, without the index.
+
+use std::collections::{BTreeSet, HashMap};
+
+use super::{
+    super::terms::{Grammar, Token, tokens},
+    question::Question,
+};
+use crate::store::{typed_letters::typed_letters, word_forms::other_forms};
+
+/// A word of the question in a text.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Occurrence {
+    /// The positions in the text and in the question.
+    pub(super) at: usize,
+    pub(super) word: usize,
+    pub(super) is_as_typed: bool,
+}
+
+pub(super) struct Reader<'a> {
+    question: &'a Question,
+    /// For each list of languages, its grammars and the words that were compared already.
+    known: HashMap<&'a str, (Vec<Grammar>, Compared)>,
+}
+
+type Compared = HashMap<Token, Vec<Occurrence>>;
+
+impl<'a> Reader<'a> {
+    pub(super) fn new(question: &'a Question) -> Self {
+        Self { question, known: HashMap::new() }
+    }
+
+    pub(super) fn occurrences(&mut self, text: &[Token], languages: &'a str) -> Vec<Occurrence> {
+        let (grammars, known) = self.known.entry(languages).or_insert_with(|| (Grammar::of(languages), HashMap::new()));
+        let mut found = Vec::new();
+        for (at, token) in text.iter().enumerate() {
+            if !known.contains_key(token) {
+                known.insert(token.clone(), compare(self.question, token, grammars));
+            }
+            found.extend(known[token].iter().map(|one| Occurrence { at, ..*one }));
+        }
+        found
+    }
+
+    /// The words to mark, as they are written. Function words are marked only if nothing else is. If the text
+    /// `is_plain_match`, the rules of the plain search apply, too.
+    pub(super) fn marks(&mut self, text: &str, languages: &'a str, is_plain_match: bool) -> Vec<String> {
+        let Question { words, phrases } = self.question;
+        let text = tokens(text);
+        let mut found = self.occurrences(&text, languages);
+        let has_subject = !phrases.is_empty() || words.iter().any(|word| !word.is_function_word);
+        found.retain(|one| !has_subject || !words[one.word].is_function_word);
+        let mut others: BTreeSet<String> =
+            phrases.iter().flat_map(|phrase| tokens(phrase)).map(|token| typed_letters(&token.written)).collect();
+        let subjects = words.iter().filter(|word| !word.is_function_word);
+        if is_plain_match {
+            others.extend(subjects.flat_map(|word| other_forms(&word.typed)));
+            others.extend(words.windows(2).map(|pair| format!("{}{}", pair[0].typed, pair[1].typed)));
+        }
+        let begun = words.last().filter(|_| is_plain_match);
+        let is_other = |token: &&Token| {
+            let typed = typed_letters(&token.written);
+            others.contains(&typed) || begun.is_some_and(|word| typed.starts_with(&word.typed))
+        };
+        let marked = found.iter().map(|one| &text[one.at]).chain(text.iter().filter(is_other));
+        marked.map(|token| token.written.clone()).collect()
+    }
+}
+
+fn compare(question: &Question, token: &Token, grammars: &[Grammar]) -> Vec<Occurrence> {
+    let (stems, parts) = (token.stems(grammars), token.parts(grammars));
+    let mut found = Vec::new();
+    for (word, asked) in question.words.iter().enumerate() {
+        if asked.forms.matches(&stems) || asked.compounds.matches(&parts) || asked.guesses.matches(&stems) {
+            found.push(Occurrence { at: 0, word, is_as_typed: typed_letters(&token.written) == asked.typed });
+        }
+    }
+    found
+}
