@@ -11,6 +11,7 @@ use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
     job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
     slides_command::SlidesCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    search_command::SearchCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
 };
 use crate::import::ImportArguments;
 
@@ -62,6 +63,8 @@ pub(crate) enum Command {
     /// attendance, delete
     #[command(subcommand)]
     Collection(CollectionCommand),
+    /// Find the videos and moments that answer a question
+    Search(SearchCommand),
     /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams
     Import(ImportArguments),
     /// The slides in videos: list, read, hide, show
@@ -228,6 +231,8 @@ mod tests {
             "video edit AZqxJ2QkcYuS5T3mVb0aXw --release --withhold",
             "collection hand-in AZqxJ2QkcYuS5T3mVb0aXw --quota none",
             "import",
+            "search",
+            "search cats --plain --from 2026-07-12",
             "video list --limit 0",
             "video list --limit 101",
             "rebalance apply --epoch x",

@@ -10,6 +10,7 @@ mod newer_server;
 mod rebalance_cli;
 mod scripted_server;
 mod slides_cli;
+mod search_cli;
 mod transcribe_cli;
 mod uploads_cli;
 

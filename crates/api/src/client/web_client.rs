@@ -22,6 +22,7 @@ use crate::{
         storage::HASH_HEADER,
         transcription::{self, NewTranscription, Transcription},
         video::{self, PosterTime, Video, VideoPatch, VideoQuery},
+        viewing::{self, FoundVideo, SearchQuery},
     },
 };
 
@@ -79,6 +80,11 @@ impl WebClient {
     /// One page of the list of videos.
     pub async fn videos(&self, query: &VideoQuery) -> Result<Page<Video>, ClientError> {
         self.get(&format!("{}?{}", video::route::VIDEOS, query_string(query))).await
+    }
+
+    /// One page of the videos that match a search.
+    pub async fn search(&self, query: &SearchQuery) -> Result<Page<FoundVideo>, ClientError> {
+        self.get(&format!("{}?{}", viewing::route::SEARCH, query_string(query))).await
     }
 
     /// One video.
