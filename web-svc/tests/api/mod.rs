@@ -4,6 +4,7 @@ pub(crate) mod access;
 pub(crate) mod accounts;
 pub(crate) mod collections;
 mod newer_records;
+mod search;
 pub(crate) mod statistics;
 pub(crate) mod tus;
 pub(crate) mod videos;

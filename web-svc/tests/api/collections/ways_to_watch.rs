@@ -35,11 +35,13 @@ async fn reach(who: &Caller, within: &str, video: &str) -> String {
         has(who, &format!("{VIDEOS}?all=true"), &named).await,
         has(who, &format!("{VIDEOS}?all=true&sort=title&tag=Cells"), &named).await,
         has(who, "/api/v1/search?q=mitosis", &named).await,
+        has(who, "/api/v1/search?q=mitosis&match=best", &named).await,
     ];
     let inside = [
         has(who, &collection(within, "/videos"), &named).await,
         has(who, &collection(within, "/videos?q=cells"), &named).await,
         has(who, &format!("/api/v1/search?q=mitosis&collection={within}"), &named).await,
+        has(who, &format!("/api/v1/search?q=mitosis&match=best&collection={within}"), &named).await,
         has(who, &collection(within, ""), "\"video_count\":1").await,
         has(who, &collection(within, ""), "poster.jpg").await,
         unzip(who, &collection(within, "/download")).await.len() == 1,

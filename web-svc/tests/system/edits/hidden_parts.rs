@@ -29,6 +29,7 @@ async fn crawl_as_a_viewer_finds_no_removed_frame_or_word() {
     let found =
         async |word: &str| anonymous.json(&format!("/api/v1/search?q={word}")).await.to_string().contains(&video.id);
     eventually(READY_DEADLINE, || found("Goodbye")).await;
+    eventually(READY_DEADLINE, || found("sekret&match=best")).await;
     let addresses = addresses(&video, &collection).await;
     let (frames, texts) = crawl(&video, &viewer, &addresses).await;
     assert!(frames.contains(&150) && texts.matches("secret").count() > 8, "the crawl finds what is there");
@@ -39,8 +40,12 @@ async fn crawl_as_a_viewer_finds_no_removed_frame_or_word() {
         assert!(frames.contains(&250) && !frames.iter().any(|frame| REMOVED_FRAMES.contains(frame)), "{frames:?}");
         assert!(texts.contains("Goodbye") && texts.contains("Tschüss") && !texts.contains("secret"), "{texts}");
     }
-    assert!(!found("secret").await);
+    for words in ["secret", "secret&match=best", "sekret&match=best"] {
+        assert!(!found(words).await, "{words}");
+    }
     eventually(READY_DEADLINE, || found("Goodbye")).await;
+    let ranked = anonymous.json("/api/v1/search?q=secret goodbye&match=best").await;
+    assert_eq!(ranked["items"][0]["match_times_ms"], json!([5000]));
     assert!(anonymous.json("/api/v1/search?q=Goodbye").await.to_string().contains(r#""start_ms":5000"#));
     assert_eq!(shown["chapters"], json!([{"start_ms": 0, "title": "Start"}, {"start_ms": 4000, "title": "End"}]));
     assert_eq!(viewer.json(&video.path("")).await["position_ms"], 5000);
