@@ -48,6 +48,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     CUTS,
     SPEECH,
     SEARCH,
+    QUESTIONS,
     LIBRARY,
     ZIP,
     UNIVERSITY,
@@ -180,6 +181,25 @@ const SEARCH: Topic = Topic {
     goals: &[
         figure("search-p99", "p99 of 1,000 searches for two words", AtMost(50.0), "ms"),
         figure("list-p99", "p99 of 100 lists of the newest videos", AtMost(50.0), "ms"),
+    ],
+    remarks: &[],
+};
+
+const QUESTIONS: Topic = Topic {
+    title: "Ranked search",
+    method: "10,000 private videos have 1,000,000 generated caption lines, a third of them in German. Each language has \
+             100,000 invented words, whose frequencies follow Zipf's law. A question has four of the 20 most frequent \
+             words, five from three lines in a row, and any other one. Every fifth has a typing mistake.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("questions-all", "p99 of 500 questions of an administrator", AtMost(100.0), "ms"),
+        figure("questions-few", "the same for a person who may watch every hundredth video", AtMost(100.0), "ms"),
+        figure(
+            "questions-right",
+            "answers that begin with one of the three lines, the lower share",
+            AtLeast(90.0),
+            "%",
+        ),
     ],
     remarks: &[],
 };

@@ -80,7 +80,7 @@ fn main() -> anyhow::Result<()> {
     }
     let bench = Bench::new(cli.rounds, cli.seconds, cli.speech)?;
     if let Some(origin) = cli.fill {
-        return bench.runtime.block_on(Library::LARGE.fill(&origin));
+        return bench.runtime.block_on(Library::LARGE.fill(&origin)).map(drop);
     }
     let mut outcome = Outcome::default();
     for case in chosen {

@@ -41,7 +41,7 @@ const NO_ENCODING: &[&str] = &["--transcode-slots", "0"];
 pub(super) fn lists(bench: &Bench) -> anyhow::Result<Outcome> {
     bench.runtime.block_on(async {
         let mut web = WebService::start(NO_ENCODING).await;
-        let (person, cookie) = sign_up(&web.origin).await?;
+        let (person, cookie, _) = sign_up(&web.origin).await?;
         let collections = fill(&mut web, person).await?;
         let client = Client::new();
         let p99 = async |what: &str, path: &dyn Fn(u32) -> String| {
@@ -85,8 +85,8 @@ fn searched_words(video: u32) -> String {
     words.into_iter().take(2).collect::<Vec<_>>().join(" ")
 }
 
-/// Creates an administrator and the person. Returns the person and the cookie of their session.
-async fn sign_up(origin: &str) -> anyhow::Result<(UserId, String)> {
+/// Creates an administrator and the person. Returns the person, their cookie, and the administrator's cookie.
+pub(super) async fn sign_up(origin: &str) -> anyhow::Result<(UserId, String, String)> {
     let post = async |path: &str, cookie: &str, body: &Value| {
         let request = Client::new().post(format!("{origin}/api/v1/{path}")).header("cookie", cookie).json(body);
         let answer = request.send().await?.error_for_status()?;
@@ -98,7 +98,7 @@ async fn sign_up(origin: &str) -> anyhow::Result<(UserId, String)> {
     let groups: Vec<String> = (0..GROUPS / GROUP_STEP).map(|number| group(number * GROUP_STEP)).collect();
     let new = json!({"name": "teacher", "password": password, "role": "creator", "groups": groups});
     let person = serde_json::from_value(post("users", &admin, &new).await?.1["id"].take())?;
-    Ok((person, post("session", "", &json!({"name": "teacher", "password": password})).await?.0))
+    Ok((person, post("session", "", &json!({"name": "teacher", "password": password})).await?.0, admin))
 }
 
 fn group(number: u32) -> String {

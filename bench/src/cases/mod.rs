@@ -9,6 +9,7 @@ mod layout_time;
 mod lecture;
 mod node_get;
 mod population;
+mod question_speed;
 mod range_cost;
 mod rebalance_speed;
 mod scale;
@@ -40,6 +41,7 @@ pub(crate) const REPORTED: &[&str] = &[
     "slides",
     "speech",
     "search",
+    "questions-1m",
     "library",
     "etcd-university",
 ];
@@ -102,6 +104,8 @@ pub(crate) const CASES: &[Case] = &[
         what: "searches in 10,000 videos with 1,000,000 spoken lines",
         run: search_speed::million_lines,
     },
+    Case { name: "questions-1m", what: "ranked search in 1,000,000 spoken lines", run: question_speed::million_lines },
+    Case { name: "questions-10m", what: "ranked search in 10,000,000 lines", run: question_speed::ten_million_lines },
     Case {
         name: "library",
         what: "lists and searches in 100,000 videos and 2,000 collections",

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use reqwest::Client;
 use serde_json::Value;
 use tokio::time::sleep;
@@ -19,36 +19,32 @@ use crate::{
 const SEARCHES: usize = 1000;
 const MATCHES_MAX: usize = 1000;
 /// The longest time until everything is indexed.
-const INDEX_DEADLINE: Duration = Duration::from_secs(900);
+const INDEX_DEADLINE: Duration = Duration::from_secs(3600);
 
 pub(super) fn million_lines(bench: &Bench) -> anyhow::Result<Outcome> {
     bench.runtime.block_on(async {
         let web = WebService::start(&["--transcode-slots", "0"]).await;
         let library = Library::LARGE;
-        library.fill(&web.origin).await?;
-        wait_until_indexed(&web.origin, library).await?;
+        fill_and_index(&web, library).await?;
         measure(&web.origin, library).await
     })
 }
 
-/// The captions of the first video are indexed last.
-async fn wait_until_indexed(origin: &str, library: Library) -> anyhow::Result<()> {
-    let began = Instant::now();
-    let line = speech::lines(0, library.lines).pop().context("a video without lines")?;
-    let (client, url) = (Client::new(), format!("{origin}/api/v1/search"));
+/// Adds the library, waits for its index, and prints the time and the size.
+pub(super) async fn fill_and_index(web: &WebService, library: Library) -> anyhow::Result<()> {
+    let began = library.fill(&web.origin).await?;
     loop {
-        let found: Value = get(&client, &url, &line).await?;
-        let items = found["items"].as_array().into_iter().flatten();
-        // Other videos contain some of these words, too.
-        let mut first =
-            items.filter(|item| item["video"]["title"].as_str().is_some_and(|title| title.ends_with(" (0)")));
-        if first.any(|item| item["matches"].as_u64() > Some(0)) {
-            println!("all lines can be found after {:.0?}", began.elapsed());
-            return Ok(());
+        // The indexer pauses after a change, so the metric is not up to date at once.
+        sleep(Duration::from_secs(1)).await;
+        if web.text("/metrics").await.contains("\ntriton_captions_unindexed 0") {
+            break;
         }
         ensure!(began.elapsed() < INDEX_DEADLINE, "the index is not complete");
-        sleep(Duration::from_secs(1)).await;
     }
+    let mib = |name: &str| web.data_dir().join(name).metadata().map(|file| file.len() >> 20);
+    let (index_mib, log_mib) = (mib("captions.db")?, mib("captions.db-wal").unwrap_or(0));
+    println!("the index takes {:.0?} to build, and has {index_mib} MiB and a log of {log_mib} MiB", began.elapsed());
+    Ok(())
 }
 
 async fn measure(origin: &str, library: Library) -> anyhow::Result<Outcome> {

@@ -51,7 +51,7 @@ pub(super) fn two_thousand(bench: &Bench) -> anyhow::Result<Outcome> {
 async fn watch(videos: u32) -> anyhow::Result<(f64, u32)> {
     let mut web = WebService::start(&["--transcode-slots", "0"]).await;
     // Twenty lines make a video of 80 seconds.
-    Library { videos, lines: 20 }.fill(&web.origin).await?;
+    Library { videos, lines: 20, ..Library::LARGE }.fill(&web.origin).await?;
     let ids = all_ids(&web).await?;
     ensure!(ids.len() == videos as usize, "the list has {} of {videos} videos", ids.len());
     let client = administrator(&web.origin).await?;

@@ -2,6 +2,7 @@
 //!
 //! Captions and pictures go to the storage nodes, and the records are imported. So this takes a minute instead of days.
 
+pub(crate) mod bilingual;
 pub(crate) mod speech;
 
 use std::{fmt::Write as _, process::Command, sync::Arc, time::Instant};
@@ -14,7 +15,7 @@ use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
-    BlobHash, BlobKey, Generation, VideoId,
+    BlobHash, BlobKey, Generation, UserId, VideoId,
     client::{Caller, WebClient},
     metadata::{ImportQuery, MetadataHeader, Writer},
 };
@@ -27,7 +28,9 @@ use triton_ring::{Ring, RingLimits};
 /// The number of videos that are written at the same time.
 const WRITERS: usize = 16;
 /// The time between two lines.
-const LINE_SECONDS: u64 = 4;
+pub(crate) const LINE_SECONDS: u64 = 4;
+/// One of this many private videos is shared with the group `course 0`.
+pub(crate) const SHARED_STEP: u32 = 100;
 
 /// The size of an invented library.
 #[derive(Debug, Clone, Copy)]
@@ -35,14 +38,17 @@ pub(crate) struct Library {
     pub(crate) videos: u32,
     /// The number of lines that are said in each video.
     pub(crate) lines: u32,
+    /// Makes the videos private and [`bilingual`], and saves the time for their pictures.
+    pub(crate) is_for_questions: bool,
 }
 
 impl Library {
     /// Ten thousand videos with a million lines.
-    pub(crate) const LARGE: Self = Self { videos: 10_000, lines: 100 };
+    pub(crate) const LARGE: Self = Self { videos: 10_000, lines: 100, is_for_questions: false };
 
     /// Adds the videos to the installation at `origin`. It must accept changes without signing in.
-    pub(crate) async fn fill(self, origin: &str) -> anyhow::Result<()> {
+    /// Returns the time at which the import of the records began.
+    pub(crate) async fn fill(self, origin: &str) -> anyhow::Result<Instant> {
         let began = Instant::now();
         let client = WebClient::new(Caller::untraced(None)?, origin);
         let header = header(&client).await.context("cannot read the installation's layout")?;
@@ -55,7 +61,7 @@ impl Library {
         stop.cancel();
         tasks.close();
         tasks.wait().await;
-        println!("{} captions and pictures stored after {:.0?}", records.len(), began.elapsed());
+        println!("the files of {} videos stored after {:.0?}", records.len(), began.elapsed());
         records.sort();
         let (mut writer, mut file) = (Writer::default(), BytesMut::new());
         writer.header(&header, &mut file)?;
@@ -64,16 +70,21 @@ impl Library {
         }
         writer.trailer(&mut file)?;
         let hash = BlobHash::of(&file);
+        let import_began = Instant::now();
         let imported = client.import_metadata(&ImportQuery::new(&[], true), file.freeze().into(), hash).await?;
         ensure!(imported.imported == u64::from(self.videos), "{imported:?}");
         println!("{} videos with {} lines each after {:.0?}", self.videos, self.lines, began.elapsed());
-        Ok(())
+        Ok(import_began)
     }
 
     /// Stores the captions and the picture of a video, and returns its record.
     async fn store(self, ring: &Ring, number: u32, picture: &Bytes) -> anyhow::Result<(RecordKey, String)> {
-        let (id, language) = (VideoId::generate(), "en".parse()?);
-        let lines = speech::lines(number, self.lines);
+        let (language, lines) = if self.is_for_questions {
+            (bilingual::language(number), bilingual::lines(number, self.lines))
+        } else {
+            ("en", speech::lines(number, self.lines))
+        };
+        let (id, language) = (VideoId::generate(), language.parse()?);
         let mut webvtt = String::from("WEBVTT\n");
         for (index, line) in (0..).zip(&lines) {
             let second = index * LINE_SECONDS;
@@ -84,10 +95,9 @@ impl Library {
         let captions: BlobKey = CaptionRecord::blob(id, Generation::new(0), &file).context("a valid name")?;
         let blake3 = BlobHash::of(&webvtt);
         ring.put(&captions, webvtt).await?;
-        ring.put(&VideoRecord::still_file(id, Generation::new(1), "poster.jpg"), picture.clone()).await?;
         let title: String = lines[0].trim_end_matches('.').chars().take(60).collect();
         let created_at = Timestamp::now() - SignedDuration::from_mins(10 * i64::from(number));
-        let record = json!({
+        let mut record = json!({
             "v": 1, "id": id, "title": format!("{title} ({number})"), "description": lines[1..4].join("\n"),
             "visibility": "public", "state": "ready", "created_at": created_at, "generation": 1,
             "original": {"len_bytes": 1, "file_name": format!("{number}.mp4")},
@@ -95,9 +105,16 @@ impl Library {
             "published": {
                 "generation": 1, "duration_ms": u64::from(self.lines) * LINE_SECONDS * 1000, "width": 1280, "height": 720,
                 "renditions": [{"name": "720p", "width": 1280, "height": 720, "bitrate_bps": 1, "codecs": "avc1.64001f"}],
-                "poster": true, "storyboard": false,
+                "poster": !self.is_for_questions, "storyboard": false,
             },
         });
+        if self.is_for_questions {
+            let group = if number.is_multiple_of(SHARED_STEP) { "course 0" } else { "others" };
+            record["visibility"] = json!("private");
+            record["access"] = json!({"owner": UserId::LOCAL, "groups": [group]});
+        } else {
+            ring.put(&VideoRecord::still_file(id, Generation::new(1), "poster.jpg"), picture.clone()).await?;
+        }
         Ok((RecordKey::video(id), record.to_string()))
     }
 }

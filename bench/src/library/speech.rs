@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
 
 /// The number of different words.
-const WORDS: f64 = 20_000.0;
+const WORDS: u32 = 20_000;
 /// The most common words.
 const COMMON: [&str; 24] = [
     "the", "and", "of", "to", "a", "in", "is", "it", "that", "we", "you", "this", "for", "on", "with", "so", "are",
@@ -32,18 +32,24 @@ fn word(rank: usize) -> String {
 
 /// The lines of one video.
 pub(crate) fn lines(video: u32, count: u32) -> Vec<String> {
+    lines_of(video, count, |random| word(random_rank(WORDS, random)))
+}
+
+/// The same with other words.
+pub(super) fn lines_of(video: u32, count: u32, word: impl Fn(&mut StdRng) -> String) -> Vec<String> {
     let mut random = StdRng::seed_from_u64(u64::from(video));
     (0..count)
         .map(|_| {
-            let words = (0..random.random_range(6..12)).map(|_| {
-                // A word is half as common as the one with half of its rank.
-                #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a rank in the list")]
-                let rank = WORDS.powf(random.random::<f64>()) as usize - 1;
-                word(rank)
-            });
+            let words = (0..random.random_range(6..12)).map(|_| word(&mut random));
             words.collect::<Vec<_>>().join(" ") + "."
         })
         .collect()
+}
+
+/// Follows Zipf's law: a word is half as common as the one with half of its rank.
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a rank in the list")]
+pub(super) fn random_rank(words: u32, random: &mut StdRng) -> usize {
+    f64::from(words).powf(random.random::<f64>()) as usize - 1
 }
 
 /// Searches for two words, the second of which may be incomplete. Each matches at least one and at most `matches_max`
