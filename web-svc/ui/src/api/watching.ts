@@ -1,4 +1,4 @@
-/** Watch positions, and the search in what was said. */
+/** Watch positions, and the search. */
 
 import { request, VIDEOS } from './client';
 import { api, bodyOf } from './operations';
@@ -32,8 +32,16 @@ export function listHistory(query: PageQuery, signal?: AbortSignal): Promise<Sch
   return bodyOf(api.GET('/api/v1/history', { params: { query }, signal }));
 }
 
+/** The server's limit, in characters as it counts them (Unicode scalar values). */
+export const QUESTION_CHARS_MAX = 500;
+
+export function isTooLong(q: string): boolean {
+  return [...q].length > QUESTION_CHARS_MAX;
+}
+
+/** The best videos and their best moments come first. */
 export function searchVideos(query: SearchQuery, signal?: AbortSignal): Promise<Schemas['Page_FoundVideo']> {
-  return bodyOf(api.GET('/api/v1/search', { params: { query }, signal }));
+  return bodyOf(api.GET('/api/v1/search', { params: { query: { ...query, match: 'best' } }, signal }));
 }
 
 export async function savePosition(id: string, position_ms: number): Promise<void> {

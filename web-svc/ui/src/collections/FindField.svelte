@@ -30,7 +30,7 @@
 
 <div class="search">
   <Icon icon={Search} />
-  <input type="search" aria-label={label} placeholder={label} maxlength="200" bind:value={text} oninput={findSoon} />
+  <input type="search" aria-label={label} placeholder={label} maxlength="2000" bind:value={text} oninput={findSoon} />
 </div>
 
 <style>

@@ -60,7 +60,7 @@ export interface StudioFilters {
 
 const PLACES = ['titles', 'spoken'] as const;
 const LENGTHS = ['short', 'medium', 'long'] as const;
-const AGES = ['week', 'month', 'year'] as const;
+const AGES = ['week', 'month', 'year', 'dates'] as const;
 
 /** The names of the server's sign-in with an identity provider for what went wrong. */
 const PROVIDER_PROBLEMS = ['expired', 'refused', 'unavailable', 'failed', 'no-account', 'disabled', 'no-access'] as const;
@@ -71,6 +71,10 @@ export interface SearchFilters {
   place?: (typeof PLACES)[number];
   length?: (typeof LENGTHS)[number];
   age?: (typeof AGES)[number];
+  /** With the age `dates`: the first and the last day, such as 2026-03-01. */
+  from?: string;
+  to?: string;
+  collection?: string;
 }
 
 /** Pages whose address is their name. */
@@ -86,7 +90,16 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
       // The address of search results was `/?q=` once.
       return q ? { page: 'search', q } : { page: 'home' };
     case '/search':
-      return { page: 'search', q, place: oneOf(PLACES, query.get('place')), length: oneOf(LENGTHS, query.get('length')), age: oneOf(AGES, query.get('age')) };
+      return {
+        page: 'search',
+        q,
+        place: oneOf(PLACES, query.get('place')),
+        length: oneOf(LENGTHS, query.get('length')),
+        age: oneOf(AGES, query.get('age')),
+        from: parseDay(query.get('from')),
+        to: parseDay(query.get('to')),
+        collection: query.get('collection') || undefined,
+      };
     case '/videos':
       return { page: 'videos', sort: oneOf(SORTS, query.get('sort')), mine: query.get('mine') === 'true' || undefined, tag: query.get('tag')?.trim() || undefined };
     case '/studio':
@@ -285,6 +298,10 @@ function withQuery(path: string, values: Record<string, string | undefined>): st
 
 function oneOf<T extends string>(values: readonly T[], value: string | null): T | undefined {
   return values.find((known) => known === value);
+}
+
+function parseDay(text: string | null): string | undefined {
+  return text && /^[0-2]\d{3}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(`${text}T00:00`)) ? text : undefined;
 }
 
 function decodeId(part: string): string | null {

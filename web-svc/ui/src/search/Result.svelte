@@ -1,6 +1,6 @@
 <script lang="ts">
   import { EllipsisVertical } from 'lucide';
-  import { searchVideos, type FoundVideo, type Sentence } from '../api/watching';
+  import { searchVideos, type FoundVideo } from '../api/watching';
   import StoryboardPreview from '../cards/StoryboardPreview.svelte';
   import Thumbnail from '../cards/Thumbnail.svelte';
   import { videoEntries, type CardList } from '../cards/video-actions';
@@ -11,33 +11,37 @@
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { hitsOf } from './hits';
   import Marked from './Marked.svelte';
+  import { markMatched } from './marked-words';
 
   interface Props {
     found: FoundVideo;
     q: string;
     /** The list of all results. */
     cardList: CardList;
+    /** The collection that was searched. */
+    collection: string | undefined;
   }
-  const { found, q, cardList }: Props = $props();
+  const { found, q, cardList, collection }: Props = $props();
 
   const SENTENCES_MAX = 100;
   const video = $derived(found.video);
-  const collection = $derived(cardList.collection?.id);
   const path = $derived(watchPath(video.id, 0, undefined, collection));
   const title = $derived(video.title || m.shell_untitled());
   const loading = new Attempt();
-  let all: Sentence[] | null = $state.raw(null);
+  let all: FoundVideo | null = $state.raw(null);
   let isUnfolded = $state(false);
   let isHovered = $state(false);
-  const sentences = $derived((isUnfolded && all) || found.sentences);
+  const hits = $derived(hitsOf((isUnfolded && all) || found, q, collection));
   const hiddenCount = $derived(found.matches - found.sentences.length);
 
   async function unfold(): Promise<void> {
     if (!all) {
       const isLoaded = await loading.run(async () => {
         const { items } = await searchVideos({ q, collection, video: video.id, sentences: SENTENCES_MAX, limit: 1 });
-        all = items[0]?.sentences ?? found.sentences;
+        const more = items[0] ?? found;
+        all = { ...more, matched_words: [found, more].flatMap((one) => one.matched_words ?? []) };
       });
       if (!isLoaded) return;
     }
@@ -67,18 +71,24 @@
     {/if}
   </a>
   <div class="what">
-    <h2><a href={path}><Marked text={title} {q} /></a></h2>
+    <h2><a href={path}><Marked parts={markMatched(title, found.matched_words)} /></a></h2>
     <p class="muted">{[session.open ? null : video.owner, formatVideoDate(video)].filter(Boolean).join(' · ')}</p>
-    {#if video.description}<p class="muted about"><Marked text={video.description} {q} /></p>{/if}
+    {#if video.description}<p class="muted about"><Marked parts={markMatched(video.description, found.matched_words)} /></p>{/if}
     <div class="more"><Menu label={m.shell_more_about({ title })} entries={videoEntries(video, cardList)}><Icon icon={EllipsisVertical} /></Menu></div>
   </div>
-  {#if sentences.length > 0}
-    <ul class="sentences" aria-label={m.search_where_said({ title })}>
-      {#each sentences as sentence, i (i)}
+  {#if hits.length > 0}
+    <ul class="sentences" aria-label={m.search_moments_in({ title })}>
+      {#each hits as hit, i (i)}
         <li>
-          <a href={watchPath(video.id, sentence.start_ms / 1000, q, collection)}>
-            <span class="number">{formatDuration(Math.floor(sentence.start_ms / 1000) * 1000)}</span>
-            <span lang={sentence.language}><Marked text={sentence.text} {q} /></span>
+          <a href={hit.path}>
+            <span class="number">{formatDuration(Math.floor(hit.start_ms / 1000) * 1000)}</span>
+            <span class="hit">
+              {#if hit.picture}<img loading="lazy" src={hit.picture} alt="" />{/if}
+              <span>
+                {#if hit.source !== 'speech'}<span class="muted">{hit.source === 'slide' ? m.search_slide() : m.search_chapter()}</span>{/if}
+                <bdi lang={hit.language}><Marked parts={hit.parts} /></bdi>
+              </span>
+            </span>
           </a>
         </li>
       {/each}
@@ -116,7 +126,7 @@
     border-radius: var(--radius-m);
   }
 
-  /* The positions at which the words are spoken. */
+  /* The positions at which the words occur. */
   .marks {
     position: absolute;
     z-index: 1;
@@ -206,8 +216,19 @@
     font-weight: 600;
   }
 
-  .sentences [lang] {
-    unicode-bidi: plaintext;
+  .hit {
+    display: flex;
+    align-items: start;
+    gap: var(--space-3);
+  }
+
+  .hit img {
+    flex: none;
+    width: 6.5rem;
+    border: 1px solid var(--line);
+    border-radius: var(--radius-s);
+    aspect-ratio: 16 / 9;
+    object-fit: contain;
   }
 
   .sentences .link-button {

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Search, SearchX } from 'lucide';
   import { untrack } from 'svelte';
-  import type { FoundVideo } from '../api/watching';
+  import { isTooLong, type FoundVideo } from '../api/watching';
   import { EntryList } from '../cards/entry-list';
   import LoadMore from '../cards/LoadMore.svelte';
   import EmptyState from '../components/EmptyState.svelte';
@@ -14,17 +14,18 @@
   import Result from './Result.svelte';
   import { loadResults } from './search-pages';
   import SearchFilterBar from './SearchFilterBar.svelte';
+  import TooLong from './TooLong.svelte';
 
   interface Props extends SearchFilters {
     q: string;
   }
-  const { q, place, length, age }: Props = $props();
+  const { q, place, length, age, from, to, collection }: Props = $props();
 
-  const SPOKEN_MAX = 100;
-  const filters = $derived({ place, length, age });
-  const isFiltered = $derived(Boolean(place || length || age));
+  const MATCHES_MAX = 100;
+  const filters = $derived({ place, length, age, from, to, collection });
+  const isFiltered = $derived(Boolean(place || length || age || collection));
   const isSignedIn = $derived(session.user !== null);
-  const list = $derived(q && session.settled ? navigation.keep(`${searchPath(q, filters)} ${isSignedIn}`, createList) : null);
+  const list = $derived(q && !isTooLong(q) && session.settled ? navigation.keep(`${searchPath(q, filters)} ${isSignedIn}`, createList) : null);
   // Without all pages, nobody knows the numbers.
   const isComplete = $derived(list !== null && !list.loading && !list.error && list.nextCursor === null);
 
@@ -33,18 +34,18 @@
     return untrack(() => opened?.open());
   });
   $effect(() => {
-    if (q && session.settled) rememberSearch(q);
+    if (list) rememberSearch(q);
   });
 
   function createList(): EntryList<FoundVideo> {
-    const search = { q, filters, isSignedIn };
+    const search = { q, filters };
     return new EntryList((cursor, signal) => loadResults(search, cursor, signal));
   }
 
   function describe(items: FoundVideo[]): string {
     const count = items.reduce((sum, found) => sum + found.matches, 0);
-    if (count === 0) return m.search_not_spoken();
-    return isComplete && items.every((found) => found.matches < SPOKEN_MAX) ? m.search_spoken({ count }) : m.search_some_spoken();
+    if (count === 0) return m.search_no_moments();
+    return isComplete && items.every((found) => found.matches < MATCHES_MAX) ? m.search_moments({ count }) : m.search_many_moments();
   }
 </script>
 
@@ -52,6 +53,8 @@
 
 {#if !q}
   <EmptyState title={m.search_start()} icon={Search}><p>{m.search_start_hint()}</p></EmptyState>
+{:else if isTooLong(q)}
+  <TooLong />
 {:else}
   {#if !list?.empty}
     <h1>{isComplete && list ? m.search_found({ count: list.items.length, q }) : m.search_results({ q })}</h1>
@@ -72,7 +75,7 @@
   {:else}
     <ol aria-busy={!list || list.loading}>
       <!-- The back button can restore another search that found other sentences of the same video. -->
-      {#if list}{#each list.items as found (`${found.video.id} ${q}`)}<Result {found} {q} cardList={list} />{/each}{/if}
+      {#if list}{#each list.items as found (`${found.video.id} ${q}`)}<Result {found} {q} {collection} cardList={list} />{/each}{/if}
       {#if !list || list.loading}
         {#each { length: 4 }, i (i)}
           <li class="waiting" aria-hidden="true"><div class="skeleton thumb"></div><div><div class="skeleton"></div><div class="skeleton"></div></div></li>

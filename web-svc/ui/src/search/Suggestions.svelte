@@ -8,15 +8,16 @@
 <script lang="ts">
   import { History, Search } from 'lucide';
   import { on } from 'svelte/events';
-  import { thumbnailUrl, type Playback } from '../api/video';
-  import { listHistory, searchVideos, type FoundVideo } from '../api/watching';
+  import { thumbnailUrl } from '../api/video';
+  import { isTooLong, listHistory, searchVideos, type FoundVideo } from '../api/watching';
   import Icon from '../components/Icon.svelte';
   import { formatDuration } from '../lib/format';
   import { searchPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { hitsOf, type Hit } from './hits';
   import Marked from './Marked.svelte';
-  import { markWords } from './marked-words';
+  import { markMatched, textFilter } from './marked-words';
   import { forgetSearches, recentSearches, rememberSearch } from './recent-searches';
 
   interface Props {
@@ -51,7 +52,7 @@
   $effect(() => {
     const words = q;
     active = -1;
-    if (!words) {
+    if (!words || isTooLong(words)) {
       found = null;
       return;
     }
@@ -97,9 +98,9 @@
     event.preventDefault();
   }
 
-  /** The best sentence, unless the title already says why the video is there. */
-  function sentenceOf({ video, sentences }: FoundVideo, words: string) {
-    return markWords(video.title, words).some((part) => part.isMatch) ? undefined : sentences[0];
+  /** The best sentence or slide, or else a chapter, unless the title already says why the video is there. */
+  function hitOf(item: FoundVideo, words: string): Hit | undefined {
+    return textFilter(words)(item.video.title) ? undefined : hitsOf(item, words).at(-1);
   }
 
   function choose(event: MouseEvent): void {
@@ -115,8 +116,7 @@
   }
 </script>
 
-{#snippet picture(playback: Playback | null | undefined)}
-  {@const src = thumbnailUrl(playback)}
+{#snippet picture(src: string | null)}
   <span class="picture">{#if src}<img {src} alt="" />{/if}</span>
 {/snippet}
 
@@ -126,24 +126,24 @@
   <div id="search-suggestions" role="listbox" aria-label={m.search_suggestions()}>
     {#if q}
       {#each found?.items ?? [] as item (item.video.id)}
-        {@const sentence = sentenceOf(item, found?.q ?? q)}
+        {@const hit = hitOf(item, found?.q ?? q)}
         <a
           class="menu-item"
           role="option"
           aria-selected="false"
           tabindex="-1"
           id={`${id}-${item.video.id}`}
-          href={sentence ? watchPath(item.video.id, sentence.start_ms / 1000, found?.q) : watchPath(item.video.id)}
+          href={hit?.path ?? watchPath(item.video.id)}
         >
-          {@render picture(item.video.playback)}
+          {@render picture(hit?.picture ?? thumbnailUrl(item.video.playback))}
           <span class="text">
-            <span class="line"><Marked text={item.video.title || m.shell_untitled()} q={found?.q ?? q} /></span>
-            {#if sentence}<small class="line"><span class="number">{formatDuration(sentence.start_ms)}</span> <Marked text={sentence.text} q={found?.q ?? q} /></small>{/if}
+            <span class="line"><Marked parts={markMatched(item.video.title || m.shell_untitled(), item.matched_words)} /></span>
+            {#if hit}<small class="line"><span class="number">{formatDuration(hit.start_ms)}</span> <Marked parts={hit.parts} /></small>{/if}
           </span>
         </a>
       {/each}
       <a class="menu-item" role="option" aria-selected="false" tabindex="-1" id={`${id}-all`} href={searchPath(q)}>
-        <Icon icon={Search} /><span class="line">{m.search_all_results({ q })}</span>
+        <Icon icon={Search} /><span class="line">{isTooLong(q) ? m.search_too_long() : m.search_all_results({ q })}</span>
       </a>
     {:else}
       {#if recent.length > 0}
@@ -161,7 +161,7 @@
           <div class="menu-heading" id={`${id}-seen`}>{m.search_watched()}</div>
           {#each seen as { video } (video.id)}
             <a class="menu-item" role="option" aria-selected="false" tabindex="-1" id={`${id}-${video.id}`} href={watchPath(video.id)}>
-              {@render picture(video.playback)}<span class="line">{video.title || m.shell_untitled()}</span>
+              {@render picture(thumbnailUrl(video.playback))}<span class="line">{video.title || m.shell_untitled()}</span>
             </a>
           {/each}
         </div>

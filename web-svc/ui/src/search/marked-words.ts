@@ -1,6 +1,6 @@
 /**
- * Finds searched words in a text by the rules of the server: case, accents and hyphens do not matter, other forms of a word count,
- * and the last word may be incomplete.
+ * Marks words in a text. Results of a search name their words. The transcript and the caption editor search in the browser, by the
+ * rules of the server's plain search: case, accents and hyphens do not matter, other forms count, and the last word may be incomplete.
  */
 
 import { spelledLetters, typedLetters } from './typed-letters';
@@ -16,6 +16,8 @@ const WORD = /[\p{L}\p{N}]+/gu;
 const UNSPACED = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
 /** A letter or digit of the other scripts, in a pattern. */
 const LETTER = String.raw`(?!${UNSPACED.source})[\p{L}\p{N}]`;
+/** A word, or one character of a script without spaces. Unicode gives the Japanese sign for long vowels no script. */
+const RUN = new RegExp(String.raw`${UNSPACED.source}|ー|(?:${LETTER}|\p{M})+`, 'gu');
 /** A character within a word that people leave out, in a pattern. */
 const CONNECTOR = "[-\u2010\u2011\u00ad'’‘`.]";
 
@@ -24,10 +26,27 @@ const SPELLINGS: Spelling[] = [typedLetters, spelledLetters];
 
 /** Splits a text into parts that match the search and parts that do not. */
 export function markWords(text: string, q: string): Part[] {
-  const ranges = SPELLINGS.flatMap((spelling) => matchingRanges(text, q, spelling)).sort((a, b) => a.from - b.from || b.to - a.to);
+  return split(text, SPELLINGS.flatMap((spelling) => matchingRanges(text, q, spelling)));
+}
+
+/** Like `markWords`, for the `matched_words` of a result. They are written exactly as in the text. */
+export function markMatched(text: string, words: string[] = []): Part[] {
+  const ranges: { from: number; to: number }[] = [];
+  const unspaced = words.filter((word) => UNSPACED.test(word));
+  for (const { 0: run, index: from } of text.matchAll(RUN)) {
+    const length = Math.max(words.includes(run) ? run.length : 0, ...unspaced.map((word) => (text.startsWith(word, from) ? word.length : 0)));
+    const last = ranges.at(-1);
+    // Pairs of characters overlap.
+    if (last && from <= last.to) last.to = Math.max(last.to, from + length);
+    else if (length > 0) ranges.push({ from, to: from + length });
+  }
+  return split(text, ranges);
+}
+
+function split(text: string, ranges: { from: number; to: number }[]): Part[] {
   const parts: Part[] = [];
   let end = 0;
-  for (const { from, to } of ranges) {
+  for (const { from, to } of ranges.sort((a, b) => a.from - b.from || b.to - a.to)) {
     if (from < end) continue;
     parts.push({ text: text.slice(end, from), isMatch: false }, { text: text.slice(from, to), isMatch: true });
     end = to;

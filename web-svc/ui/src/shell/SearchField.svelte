@@ -89,7 +89,7 @@
     aria-autocomplete="list"
     aria-expanded={isOpen && Suggestions !== null}
     aria-controls={isOpen && Suggestions ? 'search-suggestions' : undefined}
-    maxlength="200"
+    maxlength="2000"
     autocomplete="off"
     enterkeyhint="search"
     bind:this={field}

@@ -53,7 +53,7 @@ test('a sentence is found soon after its captions were added, and a click starts
   const { page } = session;
   await session.send('PUT', `/api/v1/videos/${id}/captions/en`, new Blob([`WEBVTT\n\n00:0${START_S}.000 --> 00:0${START_S + 2}.000\n${SENTENCE}\n\n${OTHERS}`]));
   const end = Date.now() + 20_000;
-  while ((await session.send('GET', `/api/v1/search?q=${WORD}`)).items.length === 0) {
+  while ((await session.send('GET', `/api/v1/search?match=best&q=${WORD}`)).items.length === 0) {
     assert.ok(Date.now() < end, 'the sentence is not found');
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
@@ -65,7 +65,7 @@ test('a sentence is found soon after its captions were added, and a click starts
   await page.keyboard.type(WORD.slice(-1));
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { level: 1, name: `1 video for “${WORD}”` }).waitFor();
-  await page.getByText('Spoken once.').waitFor();
+  await page.getByText('1 moment matches.').waitFor();
   assert.equal(await video().locator('mark').first().innerText(), WORD);
   await session.picture('search-results');
   await session.audit('search results');
@@ -99,6 +99,13 @@ test('a filter is part of the address, and offers a way back when nothing is lef
   await page.goBack();
   await page.getByRole('link', { name: SENTENCE }).waitFor();
   assert.equal(await page.getByText(OFTEN).count(), 0, 'the sentences belong to this search');
+});
+
+test('a long question is refused instead of being cut off', async () => {
+  const { page } = session;
+  await page.getByRole('combobox', { name: 'Search' }).fill(`${WORD} `.repeat(80));
+  await page.keyboard.press('Enter');
+  await page.getByText('A search can have up to 500 characters.').waitFor();
 });
 
 test('a begun video is offered first, and can be removed from the history and put back', async () => {

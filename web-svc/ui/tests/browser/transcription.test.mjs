@@ -68,7 +68,7 @@ test('after one upload, search finds a spoken word, and a click plays from there
   await row.getByText('Captions follow automatically').waitFor({ timeout: SPEECH_MS });
   id = await row.getAttribute('data-video');
 
-  while ((await session.send('GET', '/api/v1/search?q=elephant')).items.length === 0) {
+  while ((await session.send('GET', '/api/v1/search?match=best&q=elephant')).items.length === 0) {
     const { transcription, captions } = await getVideo();
     const { speech } = await session.send('GET', '/api/v1/admin/health');
     assert.ok(['queued', 'running', 'done'].includes(transcription.state), JSON.stringify(transcription));

@@ -32,9 +32,9 @@ describe('an address', () => {
     expect(parseRoute(embedPath(id), '?t=5')).toEqual({ page: 'embed', id, start_s: 5, autoplay: false });
     expect(parseRoute(embedLinkPath(id), '?autoplay=1')).toEqual({ page: 'embed-link', token: id, start_s: 0, autoplay: true });
     expect(parseRoute(watchPath('a').split('?')[0] ?? '', watchPath('a', 92.7, 'two words').slice('/v/a'.length))).toEqual({ page: 'watch', id: 'a', start_s: 92, q: 'two words' });
-    const filters = { place: 'spoken', length: 'short', age: 'month' } as const;
+    const filters = { place: 'spoken', length: 'short', age: 'dates', from: '2026-03-01', to: '2026-03-29', collection: 'c1' } as const;
     expect(parseRoute('/search', searchPath('sea', filters).slice('/search'.length))).toEqual({ page: 'search', q: 'sea', ...filters });
-    expect(parseRoute('/search', '?q=sea&length=%00')).toEqual({ page: 'search', q: 'sea' });
+    expect(parseRoute('/search', '?q=sea&length=%00&from=2026-13-01&to=9999-12-31')).toEqual({ page: 'search', q: 'sea' });
     expect(parseRoute('/videos', videosPath({ sort: 'title', mine: true }).slice('/videos'.length))).toEqual({ page: 'videos', sort: 'title', mine: true });
     expect(parseRoute('/activity', activityPath(id).slice('/activity'.length))).toEqual({ page: 'activity', person: id });
     const q = 'a&b=c #1';

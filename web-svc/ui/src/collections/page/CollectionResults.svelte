@@ -2,13 +2,14 @@
   import { SearchX } from 'lucide';
   import { untrack } from 'svelte';
   import type { Collection } from '../../api/collections';
-  import { searchVideos, type FoundVideo } from '../../api/watching';
+  import { isTooLong, searchVideos, type FoundVideo } from '../../api/watching';
   import { EntryList } from '../../cards/entry-list';
   import LoadMore from '../../cards/LoadMore.svelte';
   import type { CardList } from '../../cards/video-actions';
   import EmptyState from '../../components/EmptyState.svelte';
   import { m } from '../../paraglide/messages';
   import Result from '../../search/Result.svelte';
+  import TooLong from '../../search/TooLong.svelte';
 
   interface Props {
     collection: Collection;
@@ -36,15 +37,16 @@
   });
 
   $effect(() => {
+    if (isTooLong(q)) return;
     const opened = list;
     return untrack(() => opened.open());
   });
 </script>
 
 <div role="status">
-  {#if list.empty}<EmptyState title={m.search_nothing({ q })} icon={SearchX} level={2} />{/if}
+  {#if isTooLong(q)}<TooLong level={2} />{:else if list.empty}<EmptyState title={m.search_nothing({ q })} icon={SearchX} level={2} />{/if}
 </div>
-<ol aria-busy={list.loading}>
-  {#each list.items as found (found.video.id)}<Result {found} {q} {cardList} />{/each}
+<ol aria-busy={list.loading && !isTooLong(q)}>
+  {#each list.items as found (found.video.id)}<Result {found} {q} {cardList} collection={id} />{/each}
 </ol>
 <LoadMore {list} />

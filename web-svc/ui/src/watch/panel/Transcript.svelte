@@ -13,7 +13,7 @@
   import { gently } from '../../lib/scroll';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../player/player-state.svelte';
-  import { textFilter } from '../../search/marked-words';
+  import { markWords, textFilter } from '../../search/marked-words';
   import Marked from '../../search/Marked.svelte';
   import { jumpTo } from './jump';
   import { joinCues, lineEnd_s, lineKeys, loadCues, spoken, type CueText } from './transcript-lines';
@@ -199,7 +199,7 @@
       onclick={(event) => (jumpTo(event, player, line.start_s, lineEnd_s(lines, i)), (follows = true))}
     >
       <span class="number">{formatDuration(Math.floor(line.start_s) * 1000)}</span>
-      <span class="text">{#if line.speaker}<b><Marked text="{line.speaker}: " q={words} /></b>{/if}{#if words.trim()}<Marked text={line.text} q={words} />{:else}{line.text}{/if}</span>
+      <span class="text">{#if line.speaker}<b><Marked parts={markWords(`${line.speaker}: `, words)} /></b>{/if}{#if words.trim()}<Marked parts={markWords(line.text, words)} />{:else}{line.text}{/if}</span>
     </a>
   {/each}
 </div>
