@@ -12,6 +12,7 @@
   import { m } from '../paraglide/messages';
   import VideoFile from '../replace/VideoFile.svelte';
   import { pageTitle } from '../site/site.svelte';
+  import SlidesSwitch from '../slides/SlidesSwitch.svelte';
   import { dropPrepared } from '../watch/prepare';
   import { WatchedVideo } from '../watch/watched-video.svelte';
   import Captions from './Captions.svelte';
@@ -62,6 +63,9 @@
     <EditForm {start} latest={watched.video} onDone={leave} />
     {#if watched.video.files && watched.video.state !== 'uploading'}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
+    {#if watched.video.slide_count || watched.video.slides_hidden}
+      <SlidesSwitch video={watched.video} onChange={(changed) => watched.replace(changed)} />
+    {/if}
   </div>
 {/if}
 

@@ -9,6 +9,7 @@
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
   import { pageTitle, site } from '../site/site.svelte';
+  import SlideStrip from '../slides/SlideStrip.svelte';
   import CaptionProgress from '../watch/CaptionProgress.svelte';
   import Description from '../watch/Description.svelte';
   import Pending from '../watch/Pending.svelte';
@@ -59,6 +60,7 @@
           </a>
         {/if}
       </div>
+      {#if video.slide_count}<SlideStrip {video} {player} />{/if}
       {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
     {/if}
   </div>

@@ -6,6 +6,7 @@
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
+  import SlideStrip from '../slides/SlideStrip.svelte';
   import Description from '../watch/Description.svelte';
   import Pending from '../watch/Pending.svelte';
   import type { Playlist } from './playlist.svelte';
@@ -47,6 +48,7 @@
     </a>
   {/if}
 </div>
+{#if video.slide_count}<SlideStrip {video} {player} />{/if}
 {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
 
 <style>

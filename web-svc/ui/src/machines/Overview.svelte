@@ -15,6 +15,7 @@
   import { health } from './health.svelte';
   import MachineList from './MachineList.svelte';
   import Queue from './Queue.svelte';
+  import SlideReading from './SlideReading.svelte';
   import Speech from './Speech.svelte';
   import { describeFinding } from './verdict-texts';
 
@@ -36,7 +37,7 @@
 {:else if health.refusal === 404}
   <EmptyState title={m.machines_title()} icon={Server}><p>{m.machines_too_old()}</p></EmptyState>
 {:else if health.current && !health.refusal}
-  {@const { summary, findings, machines, bucket, rebalance, queue, speech } = health.current}
+  {@const { summary, findings, machines, bucket, rebalance, queue, speech, slides } = health.current}
   {@const texts = describeFinding(summary)}
   {@const isTrouble = summary.severity !== 'good'}
   {@const isMoving = rebalance.phase !== 'stable'}
@@ -86,8 +87,9 @@
     <div class="lower">
       <div class="work">
         <Queue {queue} />
-        <!-- During an upgrade, an older web service may answer, which knows nothing about speech. -->
+        <!-- During an upgrade, an older web service may answer, which knows nothing about speech or slides. -->
         {#if speech}<Speech {speech} />{/if}
+        {#if slides}<SlideReading {slides} />{/if}
       </div>
       <Figures current={health.current} />
     </div>

@@ -19,6 +19,7 @@
   import { hasGuests, isWithheld, widestVisibility } from '../sharing/reach';
   import { copyLink, shareVideo } from '../sharing/share-video';
   import { whoCanWatch } from '../sharing/who-can-watch';
+  import SlideStrip from '../slides/SlideStrip.svelte';
   import AttendanceNote from '../statistics/AttendanceNote.svelte';
   import CaptionProgress from './CaptionProgress.svelte';
   import Description from './Description.svelte';
@@ -134,6 +135,7 @@
   {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
   {#if video.hand_in || video.audience?.withheld === 'draft'}<Release {video} onChange={(changed) => watched.replace(changed)} />{/if}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
+  {#if video.slide_count}<SlideStrip {video} {player} />{/if}
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
   {#if tagsOf(video).length > 0}
     <ul class="chips" aria-label={m.watch_tags()}>

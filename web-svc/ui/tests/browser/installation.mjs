@@ -143,8 +143,14 @@ export class Installation {
   async #start(name, program, flags) {
     const logFile = path.join(this.dir, `${name}.log`);
     const log = openSync(logFile, 'a');
-    // With these variables, web-svc takes 127.0.0.2, 127.0.0.3 and so on for other machines, and downloads no speech model.
-    const env = { PATH: process.env.PATH, TRITON_TEST_LOOPBACK_MACHINES: '1', TRITON_SPEECH_MODEL: 'off', ...this.variables };
+    // With these variables, web-svc takes 127.0.0.2, 127.0.0.3 and so on for other machines, downloads no speech model, and reads no slides.
+    const env = {
+      PATH: process.env.PATH,
+      TRITON_TEST_LOOPBACK_MACHINES: '1',
+      TRITON_SPEECH_MODEL: 'off',
+      TRITON_SLIDES: 'off',
+      ...this.variables,
+    };
     const child = spawn(path.join(PROGRAMS, program), flags, { env, stdio: ['ignore', 'pipe', log] });
     closeSync(log);
     this.#processes.set(name, child);
