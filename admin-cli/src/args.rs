@@ -10,8 +10,8 @@ use crate::backup::BackupArguments;
 use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
     job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
-    slides_command::SlidesCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
-    search_command::SearchCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    search_command::SearchCommand, slides_command::SlidesCommand, token_command::TokenCommand,
+    user_command::UserCommand, video_command::VideoCommand,
 };
 use crate::import::ImportArguments;
 

@@ -5,7 +5,7 @@ use console::style;
 use jiff::Timestamp;
 use triton_api::{
     CollectionId, Page,
-    rest::viewing::{FoundVideo, Matching, QUESTION_CHARS_MAX, SearchQuery, SentenceSource},
+    rest::viewing::{FoundVideo, Matching, SearchQuery, SentenceSource},
 };
 use unicode_normalization::char::is_combining_mark;
 
@@ -40,15 +40,8 @@ pub(crate) struct SearchCommand {
 }
 
 pub(super) async fn run(session: &Session, command: SearchCommand) -> Result<(), Failure> {
-    let SearchCommand { words, collection, from, before, mut plain, limit, all } = command;
+    let SearchCommand { words, collection, from, before, plain, limit, all } = command;
     let q = words.join(" ");
-    // The plain search has no filter by date, so the server must refuse a long question with one.
-    if q.chars().count() > QUESTION_CHARS_MAX && from.or(before).is_none() {
-        let note =
-            format!("The text has over {QUESTION_CHARS_MAX} characters. Searching for its first words with --plain.");
-        session.output.note(&note);
-        plain = true;
-    }
     let mut query = SearchQuery {
         q,
         matching: (!plain).then_some(Matching::Best),

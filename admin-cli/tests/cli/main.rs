@@ -9,8 +9,8 @@ mod metadata_cli;
 mod newer_server;
 mod rebalance_cli;
 mod scripted_server;
-mod slides_cli;
 mod search_cli;
+mod slides_cli;
 mod transcribe_cli;
 mod uploads_cli;
 

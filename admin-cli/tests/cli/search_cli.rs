@@ -24,18 +24,15 @@ AZqxJ2QkcYuS5T3mVb0aXw  <Cats>
 }
 
 #[tokio::test]
-async fn search_is_ranked_unless_it_is_plain_or_too_long() {
+async fn search_is_ranked_unless_it_is_plain() {
     let server = Server::start().await;
     server.on(SEARCH, 200, &json!({"items": [], "next_cursor": null}));
-    let longest = "ä".repeat(500);
     for (arguments, sent, is_ranked) in [
         ("why cats", "q=why+cats", true),
         ("cats --collection AZqxJ2QkcYuS5T3mVb0aXw", "collection=AZqxJ2QkcYuS5T3mVb0aXw", true),
         ("cats --from 2026-07-12T00:00Z", "recorded_from=2026-07-12T00", true),
         ("cats --plain", "q=cats", false),
-        (longest.as_str(), "q=%C3%A4", true),
-        (format!("{longest}x").as_str(), "%A4x", false),
-        (format!("{longest}x --before 2026-07-12T00:00Z").as_str(), "recorded_before=2026-07-12T00", true),
+        ("cats --before 2026-07-12T00:00Z", "recorded_before=2026-07-12T00", true),
     ] {
         let line = format!("search {arguments}");
         let shown = run(&server.url, &line.split(' ').collect::<Vec<_>>()).await;

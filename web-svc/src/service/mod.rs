@@ -146,7 +146,7 @@ async fn build_app(
         match pipeline.find_tesseract().await {
             Ok(found) => tesseract = Some(found),
             Err(error) => {
-                tracing::warn!(%error, "this process reads no slides: install tesseract, or set --slides off")
+                tracing::warn!(%error, "this process reads no slides: install tesseract, or set --slides off");
             }
         }
         metadata.membership.set_reads_slides(tesseract.is_some());

@@ -15,7 +15,7 @@ use triton_media::{
     slides::{DECK_BYTES_MAX, StoredSlide, stored_slides},
 };
 use triton_metadata::{
-    records::{BlobSet, Event, JobKind, Refusal, VideoRecord},
+    records::{BlobSet, Event, JobKind, Refusal, SlidesRecord, VideoRecord},
     store::Stored,
 };
 
@@ -63,10 +63,17 @@ pub(crate) async fn list(app: &App, Watching { video, media_prefix }: &Watching)
     // The last job may have ended just now.
     let video = find(app, video.id).await?.value;
     let duration_ms = video.published.as_ref().map_or(0, |published| published.duration_ms);
+    let is_outdated = |slides: &SlidesRecord| {
+        video.published.as_ref().is_some_and(|one| one.generation != slides.generation)
+            || slides.deck.is_some() && !slides.is_complete
+    };
     #[expect(clippy::cast_precision_loss, reason = "a ratio for people")]
     let (state, progress) = match (&video.slides, read_ms) {
         (None, _) => (SlidesState::Unread, 0.0),
         (_, Some(_)) if video.state == VideoState::Failed => (SlidesState::Failed, 0.0),
+        (_, Some(_)) if app.membership.slide_support() != SlideSupport::On => (SlidesState::Unread, 0.0),
+        // An earlier release has cut the video, or dropped the job.
+        (Some(slides), None) if is_outdated(slides) => (SlidesState::Unread, 0.0),
         (_, Some(read_ms)) => (SlidesState::Reading, (read_ms as f32 / duration_ms.max(1) as f32).min(1.0)),
         (Some(slides), None) => (if slides.has_gap { SlidesState::Failed } else { SlidesState::Done }, 1.0),
     };

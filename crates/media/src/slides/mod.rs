@@ -60,6 +60,7 @@ pub struct Candidate {
     /// A time at which it is complete.
     pub frame_ms: u64,
     is_dark: bool,
+    bar_pixels: usize,
 }
 
 /// The start of the piece after the one at `start_ms`. A late candidate that is still on screen moves to that piece, so that it
@@ -107,6 +108,7 @@ impl Pipeline {
             shown_ms: ms(picture.seconds.start)..ms(picture.seconds.end),
             frame_ms: ms(picture.complete_at) + SAMPLE_MS / 2,
             is_dark: picture.is_dark,
+            bar_pixels: picture.bar_pixels,
         });
         Ok(candidates.collect())
     }
@@ -122,9 +124,11 @@ impl Pipeline {
     ) -> Result<(String, Bytes), PipelineError> {
         // tesseract would read each line of light text twice.
         let negate = if candidate.is_dark { ",negate" } else { "" };
+        // Beside black bars, it would take gray and coloured text for paper.
+        let crop = format!("crop=iw*{}/{WIDTH}:ih", WIDTH - 2 * candidate.bar_pixels);
         let graph = format!(
             "[0:v]{},split[large][small];\
-             [large]scale='iw*clip(max(iw,ih),1280,1920)/max(iw,ih)':-1,format=gray{negate}[text];\
+             [large]scale='iw*clip(max(iw,ih),1280,1920)/max(iw,ih)':-1,{crop},format=gray{negate}[text];\
              [small]scale='iw*480/max(480,max(iw,ih))':-1:out_color_matrix=bt601:out_range=pc,format=yuvj420p[v0]",
             footage.samples_from(candidate.frame_ms)
         );
@@ -183,7 +187,7 @@ mod tests {
         for (shown_ms, expected) in
             [(550_000..600_000, (550_000, 0)), (550_000..590_000, (599_000, 1)), (300_000..600_000, (599_000, 1))]
         {
-            let mut candidates = vec![Candidate { shown_ms, frame_ms: 0, is_dark: false }];
+            let mut candidates = vec![Candidate { shown_ms, frame_ms: 0, is_dark: false, bar_pixels: 0 }];
             assert_eq!((next_piece_ms(300_000, &mut candidates), candidates.len()), expected);
         }
     }

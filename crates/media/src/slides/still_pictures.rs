@@ -22,8 +22,8 @@ const PLAIN_CONTRAST_MAX: u8 = 6;
 const POINTER_COLUMNS: u32 = 2;
 /// More movement is a film or a transition.
 const MOVING_CELLS_MAX: usize = CELLS * 2 / 5;
-/// Cells that change for this many seconds in a row show a speaker. Transitions are shorter.
-const RESTLESS_SECONDS: usize = 3;
+/// Cells that change for this many seconds in a row show a speaker. Transitions and clicks past a few slides are shorter.
+const RESTLESS_SECONDS: usize = 6;
 /// A speaker's cells are also ignored for this long before and after a movement.
 const REST_SECONDS_MAX: usize = 20;
 
@@ -34,6 +34,8 @@ pub(super) struct StillPicture {
     /// The picture is complete from this sample to the next.
     pub(super) complete_at: usize,
     pub(super) is_dark: bool,
+    /// The width of the black bars on both sides of a light picture.
+    pub(super) bar_pixels: usize,
 }
 
 /// The still pictures in these consecutive samples, in order.
@@ -69,7 +71,8 @@ pub(super) fn still_pictures(samples: &[u8]) -> Vec<StillPicture> {
                 last.seconds.end = last.seconds.end.min(second);
             }
             let is_dark = resting.filter(|cell| background(sample, cell) < 128).count() * 2 > resting.count();
-            found.push(StillPicture { seconds: second..second + 2, complete_at: second, is_dark });
+            let bar_pixels = if is_dark { 0 } else { bar_pixels(sample) };
+            found.push(StillPicture { seconds: second..second + 2, complete_at: second, is_dark, bar_pixels });
             known.copy_from_slice(sample);
             is_open = true;
         }
@@ -87,6 +90,12 @@ fn may_be_slide(sample: &[u8], resting: &Cells) -> bool {
     let plain = contrasts.iter().filter(|one| **one <= PLAIN_CONTRAST_MAX).count();
     let inked = contrasts.iter().filter(|one| **one >= 2 * CONTRAST_MIN).count();
     inked > 4 && (plain >= CELLS / 6 || contrasts.len() >= CELLS * 3 / 4)
+}
+
+/// A speaker may cover a part of a bar.
+fn bar_pixels(sample: &[u8]) -> usize {
+    let is_black = |x: usize| sample[x..].iter().step_by(WIDTH).filter(|one| **one < CONTRAST_MIN).count() > HEIGHT / 2;
+    (0..WIDTH / 4).take_while(|x| is_black(*x) && is_black(WIDTH - 1 - x)).count()
 }
 
 fn loses_ink(before: &[u8], after: &[u8], cell: usize) -> bool {
@@ -118,12 +127,14 @@ impl Cells {
     const ALL: Self = Self([u32::MAX; ROWS]);
     const NONE: Self = Self([0; ROWS]);
 
-    /// The cells that change in each of these steps, while most others rest.
+    /// The changing cells with a change nearby in each of these steps, while most others rest.
     fn restless(steps: &[Self]) -> Self {
         if steps.iter().any(|step| step.count() > MOVING_CELLS_MAX) {
             return Self::NONE;
         }
-        Self(std::array::from_fn(|row| steps.iter().fold(u32::MAX, |all, step| all & step.0[row])))
+        let changed = steps.iter().fold(Self::NONE, |all, step| all.union(step));
+        let calm = steps.iter().fold(Self::NONE, |all, step| all.union(&step.distant()));
+        Self(std::array::from_fn(|row| changed.0[row] & !calm.0[row]))
     }
 
     fn numbers(&self) -> impl Iterator<Item = usize> {
@@ -207,8 +218,22 @@ mod tests {
     #[test]
     fn pointer_and_speaker_that_rest_in_new_places_begin_no_slide() {
         let pointer = |second| scribble(slide(1, 5), 9, 27 + second / 3 * 30..34 + second / 3 * 30, 26..34);
-        let speaker = |second| scribble(slide(1, 5), if second < 4 { second } else { second / 4 }, 190..320, 105..180);
+        let speaker = |second| scribble(slide(1, 5), if second < 6 { second } else { second / 3 }, 190..320, 105..180);
         assert_eq!((found(pointer).len(), found(speaker).len()), (1, 1));
+    }
+
+    #[test]
+    fn clicking_past_slides_hides_no_other_slide() {
+        let shown = [0, 0, 0, 1, 2, 3, 3, 3, 3, 4, 4, 4];
+        assert_eq!(found(|second| slide(shown[second], 3)), [(0, 0), (5, 5), (9, 9)]);
+    }
+
+    #[test]
+    fn bars_need_both_sides() {
+        let with_bars = |right| {
+            (0..WIDTH * HEIGHT).map(|at| 250 * u8::from((40..right).contains(&(at % WIDTH)))).collect::<Vec<_>>()
+        };
+        assert_eq!([280, WIDTH].map(|right| bar_pixels(&with_bars(right))), [40, 0]);
     }
 
     #[test]

@@ -21,7 +21,7 @@ const QUESTIONS: [&str; 9] = [
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn hidden_videos_and_replaced_captions_change_no_answer() {
     let mut library = Library::of(&[
-        ("first", "en", "An otter.~An otter.~The warden."),
+        ("first", "en", "An otter.~An otter.~The Gorden."),
         ("second", "en", "A heron.~A heron.~A heron.~A heron.~An otter."),
         ("third", "de", "Eine Jacke."),
     ])

@@ -32,7 +32,12 @@ impl VideoRecord {
                 set.is_irreplaceable() || !is_growing || self.captions.iter().all(|shown| shown.file != *name)
             }
             BlobSet::Note(_) => false,
-            BlobSet::Slides(_) => with_renditions && self.slides.as_ref().is_some_and(|slides| slides.is_complete),
+            // A restore finishes a pending edit first, which ends these slides.
+            BlobSet::Slides(_) => {
+                with_renditions
+                    && !self.has_pending_edit()
+                    && self.slides.as_ref().is_some_and(|slides| slides.is_complete)
+            }
             // A former file is encoded again if somebody brings it back.
             BlobSet::Generation(generation) => {
                 with_renditions && self.published.iter().chain(self.uncut()).any(|one| one.generation == *generation)

@@ -22,11 +22,16 @@ const BUDGET_MIN: usize = 500;
 const BUDGET_MAX: usize = 60_000;
 /// The maximum number of words per question that are corrected.
 const CORRECTED_WORDS_MAX: usize = 4;
-/// The weights of matches that are less certain than a form of the word.
+/// The share of a word's weight for each kind of match.
 const FUNCTION_WORD: f32 = 0.2;
-const COMPOUND: f32 = 0.6;
-const GUESS: f32 = 0.7;
 const PLAIN: f32 = 0.5;
+const FORM: Certainty = (1.0, Evidence::Word);
+const GUESS: Certainty = (0.7, Evidence::Word);
+const COMPOUND: Certainty = (0.6, Evidence::Part);
+/// The weight of all words in their typed order, in addition to their own.
+const IN_A_ROW: f32 = 0.2;
+
+type Certainty = (f32, Evidence);
 
 /// The importance of a word of the question.
 #[derive(Debug, Clone, Copy, Default)]
@@ -61,7 +66,7 @@ impl<'s, 'a> Lookup<'s, 'a> {
         }
         lookup.words(question).await?;
         lookup.all_subjects(question).await?;
-        lookup.plain_search(text).await?;
+        lookup.plain_search(text, phrases.end).await?;
         let has_phrases = |one: &Candidate| phrases.clone().all(|at| one.hits.iter().any(|hit| hit.word == at));
         Ok((lookup.candidates.into_values().filter(has_phrases).collect(), lookup.weights))
     }
@@ -71,14 +76,16 @@ impl<'s, 'a> Lookup<'s, 'a> {
         let mut order: Vec<usize> = (0..counts.len()).collect();
         order.sort_by_key(|at| (question.words[*at].is_function_word, counts[*at]));
         let mut budget = (self.scope.sentence_count / 10).clamp(BUDGET_MIN, BUDGET_MAX);
+        let has_subject = question.has_subject();
         for at in order {
             let word = &mut question.words[at];
-            if !self.candidates.is_empty() && (word.is_function_word || counts[at] > budget) {
+            let is_needless = !self.candidates.is_empty() && (word.is_function_word || counts[at] > budget);
+            if is_needless || word.is_function_word && has_subject {
                 let share = if word.is_function_word { FUNCTION_WORD } else { 1.0 };
                 self.weights[at] = Weight { value: share * self.rarity(counts[at]), is_skipped: true };
                 continue;
             }
-            let mut count = self.find(&word.forms, at, 1.0, 0).await?;
+            let mut count = self.find(&word.forms, at, FORM, 0).await?;
             count += self.find(&word.compounds, at, COMPOUND, count).await?;
             count += self.halves(word, at, count).await?;
             if count == 0 {
@@ -149,14 +156,19 @@ impl<'s, 'a> Lookup<'s, 'a> {
         Ok(())
     }
 
-    /// Adds the results of the plain search, which also knows the texts whose terms are not indexed yet.
-    async fn plain_search(&mut self, text: &str) -> sqlx::Result<()> {
+    /// Adds the results of the plain search, which also knows the texts whose terms are not indexed yet. The
+    /// question itself counts as a phrase at the position `whole`.
+    async fn plain_search(&mut self, text: &str, whole: usize) -> sqlx::Result<()> {
         let Some((words, _)) = expressions(text) else { return Ok(()) };
         // Without other words, the phrases decide alone.
         let ids = if self.weights.is_empty() { Vec::new() } else { self.scope.find(Table::Words, &words).await? };
         for at in 0..self.weights.len().min(HITS_MAX / ids.len().max(1)) {
             let known = Some(self.weights[at].value).filter(|value| *value > 0.0);
             self.add(&ids, at, PLAIN * known.unwrap_or(self.rarity(ids.len())), Evidence::AllWords);
+        }
+        if ids.len() > 1 && self.weights.len() > 1 {
+            let in_a_row = self.scope.find(Table::Words, &exactly(text)).await?;
+            self.add(&in_a_row, whole, IN_A_ROW * self.rarity(in_a_row.len()), Evidence::AllWords);
         }
         if ids.len() == HITS_MAX {
             for video in self.scope.find_videos(Table::Words, &words).await? {
@@ -174,16 +186,22 @@ impl<'s, 'a> Lookup<'s, 'a> {
         Ok(())
     }
 
-    async fn find(&mut self, terms: &Terms, word: usize, share: f32, better: usize) -> sqlx::Result<usize> {
+    async fn find(&mut self, terms: &Terms, word: usize, share: Certainty, better: usize) -> sqlx::Result<usize> {
         if terms.0.is_empty() { Ok(0) } else { self.find_expression(&terms.expression(), word, share, better).await }
     }
 
     /// Adds matches, and returns their number. Counting the `better` ones keeps a rare compound behind the word itself.
-    async fn find_expression(&mut self, terms: &str, word: usize, share: f32, better: usize) -> sqlx::Result<usize> {
+    async fn find_expression(
+        &mut self,
+        terms: &str,
+        word: usize,
+        share: Certainty,
+        better: usize,
+    ) -> sqlx::Result<usize> {
         let ids = self.scope.find(Table::Terms, terms).await?;
-        let weight = if ids.is_empty() { 0.0 } else { share * self.rarity(better + ids.len()) };
+        let weight = if ids.is_empty() { 0.0 } else { share.0 * self.rarity(better + ids.len()) };
         self.weights[word].value = self.weights[word].value.max(weight);
-        self.add(&ids, word, weight, Evidence::Word);
+        self.add(&ids, word, weight, share.1);
         Ok(ids.len())
     }
 

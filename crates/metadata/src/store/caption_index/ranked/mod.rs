@@ -99,7 +99,7 @@ async fn answer(
     let mut scope = Scope::of(request, &list, connection).await?;
     let mut question = Question::parse(&request.question, &scope.grammars);
     let (mut videos, weights) = Lookup::run(&mut scope, &mut question, &request.question).await?;
-    let scorer = Scorer { words: question.words.len() + question.phrases.len(), readings: HashMap::new() };
+    let scorer = Scorer { words: question.words.len() + question.phrases.len() + 1, readings: HashMap::new() };
     let mut ranking = Ranking { scope, question: &question, reader: Reader::new(&question), weights, scorer };
     ranking.sort(&mut videos);
     if let Some(best) = videos.chunks_mut(READ_VIDEOS).next() {
@@ -124,7 +124,9 @@ impl Ranking<'_> {
             (0..self.weights.len()).filter(|at| !self.question.words[*at].is_function_word).collect();
         for video in videos.iter_mut() {
             self.scorer.score(video);
-            let in_title = |word: &usize| video.hits.iter().any(|hit| hit.word == *word && is_in_title(hit));
+            let in_title = |word: &usize| {
+                video.hits.iter().any(|hit| hit.word == *word && hit.evidence >= Evidence::Word && is_in_title(hit))
+            };
             if !subjects.is_empty() && subjects.iter().all(in_title) {
                 video.title = video.title.max(TitleMatch::AllWords);
             }

@@ -27,7 +27,7 @@ const AS_TYPED: f32 = 0.1;
 const SHORT: f32 = 0.2;
 const USUAL_SENTENCE_WORDS: f32 = 20.0;
 /// Moments with a smaller share of the best one's score are no matches.
-const MATCH_SHARE_MIN: f32 = 0.35;
+const MATCH_SHARE_MIN: f32 = 0.15;
 /// A moment beside a better one shows mostly the same, so it keeps only this share.
 const BESIDE_BETTER: f32 = 0.7;
 
@@ -47,6 +47,8 @@ pub(super) struct Hit {
 pub(super) enum Evidence {
     /// A function word, which is no reason.
     None,
+    /// A part of a compound, which can be chance: `port` in `support`.
+    Part,
     Word,
     /// The plain search finds it.
     AllWords,
@@ -87,7 +89,7 @@ pub(super) struct Reading {
 }
 
 pub(super) struct Scorer {
-    /// The number of words and phrases.
+    /// The number of words and phrases, including the question itself.
     pub(super) words: usize,
     pub(super) readings: HashMap<i64, Reading>,
 }
@@ -115,7 +117,8 @@ impl Scorer {
         for hit in &video.hits {
             let [in_details, weight, count] = &mut words[hit.word];
             if hit.source == Source::Details {
-                *in_details = in_details.max(hit.weight * BY_DETAIL.get(number(hit.id)).unwrap_or(&0.0));
+                let factor = BY_DETAIL.get(number(hit.id)).filter(|_| hit.evidence != Evidence::Part);
+                *in_details = in_details.max(hit.weight * factor.unwrap_or(&1.0));
                 title_bonus = self.readings.get(&hit.id).map_or(title_bonus, |reading| reading.bonus);
             } else {
                 (*weight, *count) = (weight.max(hit.weight), *count + 1.0);
@@ -135,7 +138,7 @@ impl Scorer {
         let mut moments = all.clone();
         for (at, moment) in moments.iter_mut().enumerate() {
             let mut near = all.iter().skip(at.saturating_sub(1)).take(3);
-            if moment.evidence == Evidence::Word
+            if moment.evidence <= Evidence::Word
                 && near.any(|other| other.id.abs_diff(moment.id) == 1 && other.score > moment.score)
             {
                 moment.score *= BESIDE_BETTER;

@@ -12,23 +12,40 @@ use crate::store::{
 };
 
 pub(super) const QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
+/// Each phrase is a lookup without a budget. Further ones count as ordinary words.
+const PHRASES_MAX: usize = 4;
 /// The shortest word in which a typing mistake is corrected.
 const CORRECTED_CHARS_MIN: usize = 5;
 /// In shorter words, another first letter mostly makes another word: `house` and `mouse`.
 const FIRST_LETTER_CHARS_MIN: usize = 7;
 /// Words that form a question but name no subject, in English, German, Spanish and French. People ask with them more
-/// often than speakers use them, so their rarity would mislead. Words with a meaning in another of these languages,
-/// such as `war`, are not listed.
-const FUNCTION_WORDS: &str = "\
-    a about an and are as at be been but by can could did do does for from had has have how i if in into is it its me my \
-    of on or s should so that the their there these they this to was we were what when where which who whom whose why \
-    will with would you your \
-    als am auf aus bei das dass dem den der des ein eine einem einen einer eines er es fur haben ich im ist kann mit sich \
-    sie sind und vom von wann warum welche welchem welchen welcher welches wem wen wer werden wie wieso wir wird wo \
-    wodurch wofur womit wurde wurden zu zum zur \
-    al como con cual cuales cuando cuanta cuantas cuanto cuantos de del donde el en fue la las lo los para por que quien \
-    quienes se su sus un una y \
-    au aux avec ce combien d dans du est et il je l le les ou pourquoi qu quand quel quelle quelles quels qui quoi sont une";
+/// often than speakers use them, so their rarity would mislead.
+///
+/// The second list of each language has words with a meaning in another one. They need a word of the first list beside them.
+const FUNCTION_WORDS: [(&str, &str); 4] = [
+    (
+        "a about an and are as at be been but by can could did do does for from had has have how i if in into is it its me \
+         my of on or s should so that the their there these they this to was we were what when where which who whom whose \
+         why will with would you your",
+        "",
+    ),
+    (
+        "als am auf aus bei das dass dem den der des ein eine einem einen einer eines er es haben ich im ist kann mit sich \
+         sie sind und vom von wann warum welche welchem welchen welcher welches wem wen wer werden wie wieso wir wird wo \
+         wodurch wofur womit wurde wurden zu zum zur",
+        "die fur hat man war",
+    ),
+    (
+        "al como con cual cuales cuando cuanta cuantas cuanto cuantos de del donde el en fue la las lo los para por que \
+         quien quienes se su sus un una y",
+        "era son",
+    ),
+    (
+        "au aux avec ce combien d dans du est et il je l le les ou pourquoi qu quand quel quelle quelles quels qui quoi \
+         sont une",
+        "comment par pour son sur",
+    ),
+];
 
 #[derive(Debug)]
 pub(super) struct Question {
@@ -60,7 +77,7 @@ impl Question {
         let mut question = Self { words: Vec::new(), phrases: Vec::new() };
         let pieces: Vec<&str> = text.split(QUOTES).collect();
         for (at, piece) in pieces.iter().enumerate() {
-            if at % 2 == 1 && at + 1 < pieces.len() {
+            if at % 2 == 1 && at + 1 < pieces.len() && question.phrases.len() < PHRASES_MAX {
                 question.phrases.extend(phrase_expression(piece).map(|_| (*piece).to_owned()));
                 continue;
             }
@@ -70,7 +87,19 @@ impl Question {
                 }
             }
         }
+        for (certain, ambiguous) in FUNCTION_WORDS {
+            if question.words.iter().any(|word| is_in(certain, &word.typed)) {
+                for word in &mut question.words {
+                    word.is_function_word |= is_in(ambiguous, &word.typed);
+                }
+            }
+        }
         question
+    }
+
+    /// Returns false if it has only function words.
+    pub(super) fn has_subject(&self) -> bool {
+        !self.phrases.is_empty() || self.words.iter().any(|word| !word.is_function_word)
     }
 }
 
@@ -122,7 +151,7 @@ impl Asked {
                 }
             }
         }
-        for word in FUNCTION_WORDS.split(' ') {
+        for word in FUNCTION_WORDS.iter().flat_map(|(words, _)| words.split(' ')) {
             words.remove(word);
         }
         words.iter().flat_map(|word| grammars.iter().map(|grammar| grammar.term(&grammar.stem(word)))).collect()
@@ -169,5 +198,9 @@ impl Terms {
 }
 
 fn is_function_word(typed: &str) -> bool {
-    FUNCTION_WORDS.split(' ').any(|word| word == typed)
+    FUNCTION_WORDS.iter().any(|(words, _)| is_in(words, typed))
+}
+
+fn is_in(words: &str, typed: &str) -> bool {
+    words.split(' ').any(|word| word == typed)
 }

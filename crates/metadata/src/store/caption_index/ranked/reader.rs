@@ -48,7 +48,7 @@ impl<'a> Reader<'a> {
         let Question { words, phrases } = self.question;
         let text = tokens(text);
         let mut found = self.occurrences(&text, languages);
-        let has_subject = !phrases.is_empty() || words.iter().any(|word| !word.is_function_word);
+        let has_subject = self.question.has_subject();
         found.retain(|one| !has_subject || !words[one.word].is_function_word);
         let mut others: BTreeSet<String> =
             phrases.iter().flat_map(|phrase| tokens(phrase)).map(|token| typed_letters(&token.written)).collect();

@@ -37,6 +37,19 @@ async fn words_that_are_too_frequent_for_a_lookup_still_count() {
 }
 
 #[tokio::test]
+async fn chance_and_function_words_mislead_no_question() {
+    let dir = tempfile::tempdir().unwrap();
+    let library = Library::open(dir.path()).await;
+    library.put(VideoId::generate(), "Customer support", &[], json!({})).await;
+    let ports = add(&library, "public", "en", &["Each port is a door.".to_owned()]).await;
+    add(&library, "public", "de", &["Das ist die Zelle.".to_owned()]).await;
+    assert_eq!(ask(&library, "what is a port?").await[0].video.id, ports);
+    for question in ["what is kubernetes?", "Was ist die Mitose?"] {
+        assert_eq!(ask(&library, question).await, [], "{question}");
+    }
+}
+
+#[tokio::test]
 async fn any_question_finds_all_plain_results_and_ignores_hidden_videos() {
     let pieces = [
         " ",
