@@ -96,7 +96,8 @@ impl CaptionIndexer {
         let app = &self.app;
         let reads = stream::iter(missing).map(|one| async move { read(app, one.clone()).await.ok_or(one.blob) });
         // Add what has been read, because a new caption must not wait for others that are slow to read.
-        let mut reads = pin!(reads.buffer_unordered(READS).ready_chunks(READS));
+        let reads = reads.buffer_unordered(READS);
+        let mut reads = pin!(tokio_stream::StreamExt::chunks_timeout(reads, BATCH as usize, CHANGE_PAUSE));
         while let Some(read) = reads.next().await {
             let mut texts = Vec::with_capacity(read.len());
             for text in read {

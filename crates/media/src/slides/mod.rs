@@ -28,7 +28,8 @@ pub use deck::{DECK_BYTES_MAX, Deck, StoredSlide, sentences, stored_slides};
 /// The length of the part of a video that one job examines.
 pub const PIECE_MS: u64 = 300_000;
 const SAMPLE_MS: u64 = 1000;
-const LANGUAGES: [&str; 2] = ["eng", "deu"];
+/// With English first, tesseract drops the dots of umlauts.
+const LANGUAGES: [&str; 2] = ["deu", "eng"];
 /// A slide takes about a second.
 const RUN_TIME_MAX: Duration = Duration::from_secs(60);
 const ANSWER_BYTES_MAX: usize = 4 << 20;

@@ -7,7 +7,7 @@
 //! People write `Wi-Fi` or `wifi`, and `Köln` or `Koeln`. Texts and searches both get the second spelling in addition,
 //! so each spelling finds the other.
 
-use std::{collections::BTreeSet, iter::once};
+use std::{cmp::Reverse, collections::BTreeSet, iter::once};
 
 use unicode_normalization::char::is_combining_mark;
 use unicode_script::{Script, UnicodeScript as _};
@@ -104,6 +104,16 @@ pub(super) fn match_expression(text: &str) -> Option<String> {
         let spellings = [typed, spelled.get(..typed.len()).unwrap_or_default()];
         spellings.into_iter().flat_map(|words| alternatives(words, at)).collect()
     })
+}
+
+/// The same for the three longest words. It is cheaper, and finds everything that [`match_expression`] finds.
+pub(super) fn rough_expression(text: &str) -> Option<String> {
+    let all = match_expression(text)?;
+    // The words are in lower case, so none is an operator.
+    let mut clauses: Vec<&str> = all.split(" AND ").collect();
+    clauses.sort_by_key(|clause| Reverse(clause.split('"').nth(1).map(str::len)));
+    clauses.truncate(3);
+    Some(clauses.join(" AND "))
 }
 
 /// The same for the words exactly as they were typed.

@@ -1,6 +1,9 @@
 //! Adds the texts of captions to the index, and removes those that are not needed any more.
 
-use std::sync::atomic::Ordering;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::atomic::Ordering,
+};
 
 use sqlx::{Row, Sqlite, SqlitePool, Transaction, sqlite::SqliteRow};
 use triton_api::BlobKey;
@@ -115,11 +118,30 @@ impl CaptionIndex {
     }
 }
 
+/// FTS5 writes a segment after each statement, so each table gets all its rows at once.
 async fn add_all(writer: &SqlitePool, texts: &[CaptionText]) -> Result<(), sqlx::Error> {
+    const STATEMENTS: [&str; 3] = [
+        "INSERT INTO sentence_terms (rowid, terms) SELECT key + 0, value FROM json_each(?)",
+        "INSERT INTO sentences (id, start_ms, end_ms, text)
+         SELECT key + 0, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)",
+        "INSERT INTO sentence_words (rowid, words) SELECT key + 0, value FROM json_each(?)",
+    ];
     let mut transaction = writer.begin().await?;
+    let mut tables = STATEMENTS.map(|_| BTreeMap::new());
     for text in texts {
-        add(&mut transaction, text).await?;
+        let Some((id, is_new)) = register(&mut transaction, text).await? else { continue };
+        // A text from version 4 lacks only its terms.
+        for (at, rows) in tables.iter_mut().enumerate().filter(|(at, _)| is_new || *at == 0) {
+            rows.extend((id << NUMBER_BITS..).zip(text.sentences.iter().map(|sentence| &sentence[at])));
+        }
     }
+    for (statement, rows) in STATEMENTS.into_iter().zip(tables) {
+        let rows = serde_json::to_string(&rows).map_err(|error| sqlx::Error::Encode(error.into()))?;
+        sqlx::query(statement).bind(rows).execute(&mut *transaction).await?;
+    }
+    let stems: BTreeSet<&u32> = texts.iter().flat_map(|text| &text.stems).collect();
+    let known = sqlx::query("INSERT OR IGNORE INTO known_stems SELECT value FROM json_each(?)");
+    known.bind(serde_json::json!(stems).to_string()).execute(&mut *transaction).await?;
     transaction.commit().await
 }
 
@@ -131,26 +153,18 @@ async fn remove_all(writer: &SqlitePool, ids: &[i64]) -> Result<(), sqlx::Error>
     transaction.commit().await
 }
 
-async fn add(transaction: &mut Transaction<'static, Sqlite>, text: &CaptionText) -> Result<(), sqlx::Error> {
+/// Returns the id of a text, and true if it is new. `None` if it is completely indexed.
+async fn register(
+    transaction: &mut Transaction<'static, Sqlite>,
+    text: &CaptionText,
+) -> Result<Option<(i64, bool)>, sqlx::Error> {
     let new = sqlx::query("INSERT INTO texts (blob) VALUES (?) ON CONFLICT DO NOTHING").bind(&text.name);
     let is_new = new.execute(&mut **transaction).await?.rows_affected() > 0;
     let id = sqlx::query_scalar(
-        "UPDATE texts SET sentence_count = json_array_length(?) WHERE blob = ? AND sentence_count IS NULL RETURNING id",
+        "UPDATE texts SET sentence_count = ? WHERE blob = ? AND sentence_count IS NULL RETURNING id",
     );
-    let id: Option<i64> = id.bind(&text.sentences).bind(&text.name).fetch_optional(&mut **transaction).await?;
-    let Some(id) = id else { return Ok(()) };
-    let statements = [
-        "INSERT INTO sentence_terms (rowid, terms) SELECT ?1 + key, value ->> 4 FROM json_each(?2)",
-        "INSERT INTO sentences (id, start_ms, end_ms, text)
-         SELECT ?1 + key, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?2)",
-        "INSERT INTO sentence_words (rowid, words) SELECT ?1 + key, value ->> 3 FROM json_each(?2)",
-    ];
-    // A text from version 4 lacks only its terms.
-    for statement in if is_new { &statements[..] } else { &statements[..1] } {
-        sqlx::query(*statement).bind(id << NUMBER_BITS).bind(&text.sentences).execute(&mut **transaction).await?;
-    }
-    let stems = sqlx::query("INSERT OR IGNORE INTO known_stems SELECT value FROM json_each(?)").bind(&text.stems);
-    stems.execute(&mut **transaction).await.map(drop)
+    let id = id.bind(i64::try_from(text.sentences.len()).unwrap_or_default()).bind(&text.name);
+    Ok(id.fetch_optional(&mut **transaction).await?.map(|id| (id, is_new)))
 }
 
 async fn remove(transaction: &mut Transaction<'static, Sqlite>, id: i64) -> Result<(), sqlx::Error> {

@@ -20,6 +20,8 @@ const WITHOUT_TERMS: i64 = 4;
 const NEW_FILE: i64 = 0;
 /// The number of searches at the same time. The others wait.
 const READERS: u32 = 4;
+/// The cache of each reader. The default is too small for the pages of one question.
+const CACHE_KIB: u32 = 8192;
 /// SQLite's codes for a damaged file, and for a file that is no database.
 const DAMAGED: [u32; 2] = [11, 26];
 
@@ -113,7 +115,8 @@ async fn with_readers(path: &Path, store_path: &Path, writer: SqlitePool) -> Res
             sqlx::query("ATTACH DATABASE ? AS store").bind(store_path).execute(connection).await.map(drop)
         })
     });
-    let readers = attached.connect_with(options(path).read_only(true)).await;
+    let readers =
+        attached.connect_with(options(path).read_only(true).pragma("cache_size", format!("-{CACHE_KIB}"))).await;
     let readers = readers.map_err(|source| StoreError::Open { path: path.display().to_string(), source })?;
     Ok(Connections { readers, writer, changes: 0.into(), text_list: tokio::sync::Mutex::default() })
 }

@@ -15,14 +15,14 @@ use super::{
 /// The maximum number of sentences per caption file. The rest is not searched.
 const INDEXED_SENTENCES_MAX: usize = 100_000;
 
-/// A text in the form of the index. SQLite inserts each of its JSON arrays with one statement.
+/// A text in the form of the index.
 #[derive(Debug)]
 pub struct CaptionText {
     pub(super) name: String,
-    /// An array of `[start, end, text, words, terms]`.
-    pub(super) sentences: String,
+    /// For each sentence: its terms, `[start, end, text]` and its words.
+    pub(super) sentences: Vec<[Value; 3]>,
     /// The checksums of the stems.
-    pub(super) stems: String,
+    pub(super) stems: BTreeSet<u32>,
 }
 
 impl CaptionText {
@@ -49,9 +49,9 @@ impl CaptionText {
                 });
                 terms.extend([of_token, " "]);
             }
-            json!([sentence.start_ms, sentence.end_ms, sentence.text, words, terms])
+            [terms.into(), json!([sentence.start_ms, sentence.end_ms, sentence.text]), words.into()]
         };
-        let sentences: Value = sentences.iter().take(INDEXED_SENTENCES_MAX).enumerate().map(row).collect();
-        Self { name, sentences: sentences.to_string(), stems: Value::from_iter(checksums).to_string() }
+        let sentences = sentences.iter().take(INDEXED_SENTENCES_MAX).enumerate().map(row).collect();
+        Self { name, sentences, stems: checksums }
     }
 }

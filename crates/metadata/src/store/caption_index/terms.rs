@@ -26,7 +26,7 @@ pub(super) struct Grammar(Option<Algorithm>);
 pub(super) struct Token {
     pub(super) written: String,
     /// The words that it forms with its neighbours across a hyphen: `WiFi` for both parts of `Wi-Fi`.
-    joined: Vec<String>,
+    pub(super) joined: Vec<String>,
 }
 
 impl Grammar {

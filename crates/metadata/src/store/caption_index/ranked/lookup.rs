@@ -1,27 +1,28 @@
 //! Looks the words of a question up, the rarest first, and collects the videos that contain them.
 
-use std::collections::HashMap;
-
 use super::{
     super::{
         NUMBER_BITS,
         search::expressions,
         terms::{PART_CHARS_MIN, tokens},
+        word_seams,
     },
     passages::{Candidate, Evidence, Hit, TitleMatch, rarity},
     question::{Asked, Question, Terms, exactly},
     reader::Reader,
-    scope::{HITS_MAX, Scope, Table},
+    scope::{HITS_MAX, Scope, Table, VideoPlace},
 };
-use crate::store::search_words::word_sequence;
+use crate::store::search_words::{match_expression, rough_expression, searched_sequence, word_sequence};
 
 /// The number of sentences from which frequencies are estimated.
 const SAMPLE_SENTENCES: usize = 400;
 /// The words that are looked up may together occur in a tenth of the sentences, within these bounds.
 const BUDGET_MIN: usize = 500;
-const BUDGET_MAX: usize = 60_000;
+const BUDGET_MAX: usize = 30_000;
 /// The maximum number of words per question that are corrected.
 const CORRECTED_WORDS_MAX: usize = 4;
+/// The plain search for this number of words needs no cheaper trial.
+const SHORT_WORDS_MAX: usize = 4;
 /// The share of a word's weight for each kind of match.
 const FUNCTION_WORD: f32 = 0.2;
 const PLAIN: f32 = 0.5;
@@ -44,8 +45,8 @@ pub(super) struct Weight {
 
 pub(super) struct Lookup<'s, 'a> {
     scope: &'s mut Scope<'a>,
-    /// The candidates by the rows of their videos.
-    candidates: HashMap<i64, Candidate>,
+    /// The candidates by the numbers of their videos. It grows with the first one.
+    candidates: Vec<Option<Candidate>>,
     weights: Vec<Weight>,
     corrected_words: usize,
 }
@@ -58,7 +59,7 @@ impl<'s, 'a> Lookup<'s, 'a> {
         text: &str,
     ) -> sqlx::Result<(Vec<Candidate>, Vec<Weight>)> {
         let weights = vec![Weight::default(); question.words.len()];
-        let mut lookup = Self { scope, candidates: HashMap::new(), weights, corrected_words: 0 };
+        let mut lookup = Self { scope, candidates: Vec::new(), weights, corrected_words: 0 };
         let phrases = question.words.len()..question.words.len() + question.phrases.len();
         for (at, phrase) in phrases.clone().zip(&question.phrases) {
             let ids = lookup.scope.find(Table::Words, &exactly(phrase)).await?;
@@ -68,7 +69,7 @@ impl<'s, 'a> Lookup<'s, 'a> {
         lookup.all_subjects(question).await?;
         lookup.plain_search(text, phrases.end).await?;
         let has_phrases = |one: &Candidate| phrases.clone().all(|at| one.hits.iter().any(|hit| hit.word == at));
-        Ok((lookup.candidates.into_values().filter(has_phrases).collect(), lookup.weights))
+        Ok((lookup.candidates.into_iter().flatten().filter(has_phrases).collect(), lookup.weights))
     }
 
     async fn words(&mut self, question: &mut Question) -> sqlx::Result<()> {
@@ -159,9 +160,17 @@ impl<'s, 'a> Lookup<'s, 'a> {
     /// Adds the results of the plain search, which also knows the texts whose terms are not indexed yet. The
     /// question itself counts as a phrase at the position `whole`.
     async fn plain_search(&mut self, text: &str, whole: usize) -> sqlx::Result<()> {
-        let Some((words, _)) = expressions(text) else { return Ok(()) };
+        let (Some((words, _)), Some(rough)) = (expressions(text), rough_expression(text)) else { return Ok(()) };
+        // Few questions have such results, and trying all forms of all words takes longer than the rest of the search.
+        let sequence = searched_sequence(text);
+        let seams = sequence.windows(2).flat_map(word_seams::phrases);
+        let possible = seams.fold(format!("({rough})"), |all, seam| all + " OR " + &seam);
+        let is_short = sequence.len() <= SHORT_WORDS_MAX;
+        let mut ids = Vec::new();
         // Without other words, the phrases decide alone.
-        let ids = if self.weights.is_empty() { Vec::new() } else { self.scope.find(Table::Words, &words).await? };
+        if !self.weights.is_empty() && (is_short || !self.scope.find(Table::Words, &possible).await?.is_empty()) {
+            ids = self.scope.find(Table::Words, &words).await?;
+        }
         for at in 0..self.weights.len().min(HITS_MAX / ids.len().max(1)) {
             let known = Some(self.weights[at].value).filter(|value| *value > 0.0);
             self.add(&ids, at, PLAIN * known.unwrap_or(self.rarity(ids.len())), Evidence::AllWords);
@@ -175,6 +184,14 @@ impl<'s, 'a> Lookup<'s, 'a> {
                 self.candidate(video);
             }
         }
+        if is_short || !self.scope.find_listed(&rough).await?.is_empty() {
+            self.plain_titles(text).await?;
+        }
+        Ok(())
+    }
+
+    async fn plain_titles(&mut self, text: &str) -> sqlx::Result<()> {
+        let Some(words) = match_expression(text) else { return Ok(()) };
         for (video, _) in self.scope.find_listed(&words).await? {
             self.candidate(video);
         }
@@ -213,9 +230,9 @@ impl<'s, 'a> Lookup<'s, 'a> {
         }
     }
 
-    fn candidate(&mut self, video: i64) -> &mut Candidate {
-        let age = || self.scope.videos[&video];
-        self.candidates.entry(video).or_insert_with(|| Candidate { video, age: age(), ..Candidate::default() })
+    fn candidate(&mut self, video: VideoPlace) -> &mut Candidate {
+        self.candidates.resize_with(self.candidates.len().max(video.number + 1), || None);
+        self.candidates[video.number].get_or_insert_with(|| Candidate { video, ..Candidate::default() })
     }
 
     fn rarity(&self, count: usize) -> f32 {

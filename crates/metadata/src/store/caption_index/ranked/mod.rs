@@ -99,7 +99,8 @@ async fn answer(
     let mut scope = Scope::of(request, &list, connection).await?;
     let mut question = Question::parse(&request.question, &scope.grammars);
     let (mut videos, weights) = Lookup::run(&mut scope, &mut question, &request.question).await?;
-    let scorer = Scorer { words: question.words.len() + question.phrases.len() + 1, readings: HashMap::new() };
+    let weight = weights.iter().map(|weight| weight.value).sum();
+    let scorer = Scorer { words: question.words.len() + question.phrases.len() + 1, weight, readings: HashMap::new() };
     let mut ranking = Ranking { scope, question: &question, reader: Reader::new(&question), weights, scorer };
     ranking.sort(&mut videos);
     if let Some(best) = videos.chunks_mut(READ_VIDEOS).next() {
@@ -162,7 +163,8 @@ impl Ranking<'_> {
              FROM json_each(?) page CROSS JOIN videos v ON v.row_id = page.value JOIN records r ON r.key = v.record_key
              JOIN captions c ON c.video = v.row_id AND c.source = 'details' ORDER BY page.key",
         );
-        let rows = rows.bind(numbers(page.iter().map(|one| one.video))).fetch_all(&mut *self.scope.connection).await?;
+        let rows =
+            rows.bind(numbers(page.iter().map(|one| one.video.row))).fetch_all(&mut *self.scope.connection).await?;
         let (mut described, mut reader) = (Vec::with_capacity(page.len()), Reader::new(self.question));
         for row in &rows {
             let Some((_, record)) = decode_row::<VideoRecord>(row) else { continue };

@@ -10,6 +10,7 @@ use super::{
     super::{NUMBER_BITS, sources::Source},
     lookup::Weight,
     reader::Occurrence,
+    scope::VideoPlace,
 };
 
 /// The number of sentences on each side of a passage's middle, and the share with which a word counts at each distance.
@@ -66,8 +67,7 @@ pub(super) enum TitleMatch {
 /// A video with matches.
 #[derive(Debug, Default)]
 pub(super) struct Candidate {
-    pub(super) video: i64,
-    pub(super) age: usize,
+    pub(super) video: VideoPlace,
     pub(super) title: TitleMatch,
     pub(super) hits: Vec<Hit>,
     pub(super) score: f32,
@@ -91,13 +91,19 @@ pub(super) struct Reading {
 pub(super) struct Scorer {
     /// The number of words and phrases, including the question itself.
     pub(super) words: usize,
+    /// The sum of the weights of the words.
+    pub(super) weight: f32,
     pub(super) readings: HashMap<i64, Reading>,
 }
 
 impl Candidate {
     /// The best comes first, and then the newest.
     pub(super) fn order(&self, other: &Self) -> Ordering {
-        other.title.cmp(&self.title).then(other.score.total_cmp(&self.score)).then(self.age.cmp(&other.age))
+        other
+            .title
+            .cmp(&self.title)
+            .then(other.score.total_cmp(&self.score))
+            .then(self.video.number.cmp(&other.video.number))
     }
 }
 
@@ -112,22 +118,26 @@ impl Scorer {
             }
             is_same
         });
-        let mut words = vec![[0.0_f32; 3]; self.words];
+        let mut words = vec![[0.0_f32; 4]; self.words];
         let mut title_bonus = 0.0;
         for hit in &video.hits {
-            let [in_details, weight, count] = &mut words[hit.word];
+            let [in_details, named, weight, count] = &mut words[hit.word];
             if hit.source == Source::Details {
                 let factor = BY_DETAIL.get(number(hit.id)).filter(|_| hit.evidence != Evidence::Part);
                 *in_details = in_details.max(hit.weight * factor.unwrap_or(&1.0));
+                *named = named.max(hit.weight);
                 title_bonus = self.readings.get(&hit.id).map_or(title_bonus, |reading| reading.bonus);
             } else {
                 (*weight, *count) = (weight.max(hit.weight), *count + 1.0);
             }
         }
-        let overall =
-            words.iter().map(|[in_details, weight, count]| in_details + TOPIC * weight * count / (count + 2.0));
+        // A title with two of six words must not beat a passage with all of them.
+        let share = (words.iter().map(|[_, named, ..]| named).sum::<f32>() / self.weight.max(f32::EPSILON)).min(1.0);
+        let overall = words
+            .iter()
+            .map(|[in_details, _, weight, count]| share * in_details + TOPIC * weight * count / (count + 2.0));
         let best = self.passages(&video.hits).iter().map(|moment| moment.score).fold(0.0, f32::max);
-        video.score = best + title_bonus + overall.sum::<f32>();
+        video.score = best + share * title_bonus + overall.sum::<f32>();
     }
 
     /// The moments of a scored video, the best first. `position` orders the texts.

@@ -32,7 +32,7 @@ const FUNCTION_WORDS: [(&str, &str); 4] = [
     (
         "als am auf aus bei das dass dem den der des ein eine einem einen einer eines er es haben ich im ist kann mit sich \
          sie sind und vom von wann warum welche welchem welchen welcher welches wem wen wer werden wie wieso wir wird wo \
-         wodurch wofur womit wurde wurden zu zum zur",
+         wodurch wofur woher wohin womit woraus wozu wurde wurden zu zum zur",
         "die fur hat man war",
     ),
     (

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use super::{
-    super::terms::{Grammar, Token, tokens},
+    super::terms::{Grammar, PART_CHARS_MIN, Token, tokens},
     question::Question,
 };
 use crate::store::{typed_letters::typed_letters, word_forms::other_forms};
@@ -21,19 +21,37 @@ pub(super) struct Reader<'a> {
     question: &'a Question,
     /// For each list of languages, its grammars and the words that were compared already.
     known: HashMap<&'a str, (Vec<Grammar>, Compared)>,
+    /// The first letters of the question's stems, and of the parts that compounds can contain.
+    beginnings: Vec<&'a [u8]>,
+    parts: Vec<&'a [u8]>,
 }
 
 type Compared = HashMap<Token, Vec<Occurrence>>;
 
 impl<'a> Reader<'a> {
     pub(super) fn new(question: &'a Question) -> Self {
-        Self { question, known: HashMap::new() }
+        let letters = |term: &'a String, count| term.split_once('_')?.1.as_bytes().chunks(count).next();
+        let stems = question.words.iter().flat_map(|word| word.forms.0.iter().chain(&word.guesses.0));
+        let mut beginnings: Vec<_> = stems.filter_map(|term| letters(term, 2)).collect();
+        beginnings.dedup();
+        let parts = question.words.iter().flat_map(|word| &word.compounds.0).filter_map(|term| letters(term, 3));
+        Self { question, known: HashMap::new(), beginnings, parts: parts.collect() }
     }
 
+    /// Stemming is slow, so this skips words that begin differently. It misses a few, such as `dying` for `die`.
     pub(super) fn occurrences(&mut self, text: &[Token], languages: &'a str) -> Vec<Occurrence> {
+        let is_possible = |(_, token): &(usize, &Token)| {
+            let word = token.written.as_bytes();
+            let begins = |start: &&[u8]| word.get(..start.len()).is_some_and(|one| one.eq_ignore_ascii_case(start));
+            let contains = |part: &&[u8]| word.windows(part.len()).skip(PART_CHARS_MIN).any(|one| one.iter().eq(*part));
+            !word.is_ascii()
+                || !token.joined.is_empty()
+                || self.beginnings.iter().any(begins)
+                || self.parts.iter().any(contains)
+        };
         let (grammars, known) = self.known.entry(languages).or_insert_with(|| (Grammar::of(languages), HashMap::new()));
         let mut found = Vec::new();
-        for (at, token) in text.iter().enumerate() {
+        for (at, token) in text.iter().enumerate().filter(is_possible) {
             if !known.contains_key(token) {
                 known.insert(token.clone(), compare(self.question, token, grammars));
             }

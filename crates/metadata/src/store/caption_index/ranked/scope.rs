@@ -2,7 +2,7 @@
 //! an answer.
 
 use std::{
-    collections::{HashMap, HashSet},
+    collections::{BTreeSet, HashMap, HashSet},
     sync::{Arc, atomic::Ordering},
 };
 
@@ -30,12 +30,24 @@ pub(in super::super) struct TextList {
     /// The changes of the index, and the number and the last id of the store's texts. These ids are never reused.
     version: (u64, i64, i64),
     texts: Vec<Text>,
+    /// The position in `texts` at the id of each text.
+    positions: Vec<usize>,
+    /// The numbers of the videos by their rows.
+    numbers: HashMap<i64, usize>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+pub(super) struct VideoPlace {
+    /// Its row in the store.
+    pub(super) row: i64,
+    /// Its position among all videos, from the newest one.
+    #[serde(skip)]
+    pub(super) number: usize,
 }
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Text {
-    /// The row of the video in the store.
-    pub(super) video: i64,
+    pub(super) video: VideoPlace,
     pub(super) source: Source,
     pub(super) languages: String,
     /// `None` until it is indexed.
@@ -63,11 +75,10 @@ pub(super) struct Scope<'a> {
     pub(super) connection: &'a mut SqliteConnection,
     pub(super) grammars: Vec<Grammar>,
     pub(super) sentence_count: usize,
-    /// The rows of the videos, each with a number that is lower for newer ones.
-    pub(super) videos: HashMap<i64, usize>,
+    list: &'a TextList,
+    /// True at the number of each video.
+    is_visible: Vec<bool>,
     texts: Vec<&'a Text>,
-    /// The positions in `texts` by id.
-    positions: HashMap<i64, usize>,
     /// 1 at the id of each text. SQLite checks this faster than a list.
     mask: Vec<u8>,
 }
@@ -80,11 +91,22 @@ impl TextList {
         let mut shared = index.text_list.lock().await;
         if shared.version != (changes, count, last) {
             let query = QueryBuilder::new(
-                "SELECT json_group_array(json_array(c.video, c.source, c.language, t.id, coalesce(t.sentence_count, 0))
-                                         ORDER BY v.created_ms DESC, v.id DESC, c.source, c.language)
+                "SELECT json_group_array(
+                     json_array(json_array(c.video), c.source, c.language, t.id, coalesce(t.sentence_count, 0))
+                     ORDER BY v.created_ms DESC, v.id DESC, c.source, c.language)
                  FROM captions c JOIN videos v ON v.row_id = c.video LEFT JOIN texts t ON t.blob = c.blob",
             );
-            *shared = Arc::new(Self { version: (changes, count, last), texts: fetch(connection, query).await? });
+            let mut list =
+                Self { version: (changes, count, last), texts: fetch(connection, query).await?, ..Self::default() };
+            for (at, text) in list.texts.iter_mut().enumerate() {
+                let next = list.numbers.len();
+                text.video.number = *list.numbers.entry(text.video.row).or_insert(next);
+                if let Some(id) = text.id.map(slot) {
+                    list.positions.resize(list.positions.len().max(id + 1), 0);
+                    list.positions[id] = at;
+                }
+            }
+            *shared = Arc::new(list);
         }
         Ok(Arc::clone(&shared))
     }
@@ -104,35 +126,35 @@ impl<'a> Scope<'a> {
             }
         }
         request.viewer.restrict(&mut query, Candidates::Many);
-        let rows: HashSet<i64> = fetch(connection, query).await?;
-        let texts: Vec<&Text> = list.texts.iter().filter(|text| rows.contains(&text.video)).collect();
-        let mut positions = HashMap::with_capacity(texts.len());
-        positions.extend(texts.iter().enumerate().filter_map(|(at, text)| Some((text.id?, at))));
-        let mut mask = Vec::new();
-        for id in positions.keys().filter_map(|id| usize::try_from(*id).ok()) {
-            mask.resize(mask.len().max(id + 1), 0);
-            mask[id] = 1;
+        let (mut is_visible, mut mask) = (vec![false; list.numbers.len()], vec![0; list.positions.len()]);
+        for number in fetch::<Vec<i64>>(connection, query).await?.iter().filter_map(|row| list.numbers.get(row)) {
+            is_visible[*number] = true;
         }
-        let languages: HashSet<&str> = texts.iter().map(|text| text.languages.as_str()).collect();
+        let texts: Vec<&Text> = list.texts.iter().filter(|text| is_visible[text.video.number]).collect();
+        let mut languages = BTreeSet::new();
+        for (id, text) in texts.iter().filter_map(|text| Some((text.id?, text))) {
+            mask[slot(id)] = 1;
+            languages.insert(text.languages.as_str());
+        }
         Ok(Self {
             connection,
             grammars: Grammar::of(&Vec::from_iter(languages).join(" ")),
             sentence_count: texts.iter().map(|text| text.sentence_count).sum(),
-            videos: texts.iter().enumerate().map(|(at, text)| (text.video, at)).collect(),
+            list,
+            is_visible,
             texts,
-            positions,
             mask,
         })
     }
 
     /// The text of a sentence that this scope has returned.
     pub(super) fn text(&self, sentence: i64) -> &'a Text {
-        self.texts[self.position(sentence)]
+        &self.list.texts[self.position(sentence)]
     }
 
     /// Orders texts in the same way on all web services, which their ids do not.
     pub(super) fn position(&self, sentence: i64) -> usize {
-        self.positions[&(sentence >> NUMBER_BITS)]
+        self.list.positions[slot(sentence >> NUMBER_BITS)]
     }
 
     /// The ids of the sentences that match an FTS5 expression.
@@ -141,7 +163,7 @@ impl<'a> Scope<'a> {
     }
 
     /// The videos with such sentences, also beyond [`HITS_MAX`] of them.
-    pub(super) async fn find_videos(&mut self, table: Table, expression: &str) -> sqlx::Result<Vec<i64>> {
+    pub(super) async fn find_videos(&mut self, table: Table, expression: &str) -> sqlx::Result<Vec<VideoPlace>> {
         let texts = self.select(&format!("DISTINCT rowid >> {NUMBER_BITS}"), table, expression).await?;
         Ok(texts.into_iter().map(|id| self.text(id << NUMBER_BITS).video).collect())
     }
@@ -152,8 +174,10 @@ impl<'a> Scope<'a> {
             Table::Terms => "sentence_terms",
         };
         let mut query = QueryBuilder::new(format!("SELECT json_group_array(hit) FROM (SELECT {column} AS hit FROM "));
-        if self.positions.len() <= SINGLE_TEXTS_MAX {
-            query.push("(SELECT value AS text FROM json_each(").push_bind(numbers(self.positions.keys().copied()));
+        if self.texts.len() <= SINGLE_TEXTS_MAX {
+            query
+                .push("(SELECT value AS text FROM json_each(")
+                .push_bind(numbers(self.texts.iter().filter_map(|text| text.id)));
             query.push(format_args!(
                 ")) CROSS JOIN {table} WHERE rowid >= text << {NUMBER_BITS} AND rowid < (text + 1) << {NUMBER_BITS}"
             ));
@@ -165,21 +189,21 @@ impl<'a> Scope<'a> {
         fetch(self.connection, query).await
     }
 
-    /// The rows and titles of the videos that match in the store's own index, which is never behind.
-    pub(super) async fn find_listed(&mut self, expression: &str) -> sqlx::Result<Vec<(i64, String)>> {
+    /// The videos, with their titles, that match in the store's own index, which is never behind.
+    pub(super) async fn find_listed(&mut self, expression: &str) -> sqlx::Result<Vec<(VideoPlace, String)>> {
         let mut query = QueryBuilder::new(
             "SELECT json_group_array(json_array(v.row_id, v.title_key))
              FROM video_search CROSS JOIN videos v ON v.row_id = video_search.rowid WHERE video_search MATCH ",
         );
         query.push_bind(expression);
-        let mut found: Vec<(i64, String)> = fetch(self.connection, query).await?;
-        found.retain(|(video, _)| self.videos.contains_key(video));
-        Ok(found)
+        let found: Vec<(i64, String)> = fetch(self.connection, query).await?;
+        let place = |(row, title)| Some((VideoPlace { row, number: *self.list.numbers.get(&row)? }, title));
+        Ok(found.into_iter().filter_map(place).filter(|(video, _)| self.is_visible[video.number]).collect())
     }
 
     /// Reads sentences. It skips the ids that do not exist.
     pub(super) async fn lines(&mut self, mut ids: Vec<i64>) -> sqlx::Result<Vec<Line>> {
-        ids.retain(|id| self.positions.contains_key(&(id >> NUMBER_BITS)));
+        ids.retain(|id| self.mask.get(slot(id >> NUMBER_BITS)) == Some(&1));
         let mut query = QueryBuilder::new(
             "SELECT json_group_array(json_array(id, start_ms, end_ms, text))
              FROM sentences WHERE id IN (SELECT value FROM json_each(",
@@ -213,6 +237,11 @@ impl<'a> Scope<'a> {
         terms.dedup();
         Ok(terms)
     }
+}
+
+/// Ids begin at 1.
+fn slot(id: i64) -> usize {
+    usize::try_from(id).unwrap_or_default()
 }
 
 pub(super) fn numbers(values: impl IntoIterator<Item = i64>) -> String {
