@@ -53,6 +53,15 @@ async fn best_video_and_its_best_moment_come_first() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn title_with_another_letter_does_not_come_first() {
+    let mut library = Library::of(&[("spoken", "en", "Vitamin D needs sunlight.~Hm.~Hm.")]).await;
+    library.add("other", "public").await;
+    library.edit("other", json!({"title": "Vitamin C basics"})).await;
+    library.indexed().await;
+    library.check(&[("vitamin d", "spoken@0 other"), ("what is vitamin D for?", "spoken@0 other")]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn titles_come_first_and_tags_chapters_and_descriptions_count() {
     let mut library = Library::of(&[("spoken", "en", "Ocean currents.|Ocean currents, ocean currents!~Hm.")]).await;
     for (name, details) in [

@@ -81,7 +81,10 @@ impl Question {
                 question.phrases.extend(phrase_expression(piece).map(|_| (*piece).to_owned()));
                 continue;
             }
-            for word in tokens(piece).iter().map(|token| Asked::new(token, grammars)) {
+            let tokens = tokens(piece);
+            for (position, token) in tokens.iter().enumerate() {
+                let mut word = Asked::new(token, grammars);
+                word.is_function_word &= !is_label(&tokens, position);
                 if !word.typed.is_empty() && question.words.iter().all(|other| other.typed != word.typed) {
                     question.words.push(word);
                 }
@@ -194,6 +197,19 @@ impl Terms {
             Some(prefix) => terms.iter().any(|term| term.starts_with(prefix)),
             None => terms.contains(wanted),
         })
+    }
+}
+
+/// Returns true for a letter that belongs to the subject before it, as in `vitamin D` and `World War I`.
+fn is_label(tokens: &[Token], position: usize) -> bool {
+    let follows_subject =
+        tokens[..position].last().is_some_and(|word| !is_function_word(&typed_letters(&word.written)));
+    let is_last = position + 1 == tokens.len();
+    match tokens[position].written.as_bytes() {
+        b"s" => false,
+        b"I" => follows_subject && is_last,
+        [letter] => follows_subject && (is_last || letter.is_ascii_uppercase()),
+        _ => false,
     }
 }
 
