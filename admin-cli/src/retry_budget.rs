@@ -27,7 +27,11 @@ impl RetryBudget {
             ClientError::Unreachable { .. } | ClientError::Timeout { .. } => true,
             ClientError::Unexpected { status, .. } => status.is_server_error() || status.is_success(),
         };
-        let since = *self.failing_since.get_or_insert_with(Instant::now);
-        if is_temporary && since.elapsed() < OUTAGE_MAX { Ok(()) } else { Err(error.into()) }
+        if is_temporary && self.may_wait() { Ok(()) } else { Err(error.into()) }
+    }
+
+    /// Records that the server cannot do the work now. Returns false if this has lasted too long.
+    pub(crate) fn may_wait(&mut self) -> bool {
+        self.failing_since.get_or_insert_with(Instant::now).elapsed() < OUTAGE_MAX
     }
 }

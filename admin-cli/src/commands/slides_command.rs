@@ -109,7 +109,12 @@ async fn follow(session: &Session, id: VideoId, message: &str) -> Result<Slides,
     let (bar, mut retries) = (processing::bar(), RetryBudget::default());
     loop {
         match session.client.slides(id).await {
-            Ok(Slides { state: SlidesState::Reading | SlidesState::Unread, progress, .. }) => {
+            Ok(Slides { state: SlidesState::Unread, .. }) => {
+                if !retries.may_wait() {
+                    return Err(Failure::Failed("No worker reads the slides. Run `tritonctl doctor`.".to_owned()));
+                }
+            }
+            Ok(Slides { state: SlidesState::Reading, progress, .. }) => {
                 retries.reset();
                 processing::advance(&bar, progress, message.to_owned());
             }
