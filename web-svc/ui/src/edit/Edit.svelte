@@ -63,7 +63,8 @@
     <EditForm {start} latest={watched.video} onDone={leave} />
     {#if watched.video.files && watched.video.state !== 'uploading'}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
-    {#if watched.video.slide_count || watched.video.slides_hidden}
+    <!-- Owners can hide slides before they are read. -->
+    {#if watched.video.width !== 0}
       <SlidesSwitch video={watched.video} onChange={(changed) => watched.replace(changed)} />
     {/if}
   </div>
