@@ -57,6 +57,7 @@ packages() {
     need nginx nginx-light
     need etcd etcd-server
     need wrk wrk
+    need openssl openssl
   fi
   if [ "$1" = package ] || [ "$1" = system ]; then
     need git git
@@ -85,6 +86,11 @@ packages() {
   # The tests put these proxies in front of the service.
   need caddy caddy
   need nginx nginx-light
+  # A real ACME authority, the store of Chromium's authorities, and the usual programs for codes and for age files.
+  need pebble pebble
+  need certutil libnss3-tools
+  need oathtool oathtool
+  need age age
   # The fault suite changes clocks with this program.
   need faketime faketime
 }

@@ -55,6 +55,11 @@ const PROCESS: Group = Group {
         gauge("http_requests_in_flight", &["service"], "Requests that wait for the head of their response"),
         counter("http_response_bytes_total", &["service", "route"], "Bytes sent in the bodies of responses"),
         counter("http_connections_refused_total", &[], "Connections refused because their client had too many"),
+        gauge(
+            "triton_certificate_expiry_timestamp_seconds",
+            &[],
+            "The Unix time at which the certificate ends, or 0 until there is one. Only web services with HTTPS have it",
+        ),
         counter(
             "triton_background_panics_total",
             &["work"],

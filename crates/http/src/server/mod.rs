@@ -1,8 +1,10 @@
 //! Serves a router: connections, the layers around every route, and the end of the process.
 
+mod connection;
 mod connection_limits;
 pub mod health_routes;
 pub mod layers;
 pub mod listener;
 pub mod service;
 pub mod shutdown;
+pub mod tls;

@@ -20,12 +20,15 @@ use crate::{
         client_address::{ClientAddress, TrustedProxies},
         request_id::RequestId,
     },
-    server::layers,
+    server::{layers, tls::Tls},
     site::SiteGuard,
 };
 
 /// Answers a request from memory, or returns `None` to leave it to the router.
 type FastAnswer = dyn Fn(&Uri, &HeaderMap) -> Option<Response> + Send + Sync;
+
+/// Decides by the peer and the path.
+type IsDiverted = dyn Fn(SocketAddr, &str) -> bool + Send + Sync;
 
 /// A router with all its layers, and a fast path that bypasses it.
 #[derive(Clone)]
@@ -35,6 +38,8 @@ pub struct Service {
     /// The proxies that may report a client's address. With `Some`, the connections of each client are limited. `None`
     /// is for services that only the cluster calls.
     pub(crate) proxies: Option<TrustedProxies>,
+    pub(crate) tls: Option<Tls>,
+    diverted: Option<(Router, Arc<IsDiverted>)>,
 }
 
 struct FastPath {
@@ -47,7 +52,7 @@ struct FastPath {
 
 impl From<Router> for Service {
     fn from(router: Router) -> Self {
-        Self { router, fast: None, proxies: None }
+        Self { router, fast: None, proxies: None, tls: None, diverted: None }
     }
 }
 
@@ -63,6 +68,28 @@ impl Service {
     #[must_use]
     pub fn with_client_limits(self, proxies: TrustedProxies) -> Self {
         Self { proxies: Some(proxies), ..self }
+    }
+
+    /// Also accepts TLS. The first byte of a connection tells if its client uses it.
+    #[must_use]
+    pub fn with_tls(self, tls: Tls) -> Self {
+        Self { tls: Some(tls), ..self }
+    }
+
+    /// Gives requests without TLS to another router if `is_diverted` returns true for their peer and path. They reach
+    /// neither the fast path nor the layers of this service.
+    #[must_use]
+    pub fn with_plain_requests_diverted(
+        self,
+        router: Router,
+        is_diverted: impl Fn(SocketAddr, &str) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        Self { diverted: Some((router, Arc::new(is_diverted))), ..self }
+    }
+
+    /// The router for a request without TLS, unless it is the usual one.
+    pub(crate) fn diversion(&self, peer: SocketAddr, path: &str) -> Option<&Router> {
+        self.diverted.as_ref().filter(|(_, is_diverted)| is_diverted(peer, path)).map(|(router, _)| router)
     }
 
     /// The client behind a request on a connection of `peer`.

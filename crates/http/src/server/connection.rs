@@ -1,0 +1,210 @@
+//! Serves one connection: plain or with TLS, in HTTP/1 or HTTP/2.
+
+use std::{
+    convert::Infallible,
+    error::Error,
+    net::SocketAddr,
+    pin::pin,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+
+use axum::{body::Body, extract::ConnectInfo, response::Response};
+use http::{HeaderValue, Request, Uri, header};
+use http_body::Body as _;
+use hyper::{
+    body::Incoming,
+    server::conn::{http1, http2},
+    service::service_fn,
+};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::TcpStream,
+    time,
+};
+use tokio_util::sync::CancellationToken;
+use tower::ServiceExt as _;
+
+use super::{
+    connection_limits::ConnectionPermit,
+    service::Service,
+    tls::{Encrypted, TlsStream},
+};
+
+/// The maximum time between connecting and the complete head of the first request, including a handshake.
+const FIRST_HEAD_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The maximum time between the end of a response and the complete head of the next request.
+///
+/// Proxies and our own clients close idle connections sooner. So they never send a request into a connection that is
+/// being closed.
+const HEAD_TIMEOUT: Duration = Duration::from_secs(75);
+
+/// The first byte of a TLS handshake. No HTTP request begins with it.
+const HANDSHAKE_RECORD: u8 = 0x16;
+
+/// The maximum number of requests at a time on one HTTP/2 connection.
+const STREAMS_MAX: u32 = 100;
+/// The unread bytes of one request. A connection may have those of four, so that a waiting upload blocks no other request.
+const STREAM_WINDOW_BYTES: u32 = 1024 * 1024;
+/// The description of a resumable upload is in a header.
+const HEADERS_BYTES_MAX: u32 = 256 * 1024;
+
+type Broken = Box<dyn Error + Send + Sync>;
+
+/// One connection, counted towards its client's limit.
+pub(super) struct Connection {
+    pub(super) service: Service,
+    pub(super) stop: CancellationToken,
+    pub(super) peer: SocketAddr,
+    /// True after the first request has arrived.
+    pub(super) has_request: Arc<AtomicBool>,
+    pub(super) _permit: ConnectionPermit,
+}
+
+impl Connection {
+    pub(super) async fn serve(self, stream: TcpStream) {
+        let peer = self.peer;
+        if let Err(error) = stream.set_nodelay(true) {
+            tracing::debug!(%error, %peer, "no TCP_NODELAY");
+        }
+        // Cancel safe: the connection is abandoned.
+        let ended = tokio::select! {
+            biased;
+            ended = self.choose_protocol(stream) => ended,
+            () = first_request_timeout(&self.has_request) => Err("no request arrived in time".into()),
+        };
+        if let Err(error) = ended {
+            // Clients disconnect all the time, so this is not an error of the service.
+            tracing::debug!(%error, %peer, "connection broke");
+        }
+    }
+
+    async fn choose_protocol(&self, stream: TcpStream) -> Result<(), Broken> {
+        let Some(tls) = &self.service.tls else { return self.http1(stream, None).await };
+        let mut first = [0];
+        let Some(peeked) = self.stop.run_until_cancelled(stream.peek(&mut first)).await else { return Ok(()) };
+        if peeked? == 0 || first != [HANDSHAKE_RECORD] {
+            return self.http1(stream, None).await;
+        }
+        let Some(stream) = self.stop.run_until_cancelled(tls.accept(stream)).await.transpose()? else { return Ok(()) };
+        match stream.ssl().selected_alpn_protocol() {
+            Some(b"h2") => Box::pin(self.http2(stream)).await,
+            _ => self.http1(stream, Some(Encrypted)).await,
+        }
+    }
+
+    async fn http1(
+        &self,
+        stream: impl AsyncRead + AsyncWrite + Unpin,
+        encrypted: Option<Encrypted>,
+    ) -> Result<(), Broken> {
+        let connection = http1::Builder::new()
+            .timer(TokioTimer::new())
+            .header_read_timeout(HEAD_TIMEOUT)
+            // Otherwise hyper copies each body for a stream without vectored writes.
+            .writev(true)
+            .serve_connection(TokioIo::new(stream), service_fn(|request| self.answer(request, encrypted)));
+        let mut connection = pin!(connection);
+        // Cancel safe: the token is, and the connection is polled further.
+        tokio::select! {
+            ended = connection.as_mut() => return Ok(ended?),
+            () = self.stop.cancelled() => connection.as_mut().graceful_shutdown(),
+        }
+        Ok(connection.await?)
+    }
+
+    async fn http2(&self, stream: TlsStream) -> Result<(), Broken> {
+        let is_active = AtomicBool::new(false);
+        let service = service_fn(|request| {
+            is_active.store(true, Ordering::Relaxed);
+            self.answer(in_form_of_http1(request), Some(Encrypted))
+        });
+        // Each request gets a task, which ends with its connection.
+        let connection = http2::Builder::new(TokioExecutor::new())
+            .timer(TokioTimer::new())
+            // A client that stops within a head cannot answer a ping.
+            .keep_alive_interval(HEAD_TIMEOUT / 3)
+            .keep_alive_timeout(HEAD_TIMEOUT / 3 * 2)
+            .max_concurrent_streams(STREAMS_MAX)
+            .max_header_list_size(HEADERS_BYTES_MAX)
+            .initial_stream_window_size(STREAM_WINDOW_BYTES)
+            .initial_connection_window_size(4 * STREAM_WINDOW_BYTES)
+            .serve_connection(TokioIo::new(stream), service);
+        let mut connection = pin!(connection);
+        // Cancel safe: tokens and timers are, and the connection is polled further.
+        tokio::select! {
+            ended = connection.as_mut() => return Ok(ended?),
+            () = self.stop.cancelled() => {}
+            () = inactivity(&is_active) => {}
+        }
+        // Running requests continue.
+        connection.as_mut().graceful_shutdown();
+        Ok(connection.await?)
+    }
+
+    fn answer(
+        &self,
+        request: Request<Incoming>,
+        encrypted: Option<Encrypted>,
+    ) -> impl Future<Output = Result<Response, Infallible>> + Send + use<> {
+        let Self { service, peer, .. } = self;
+        self.has_request.store(true, Ordering::Relaxed);
+        // Clone a router only if necessary, because all threads share its reference count.
+        let answer = match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
+            Some(router) => Err(router.clone()),
+            None => service.answer_from_memory(&request).ok_or_else(|| service.router.clone()),
+        };
+        let (answer, peer) = (answer.map_err(|router| (router, service.client(*peer, request.headers()))), *peer);
+        async move {
+            let (router, client) = match answer {
+                Ok(response) => return Ok(response),
+                Err(routed) => routed,
+            };
+            let mut request = request.map(Body::new);
+            request.extensions_mut().insert(ConnectInfo(peer));
+            request.extensions_mut().insert(client);
+            if let Some(encrypted) = encrypted {
+                request.extensions_mut().insert(encrypted);
+            }
+            router.oneshot(request).await
+        }
+    }
+}
+
+/// Gives an HTTP/2 request the target and the headers of HTTP/1.1, on which guards and signatures rely.
+fn in_form_of_http1(request: Request<Incoming>) -> Request<Incoming> {
+    let (mut parts, body) = request.into_parts();
+    if let Some(host) = parts.uri.authority().and_then(|host| HeaderValue::from_str(host.as_str()).ok()) {
+        parts.headers.insert(header::HOST, host);
+    }
+    if let Some(target) = parts.uri.path_and_query() {
+        parts.uri = Uri::from(target.clone());
+    }
+    if !body.is_end_stream() && !parts.headers.contains_key(header::CONTENT_LENGTH) {
+        parts.headers.insert(header::TRANSFER_ENCODING, HeaderValue::from_static("chunked"));
+    }
+    Request::from_parts(parts, body)
+}
+
+/// Completes if no request has arrived within [`FIRST_HEAD_TIMEOUT`].
+async fn first_request_timeout(has_request: &AtomicBool) {
+    time::sleep(FIRST_HEAD_TIMEOUT).await;
+    if has_request.load(Ordering::Relaxed) {
+        std::future::pending::<()>().await;
+    }
+}
+
+/// Completes after a whole [`HEAD_TIMEOUT`] without a new request.
+async fn inactivity(is_active: &AtomicBool) {
+    loop {
+        time::sleep(HEAD_TIMEOUT).await;
+        if !is_active.swap(false, Ordering::Relaxed) {
+            return;
+        }
+    }
+}
