@@ -38,6 +38,7 @@ mod tests {
             url: url.parse().unwrap(),
             zone: "default".to_owned(),
             weight: 100,
+            tls: false,
             state: NodeState::Active,
             health: NodeHealth::Up,
             health_since: None,

@@ -3,7 +3,7 @@
 use std::{ops::Deref, sync::Arc, time::Duration};
 
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
-use triton_api::{NodeUrl, ProblemType, client::Caller, client::NodeClient};
+use triton_api::{ProblemType, client::Caller, client::NodeClient, rest::layout::LayoutNode};
 use triton_http::{ApiError, rate_limit::RateLimit};
 
 use crate::{
@@ -91,7 +91,7 @@ impl Node {
     }
 
     /// A client of another node for background work.
-    pub(crate) fn client(&self, url: &NodeUrl) -> NodeClient {
-        NodeClient::new(self.caller.clone(), url.clone()).in_background()
+    pub(crate) fn client(&self, peer: &LayoutNode) -> NodeClient {
+        NodeClient::of(&self.caller, peer).in_background()
     }
 }

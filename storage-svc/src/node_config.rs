@@ -2,6 +2,7 @@
 
 use std::{net::SocketAddr, num::NonZeroU64, path::PathBuf, time::Duration};
 
+use clap::builder::BoolishValueParser;
 use triton_api::secret::ClusterSecret;
 use triton_http::signature::{SecretArgs, SecretError};
 
@@ -22,6 +23,8 @@ pub struct Config {
     /// A file with a secret for this node only, used if there is no cluster secret. Without either secret, every user
     /// of this machine can use the node.
     pub own_secret_file: Option<PathBuf>,
+    /// True if the node refuses requests without TLS. With a cluster secret, it always accepts TLS.
+    pub requires_tls: bool,
     /// The disk space to keep free, in bytes. The default is 1% of the disk, at most 1 GiB.
     pub reserve_bytes: Option<u64>,
     /// The rate limit for pulling blobs from other nodes, in bytes per second. There is none by default.
@@ -46,6 +49,7 @@ impl Config {
             listen_flag: "--listen",
             secret: None,
             own_secret_file: None,
+            requires_tls: false,
             reserve_bytes: None,
             pull_bytes_per_second: None,
             scrub_bytes_per_second: None,
@@ -65,6 +69,9 @@ pub struct Args {
     /// Address to listen on; port 0 picks a free one
     #[arg(long, env = "TRITON_LISTEN", value_name = "ADDR", default_value = "127.0.0.1:8090")]
     listen: SocketAddr,
+    /// Refuse requests without TLS, except health checks and metrics; needs the cluster secret
+    #[arg(long, env = "TRITON_REQUIRE_TLS", value_parser = BoolishValueParser::new())]
+    require_tls: bool,
     /// Bytes of the disk to keep free [default: 1% of the disk, at most 1 GiB]
     #[arg(long, env = "TRITON_RESERVE_BYTES", value_name = "BYTES")]
     reserve_bytes: Option<u64>,
@@ -87,6 +94,7 @@ impl Args {
     pub fn config(&self) -> Result<Config, SecretError> {
         Ok(Config {
             secret: self.secret.load()?,
+            requires_tls: self.require_tls,
             reserve_bytes: self.reserve_bytes,
             pull_bytes_per_second: self.pull_bytes_per_second,
             scrub_bytes_per_second: self.scrub_bytes_per_second,

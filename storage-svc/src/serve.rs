@@ -12,7 +12,10 @@ use triton_http::{
     monitoring::telemetry,
     private,
     rate_limit::RateLimit,
-    server::listener::{BindError, Drained, bind},
+    server::{
+        listener::{BindError, Drained, bind},
+        tls::CertificateError,
+    },
     signature::{SecretError, check_listen},
 };
 
@@ -35,6 +38,12 @@ pub enum StartError {
     /// There is no secret, although other machines could reach the node.
     #[error(transparent)]
     Secret(#[from] SecretError),
+    /// The node would refuse every request.
+    #[error("the node cannot require TLS without a cluster secret: set TRITON_CLUSTER_SECRET_FILE")]
+    TlsWithoutSecret,
+    /// The node's certificate cannot be created.
+    #[error("cannot set up TLS: {0}")]
+    Tls(#[from] CertificateError),
     /// The node cannot listen on the address.
     #[error(transparent)]
     Bind(#[from] BindError),
@@ -84,6 +93,9 @@ impl Running {
 /// requests finish, then stops it.
 pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, StartError> {
     check_listen(config.listen_flag, config.listen, config.secret.as_ref())?;
+    if config.requires_tls && config.secret.is_none() {
+        return Err(StartError::TlsWithoutSecret);
+    }
     let guard = Guard::new(config.secret.as_ref(), config.own_secret_file.as_deref())?;
     let listener = bind(config.listen_flag, config.listen).await?;
     let address = listener.local_addr().map_err(StartError::Address)?;
@@ -96,7 +108,10 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let background = BackgroundRuntime::start().map_err(StartError::Threads)?;
     let pull_rate_limit = RateLimit::new(config.pull_bytes_per_second);
     let node = Node::new(store.clone(), cache, caller, pull_rate_limit, background, config.commit);
-    let service = http::service(node.clone(), guard, address);
+    let mut service = http::service(node.clone(), guard, address);
+    if let Some(secret) = &config.secret {
+        service = http::encryption::with_tls(service, secret, config.requires_tls)?;
+    }
     let tasks = background_tasks::BackgroundTasks { node, scrub_bytes_per_second: config.scrub_bytes_per_second };
     let task = tokio::spawn(async move {
         let serving = triton_http::server::listener::serve(listener, service, stop.clone(), config.drain_timeout);

@@ -1,6 +1,6 @@
 //! `tritonctl node`.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, builder::BoolishValueParser};
 use triton_api::{
     NodeId, NodeUrl, Page,
     rest::{
@@ -35,11 +35,15 @@ pub(crate) enum NodeCommand {
         /// Capacity relative to other nodes [default: its former weight, or 100]
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
         weight: Option<u32>,
+        /// Encrypt all requests to the node [default: its former setting, or on if it refuses plain requests]
+        #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+        #[arg(num_args = 0..=1, default_missing_value = "on")]
+        tls: Option<bool>,
         #[command(flatten)]
         options: ChangeOptions,
     },
-    /// Change the weight or zone of a node, and move content accordingly
-    #[command(group = clap::ArgGroup::new("change").required(true).multiple(true).args(["zone", "weight"]))]
+    /// Change the weight, zone or TLS setting of a node, and move content accordingly
+    #[command(group = clap::ArgGroup::new("change").required(true).multiple(true).args(["zone", "weight", "tls"]))]
     Set {
         /// Beginning of the node's id, or its URL
         node: String,
@@ -49,6 +53,10 @@ pub(crate) enum NodeCommand {
         /// New capacity relative to other nodes
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
         weight: Option<u32>,
+        /// Encrypt all requests to the node; needs the cluster secret
+        #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+        #[arg(num_args = 0..=1, default_missing_value = "on")]
+        tls: Option<bool>,
         #[command(flatten)]
         options: ChangeOptions,
     },
@@ -93,16 +101,16 @@ pub(crate) struct ChangeOptions {
 pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), Failure> {
     match command {
         NodeCommand::List => session.output.show(&session.client.nodes().await?, render),
-        NodeCommand::Add { url, zone, weight, options } => {
-            let new = NewNode { url, zone, weight };
+        NodeCommand::Add { url, zone, weight, tls, options } => {
+            let new = NewNode { url, zone, weight, tls };
             if options.dry_run {
                 return show_plan(session, &session.client.plan_add_node(&new).await?);
             }
             let node = session.client.add_node(&new).await?;
             apply_change(session, node, &options).await
         }
-        NodeCommand::Set { node, zone, weight, options } => {
-            let (id, change) = (node_ref::resolve(session, &node).await?, NodeChange { zone, weight });
+        NodeCommand::Set { node, zone, weight, tls, options } => {
+            let (id, change) = (node_ref::resolve(session, &node).await?, NodeChange { zone, weight, tls });
             if options.dry_run {
                 return show_plan(session, &session.client.plan_change_node(id, &change).await?);
             }
@@ -208,6 +216,7 @@ pub(crate) fn render_nodes(nodes: &[Node]) -> String {
         ">BAD",
         ">SCRUB",
         "VERSION",
+        "TLS",
     ];
     let mut rows = table::with_headings(&headings);
     for node in nodes {
@@ -229,6 +238,7 @@ pub(crate) fn render_nodes(nodes: &[Node]) -> String {
                 node.quarantined.to_string(),
                 scrub(node),
                 table::version(node.version.as_deref(), node.commit.as_deref()),
+                if node.tls { "on" } else { "off" }.to_owned(),
             ],
         );
     }

@@ -22,6 +22,7 @@ fn node(staged: bool) -> Node {
         url: "http://127.0.0.1:8095".parse().unwrap(),
         zone: "default".to_owned(),
         weight: 100,
+        tls: false,
         state: NodeState::Active,
         health: NodeHealth::Up,
         health_since: None,

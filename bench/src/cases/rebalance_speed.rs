@@ -78,7 +78,7 @@ async fn measure_rebalance() -> anyhow::Result<(FinishedRebalance, Duration, Dur
         Ok(())
     })
     .await?;
-    client.add_node(&NewNode { url: new.url.clone(), zone: None, weight: None }).await?;
+    client.add_node(&NewNode { url: new.url.clone(), zone: None, weight: None, tls: None }).await?;
     let epoch = client.rebalance_plan().await?.epoch;
     let moving = while_reading(&old, FIRST_MOVING, async {
         client.rebalance_apply(ApplyRequest::default()).await?;

@@ -14,6 +14,7 @@ pub mod id;
 pub mod json_object;
 pub mod language;
 pub mod metadata;
+pub mod node_authority;
 pub mod range;
 pub mod record_kind;
 pub mod rest;

@@ -172,6 +172,11 @@ impl ClusterSecret {
         Ok(Signature { id, scope: SignedScope::parse(nonce) })
     }
 
+    /// The private key of the [`NodeAuthority`](crate::node_authority::NodeAuthority).
+    pub(crate) fn authority_seed(&self) -> [u8; 32] {
+        blake3::derive_key("tritontube 2026-12 storage node certificate authority", &self.0)
+    }
+
     fn mac(&self, method: &str, target: &str, seconds: i64, nonce: &str) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.0);
         for part in [method, target, &seconds.to_string(), nonce] {

@@ -113,7 +113,9 @@ async fn add_node(
     Ok(response)
 }
 
-/// Stage a new weight or zone of a node.
+/// Stage a new weight, zone or TLS setting of a node.
+///
+/// A change of `tls` is accepted only if the node answers that way.
 #[utoipa::path(
     patch, path = route::NODE, tag = "cluster", operation_id = "changeNode", request_body = NodeChange,
     params(("node_id" = NodeId, Path, description = "The node."), DryRun),
@@ -121,6 +123,10 @@ async fn add_node(
         (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
         (status = 202, description = "Staged.", body = Node),
         (status = 404, description = "There is no such node.",
+         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "Another process or node is not ready for TLS, or there is no cluster secret.",
+         body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The node does not answer as `tls` says, or a value is out of range.",
          body = Problem, content_type = "application/problem+json"),
     )
 )]

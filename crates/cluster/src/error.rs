@@ -33,6 +33,9 @@ pub enum StartError {
         /// The layout epoch that the node knows.
         epoch: Epoch,
     },
+    /// The layout has nodes that this process cannot reach.
+    #[error("the storage nodes use TLS, which needs the cluster secret: set TRITON_CLUSTER_SECRET_FILE")]
+    TlsWithoutSecret,
     /// The configured nodes could not copy content from each other.
     #[error(transparent)]
     Unreachable(#[from] UnreachableNode),
@@ -70,6 +73,9 @@ pub enum ClusterError {
     /// The current state does not allow it; the text is a sentence that says what to do.
     #[error("{0}")]
     Refused(String),
+    /// Only the cluster secret lets services trust a node's certificate.
+    #[error("TLS needs a cluster secret: restart every service with the same TRITON_CLUSTER_SECRET_FILE.")]
+    TlsWithoutSecret,
     /// The nodes could not copy content from each other.
     #[error("{0}.")]
     Unreachable(#[from] UnreachableNode),
@@ -97,7 +103,7 @@ pub enum ClusterError {
         nodes: Vec<NodeId>,
     },
     /// A node that is to be added, or that must be asked, does not answer.
-    #[error("{url} does not answer as a storage node: {source}.")]
+    #[error("{url} does not answer as a storage node: {}.", source.to_string().trim_end_matches('.'))]
     NoAnswer {
         /// The address of the node.
         url: NodeUrl,
@@ -136,7 +142,9 @@ impl From<ClusterError> for ApiError {
             ClusterError::Invalid(_) | ClusterError::NoAnswer { .. } | ClusterError::Unreachable(_) => {
                 ProblemType::Unprocessable
             }
-            ClusterError::Refused(_) | ClusterError::Loss { .. } => ProblemType::Conflict,
+            ClusterError::Refused(_) | ClusterError::TlsWithoutSecret | ClusterError::Loss { .. } => {
+                ProblemType::Conflict
+            }
             ClusterError::Infeasible(_) => ProblemType::Infeasible,
             ClusterError::EpochMoved { .. } => ProblemType::PreconditionFailed,
             ClusterError::Journal(JournalError::Conflict { .. }) => {

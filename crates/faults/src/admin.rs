@@ -97,7 +97,7 @@ impl<R> Admin<R> {
             return self.perform("drain", move |web| async move { web.drain_node(id).await }).await;
         }
         let Some(node) = absent.choose(&mut self.rng) else { return Ok(()) };
-        let new = NewNode { url: node.cluster_url.clone(), zone: Some(node.zone.clone()), weight: None };
+        let new = NewNode { url: node.cluster_url.clone(), zone: Some(node.zone.clone()), weight: None, tls: None };
         self.perform("add", move |web| {
             let new = new.clone();
             async move { web.add_node(&new).await }

@@ -77,6 +77,16 @@ struct State {
     /// The time at which the bytes forwarded so far comply with the rate of a [`Fault::Throttle`].
     throttled_until: Mutex<Instant>,
     reads: AtomicU64,
+    /// The bytes of both directions. `None` until [`Proxy::record`].
+    recording: Mutex<Option<Vec<u8>>>,
+}
+
+impl State {
+    fn record(&self, chunk: &[u8]) {
+        if let Some(recording) = &mut *self.recording.lock().unwrap() {
+            recording.extend_from_slice(chunk);
+        }
+    }
 }
 
 /// A proxy in this process. Its tasks end when it is dropped.
@@ -98,6 +108,7 @@ impl Proxy {
             answer_bytes: AtomicU64::new(0),
             throttled_until: Mutex::new(Instant::now()),
             reads: AtomicU64::new(0),
+            recording: Mutex::new(None),
         };
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, free_port())).await.unwrap();
         let mut proxy = Self { addr: listener.local_addr().unwrap(), state: Arc::new(state), accepting: None };
@@ -153,6 +164,11 @@ impl Proxy {
         self.state.reads.load(Ordering::SeqCst)
     }
 
+    /// Begins a new recording of both directions, and returns the previous one.
+    pub fn record(&self) -> Vec<u8> {
+        self.state.recording.lock().unwrap().replace(Vec::new()).unwrap_or_default()
+    }
+
     fn accept(&mut self, listener: TcpListener) {
         let state = Arc::clone(&self.state);
         self.accepting = Some(AbortOnDropHandle::new(tokio::spawn(async move {
@@ -204,6 +220,7 @@ async fn forward_requests(
         if len == 0 {
             return Ok(());
         }
+        state.record(&chunk[..len]);
         if chunk.starts_with(b"GET /v1/blobs/") {
             state.reads.fetch_add(1, Ordering::SeqCst);
         }
@@ -224,6 +241,7 @@ async fn forward_answers(
         if len == 0 {
             return Ok(());
         }
+        state.record(&chunk[..len]);
         wait_while_stalled(state, client).await;
         let fault = *state.fault.borrow();
         let sent = state.answer_bytes.load(Ordering::SeqCst);

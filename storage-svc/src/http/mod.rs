@@ -3,6 +3,7 @@
 pub(crate) mod blob_body;
 mod blob_headers;
 mod blobs;
+pub(crate) mod encryption;
 mod node_status;
 mod orphan_routes;
 mod partition_routes;

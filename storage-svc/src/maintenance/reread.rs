@@ -73,10 +73,10 @@ async fn has_intact_replica(node: &Node, copy: &UnreadableCopy) -> bool {
     let layouts = [Some(&record.current), record.next.as_ref()].into_iter().flatten();
     let replicas: BTreeMap<_, _> = layouts
         .flat_map(|layout| layout.replicas_of(copy.partition))
-        .map(|replica| (replica.id, &replica.url))
+        .map(|replica| (replica.id, replica))
         .collect();
-    for (_, url) in replicas.into_iter().filter(|(id, _)| *id != node.store.id()) {
-        let client = node.client(url);
+    for (_, replica) in replicas.into_iter().filter(|(id, _)| *id != node.store.id()) {
+        let client = node.client(replica);
         // `head` confirms that the copy is durable, and reading it confirms that it is intact.
         if client.head(&copy.key).await.is_ok()
             && timeout(READ_TIMEOUT, read_whole(&client, &copy.key)).await == Ok(true)

@@ -119,7 +119,7 @@ async fn source(node: &Node, request: &PullRequest) -> Result<NodeClient, PullEr
     }
     let from = record.as_ref().and_then(|record| record.node(request.from));
     let from = from.filter(|from| from.id != node.store.id()).ok_or(PullError::UnknownSource(request.from))?;
-    let client = node.client(&from.url);
+    let client = node.client(from);
     let found = client.info().await.map_err(PullError::Source)?.id;
     if found != from.id {
         return Err(PullError::WrongSource { url: from.url.clone(), expected: from.id, found });

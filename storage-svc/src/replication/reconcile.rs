@@ -104,7 +104,8 @@ async fn reconcile(node: &Node, absence: u64) {
     let (mut adopted, mut has_store_error);
     adopted = 0;
     loop {
-        let answers = stream::iter(pending).map(|peer| async move { (adopt_deletes(node, &peer).await, peer) });
+        let ask = |peer| async move { (adopt_deletes(node, &newest_client(node, &peer)).await, peer) };
+        let answers = stream::iter(pending).map(ask);
         let answers: Vec<_> = answers.buffer_unordered(IN_FLIGHT).collect().await;
         (pending, has_store_error) = (Vec::new(), false);
         for (answer, peer) in answers {
@@ -134,11 +135,16 @@ async fn reconcile(node: &Node, absence: u64) {
     tracing::info!(adopted, incomplete_nodes, took_ms, "reconciliation ended");
 }
 
-fn other_nodes(node: &Node) -> Vec<NodeClient> {
+fn other_nodes(node: &Node) -> Vec<LayoutNode> {
     let Some(record) = node.store.layout() else { return Vec::new() };
     // Nodes that are marked down in the layout get no requests.
     let is_asked = |other: &&LayoutNode| other.id != node.store.id() && other.state != NodeState::Down;
-    record.nodes().into_iter().filter(is_asked).map(|other| node.client(&other.url)).collect()
+    record.nodes().into_iter().filter(is_asked).cloned().collect()
+}
+
+/// A returning node may learn only between two attempts that its peer now has TLS.
+fn newest_client(node: &Node, peer: &LayoutNode) -> NodeClient {
+    node.client(node.store.layout().as_ref().and_then(|record| record.node(peer.id)).unwrap_or(peer))
 }
 
 /// Adopts the deletes that another node knows. Returns the number of new ones.

@@ -56,7 +56,7 @@ async fn step(node: &Node, partition: PartitionId, request: ReleaseRequest) -> R
     if !is_former_replica(&record, partition, node.store.id()) {
         return Err(ReleaseError::NotFormerReplica(partition));
     }
-    let replicas: Vec<_> = record.current.replicas_of(partition).map(|replica| node.client(&replica.url)).collect();
+    let replicas: Vec<_> = record.current.replicas_of(partition).map(|replica| node.client(replica)).collect();
     let store = node.store.clone();
     // The replicas have adopted these tombstones. They may lack later ones.
     let tombstone_files = blocking::run(move || store.tombstone_files(partition)).await?;

@@ -93,6 +93,10 @@ pub struct Config {
     /// Address of the embedded storage node. If there are nodes on other machines, they must be able to reach it
     #[arg(long, global = true, env = "TRITON_NODE_LISTEN", default_value = "127.0.0.1:8090", value_name = "ADDR")]
     pub node_listen: SocketAddr,
+    /// Make the embedded storage node refuse requests without TLS, except health checks and metrics; needs the cluster
+    /// secret
+    #[arg(long, global = true, env = "TRITON_NODE_REQUIRE_TLS", value_parser = BoolishValueParser::new())]
+    pub node_require_tls: bool,
     /// The maximum memory of the embedded storage node for frequently requested blobs, in bytes; 0 for none
     #[arg(long, env = "TRITON_NODE_CACHE_BYTES", default_value_t = 64 * 1024 * 1024, value_name = "BYTES")]
     pub node_cache_bytes: u64,
@@ -297,6 +301,7 @@ impl Config {
     pub fn node(&self, secret: Option<ClusterSecret>) -> storage_svc::Config {
         storage_svc::Config {
             listen_flag: "--node-listen",
+            requires_tls: self.node_require_tls,
             secret,
             own_secret_file: Some(self.data_dir.join(NODE_SECRET_FILE)),
             reserve_bytes: self.reserve_bytes,

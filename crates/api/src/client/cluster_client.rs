@@ -39,7 +39,7 @@ impl WebClient {
         self.post(&node_path(route::DRAIN, id)).await
     }
 
-    /// Stages a new weight or zone for a node.
+    /// Stages a new weight, zone or TLS setting for a node.
     pub async fn change_node(&self, id: NodeId, change: &NodeChange) -> Result<Node, ClientError> {
         self.call(Method::PATCH, &node_path(route::NODE, id), Some(change)).await
     }
@@ -60,7 +60,7 @@ impl WebClient {
         self.post(&dry_run(&node_path(route::DRAIN, id))).await
     }
 
-    /// The effect of a new weight or zone, without changing it.
+    /// The effect of a new weight, zone or TLS setting, without changing it.
     pub async fn plan_change_node(&self, id: NodeId, change: &NodeChange) -> Result<RebalancePlan, ClientError> {
         self.call(Method::PATCH, &dry_run(&node_path(route::NODE, id)), Some(change)).await
     }

@@ -5,8 +5,10 @@ mod backup_client;
 mod cluster_client;
 mod editing_client;
 mod event_stream;
+mod first_contact;
 mod library_client;
 mod node_secrets;
+mod node_tls;
 mod receivers;
 mod statistics_client;
 mod storage_client;
@@ -32,7 +34,7 @@ pub use storage_client::{BlobRead, NodeClient};
 pub use upload_client::UploadDetails;
 pub use web_client::{Tagged, WebClient};
 
-use self::{node_secrets::NodeSecrets, receivers::Receivers};
+use self::{node_secrets::NodeSecrets, node_tls::NodeTls, receivers::Receivers};
 use crate::{
     BlobHash, Problem, ProblemType,
     rest::storage::{HASH_HEADER, TOMBSTONE_HEADER},
@@ -122,23 +124,37 @@ pub struct Caller {
     /// Used if there is no cluster secret.
     node_secrets: NodeSecrets,
     receivers: Receivers,
+    node_tls: NodeTls,
+    /// True in the client of a storage node that is reached with TLS.
+    uses_node_tls: bool,
     trace: fn(&mut HeaderMap),
 }
 
 impl Caller {
     /// Creates a caller with its own connection pool. `trace` adds the request id and trace context to each request.
     pub fn new(secret: Option<ClusterSecret>, trace: fn(&mut HeaderMap)) -> Result<Self, ClientError> {
-        let http = reqwest::Client::builder()
-            .connect_timeout(CONNECT_TIMEOUT)
-            .pool_idle_timeout(Duration::from_secs(30))
-            .tcp_nodelay(true)
-            .no_proxy()
-            .redirect(reqwest::redirect::Policy::none())
-            .user_agent(USER_AGENT)
-            .build()
-            .map_err(|error| ClientError::transport("(client)", &error))?;
+        Self::trusting(Vec::new(), secret, trace)
+    }
+
+    /// Like [`Self::new`], and trusts these authorities beside those of the system.
+    pub fn trusting(
+        authorities: Vec<reqwest::Certificate>,
+        secret: Option<ClusterSecret>,
+        trace: fn(&mut HeaderMap),
+    ) -> Result<Self, ClientError> {
+        let http = client_builder().tls_certs_merge(authorities).build();
+        let http = http.map_err(|error| ClientError::transport("(client)", &error))?;
         let (node_secrets, receivers) = (NodeSecrets::default(), Receivers::default());
-        Ok(Self { http, secret, token: None, node_secrets, receivers, trace })
+        Ok(Self {
+            http,
+            secret,
+            token: None,
+            node_secrets,
+            receivers,
+            node_tls: NodeTls::default(),
+            uses_node_tls: false,
+            trace,
+        })
     }
 
     /// Creates a caller without tracing, for programs that run a single command.
@@ -150,6 +166,11 @@ impl Caller {
     pub fn with_token(self, token: &str) -> Result<Self, InvalidHeaderValue> {
         let value = HeaderValue::try_from(format!("Bearer {token}"))?;
         Ok(Self { token: Some(sensitive(value)), ..self })
+    }
+
+    /// Returns true if the caller has a cluster secret.
+    pub fn has_secret(&self) -> bool {
+        self.secret.is_some()
     }
 
     /// Starts a request. [`Self::send`] signs it.
@@ -184,24 +205,31 @@ impl Caller {
 
     /// Signs and sends a request. Returns an error for every status other than 2xx.
     pub(crate) async fn send(&self, url: &str, request: RequestBuilder) -> Result<Response, ClientError> {
-        let transport = |error| ClientError::transport(url, &error);
-        let mut request = request.build().map_err(transport)?;
+        let mut request = request.build().map_err(|error| ClientError::transport(url, &error))?;
         // A streamed body cannot be sent twice. Nodes never get one.
         let repeated = request.try_clone();
         let signed = self.sign(url, &mut request);
-        let mut response = self.http.execute(request).await.map_err(transport)?;
+        let mut response = self.execute(url, request).await?;
         if response.status() == StatusCode::UNAUTHORIZED
             && let Some(mut repeated) = repeated
             && self.learn(url, signed, response.headers())
         {
             self.sign(url, &mut repeated);
-            response = self.http.execute(repeated).await.map_err(transport)?;
+            response = self.execute(url, repeated).await?;
         }
         if response.status().is_success() {
             return Ok(response);
         }
         let headers = response.headers().clone();
         Err(error_of(url, &headers, response.status(), response.bytes_stream()).await)
+    }
+
+    async fn execute(&self, url: &str, request: Request) -> Result<Response, ClientError> {
+        if self.uses_node_tls {
+            // Boxed, so that the futures of all calls stay small.
+            return Box::pin(self.node_tls.execute(self.secret.as_ref(), url, request)).await;
+        }
+        self.http.execute(request).await.map_err(|error| ClientError::transport(url, &error))
     }
 
     /// Sends a request and parses the JSON response.
@@ -216,6 +244,17 @@ impl Caller {
         let body = response.bytes().await.map_err(|error| ClientError::transport(url, &error))?;
         serde_json::from_slice(&body).map_err(|_| ClientError::Unexpected { url: url.to_owned(), status })
     }
+}
+
+/// The settings of all connection pools.
+fn client_builder() -> reqwest::ClientBuilder {
+    reqwest::Client::builder()
+        .connect_timeout(CONNECT_TIMEOUT)
+        .pool_idle_timeout(Duration::from_secs(30))
+        .tcp_nodelay(true)
+        .no_proxy()
+        .redirect(reqwest::redirect::Policy::none())
+        .user_agent(USER_AGENT)
 }
 
 /// The hash of a request's content. `None` for a stream, unless the sender knows its hash.

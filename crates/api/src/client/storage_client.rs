@@ -11,7 +11,7 @@ use super::{CALL_TIMEOUT, Caller, ClientError};
 use crate::{
     BlobHash, BlobKey, Epoch, NodeUrl, Page, PartitionId,
     rest::{
-        layout::LayoutRecord,
+        layout::{LayoutNode, LayoutRecord},
         storage::{
             BACKGROUND_HEADER, BLOCK_SUMS_HEADER, BlobReceipt, EPOCH_HEADER, HASH_HEADER, InventoryEntry, NodeInfo,
             Orphan, OrphanReport, OrphanRequest, PartitionDigest, PullReport, PullRequest, ReleaseReport,
@@ -62,9 +62,21 @@ impl BlobRead {
 }
 
 impl NodeClient {
-    /// Creates a client of the node at `url`.
+    /// Creates a client of the node at `url`, without TLS. For a node of a layout, use [`Self::of`].
     pub fn new(caller: Caller, url: NodeUrl) -> Self {
         Self { caller, url, is_background: false }
+    }
+
+    /// Creates a client that reaches the node as the layout says.
+    pub fn of(caller: &Caller, node: &LayoutNode) -> Self {
+        Self::new(caller.clone(), node.url.clone()).with_tls(node.tls)
+    }
+
+    /// The same client with or without TLS. With TLS, it never falls back to plain requests.
+    #[must_use]
+    pub fn with_tls(mut self, tls: bool) -> Self {
+        self.caller.uses_node_tls = tls;
+        self
     }
 
     /// The same client for background reads, which are throttled while there are viewers.

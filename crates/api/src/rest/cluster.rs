@@ -20,7 +20,7 @@ pub mod route {
     pub const CLUSTER: &str = "/api/v1/admin/cluster";
     /// List nodes, or stage a new one.
     pub const NODES: &str = "/api/v1/admin/nodes";
-    /// Stage the removal of a node, or a new weight or zone.
+    /// Stage the removal of a node, or a new weight, zone or TLS setting.
     pub const NODE: &str = "/api/v1/admin/nodes/{node_id}";
     /// Stage the draining of a node.
     pub const DRAIN: &str = "/api/v1/admin/nodes/{node_id}/drain";
@@ -68,6 +68,9 @@ pub struct Node {
     pub zone: String,
     /// The node's capacity relative to others.
     pub weight: u32,
+    /// True if all requests to the node use TLS, including staged changes.
+    #[serde(default)]
+    pub tls: bool,
     /// The node's state in the layout, including staged changes.
     #[serde(deserialize_with = "super::open_enum::one")]
     pub state: NodeState,
@@ -133,6 +136,10 @@ pub struct NewNode {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1, maximum = 1_000_000)]
     pub weight: Option<u32>,
+    /// True encrypts all requests to the node, which needs a cluster secret. If it is missing, a known node or address
+    /// keeps its setting, and any other node gets TLS only if it refuses plain requests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<bool>,
 }
 
 /// Changes to a storage node. Absent fields stay unchanged.
@@ -147,6 +154,9 @@ pub struct NodeChange {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1, maximum = 1_000_000)]
     pub weight: Option<u32>,
+    /// True encrypts all requests to the node, which needs a cluster secret. The address keeps `http://`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<bool>,
 }
 
 /// Options for removing a node.

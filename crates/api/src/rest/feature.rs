@@ -29,11 +29,15 @@ pub enum Feature {
     HandInDownloads,
     /// The slides of videos, with their blobs and jobs.
     Slides,
+    /// Codes that people need beside their password.
+    SecondFactor,
+    /// Storage nodes that have to be reached with TLS.
+    NodeTls,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 15] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -47,6 +51,8 @@ impl Feature {
         Self::Drafts,
         Self::HandInDownloads,
         Self::Slides,
+        Self::SecondFactor,
+        Self::NodeTls,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -65,6 +71,8 @@ impl Feature {
             Self::Drafts => "drafts",
             Self::HandInDownloads => "hand-in-downloads",
             Self::Slides => "slides",
+            Self::SecondFactor => "second-factor",
+            Self::NodeTls => "node-tls",
         }
     }
 
@@ -84,6 +92,8 @@ impl Feature {
             Self::Drafts => "show recordings before their release",
             Self::HandInDownloads => "offer handed-in files for download",
             Self::Slides => "keep the slides of deleted videos",
+            Self::SecondFactor => "let people sign in without their second factor",
+            Self::NodeTls => "send videos to the nodes without encryption",
         }
     }
 
@@ -103,6 +113,8 @@ impl Feature {
             Self::Drafts => "Recording on the page",
             Self::HandInDownloads => "Collecting videos with downloads off",
             Self::Slides => "Reading slides",
+            Self::SecondFactor => "Using a second factor",
+            Self::NodeTls => "Encrypting the traffic to storage nodes",
         }
     }
 }

@@ -36,6 +36,9 @@ pub struct LayoutNode {
     pub weight: u32,
     /// The node's intended state.
     pub state: NodeState,
+    /// True if all requests to the node use TLS. The digest does not cover it, so older nodes accept the layout.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tls: bool,
     /// Fields of newer versions.
     #[serde(flatten)]
     #[schema(ignore)]
@@ -64,7 +67,7 @@ pub struct Layout {
 impl LayoutNode {
     /// Creates a node that stores partitions according to its weight.
     pub fn active(id: NodeId, url: NodeUrl, zone: impl Into<String>, weight: u32) -> Self {
-        Self { id, url, zone: zone.into(), weight, state: NodeState::Active, rest: UnknownFields::new() }
+        Self { id, url, zone: zone.into(), weight, state: NodeState::Active, tls: false, rest: UnknownFields::new() }
     }
 }
 
@@ -140,6 +143,11 @@ impl LayoutRecord {
     /// The node with this id in either epoch. The newer epoch takes precedence.
     pub fn node(&self, id: NodeId) -> Option<&LayoutNode> {
         self.write_layout().node(id).or_else(|| self.current.node(id))
+    }
+
+    /// Returns true if a node is reached with TLS. Then all nodes that are not marked down accept TLS.
+    pub fn has_tls(&self) -> bool {
+        self.nodes().iter().any(|node| node.tls)
     }
 
     /// All nodes of both epochs. If a node is in both, the newer entry is returned.

@@ -165,7 +165,7 @@ impl Cluster {
     async fn is_on_remaining_node(&self, search: &Search, key: &BlobKey) -> bool {
         let nodes = search.remaining.get(&partition_of(key)).into_iter().flatten();
         for node in nodes.filter_map(|id| search.record.node(*id)) {
-            let client = NodeClient::new(self.inner.caller.clone(), node.url.clone());
+            let client = NodeClient::of(&self.inner.caller, node);
             if client.head(key).await.is_ok() {
                 return true;
             }

@@ -7,3 +7,4 @@ pub mod change_plan;
 pub(crate) mod loss;
 pub mod node_request;
 pub mod staged;
+mod tls_check;

@@ -2,7 +2,6 @@
 
 use triton_api::{
     Epoch, NodeId,
-    client::NodeClient,
     rest::{
         cluster::{NewNode, NodeChange},
         layout::{LayoutNode, NodeState},
@@ -25,7 +24,7 @@ pub enum PendingChange {
     Add(NewNode),
     /// Move all content away from the node; it stays in the cluster.
     Drain(NodeId),
-    /// Change the weight or zone.
+    /// Change the weight, zone or TLS setting.
     Update(NodeId, NodeChange),
     /// Remove the node; with `force` nothing is read from it.
     Remove {
@@ -66,7 +65,7 @@ impl Cluster {
         self.execute(PendingChange::Drain(id)).await.map(drop)
     }
 
-    /// Stages a new weight or zone of a node.
+    /// Stages a new weight, zone or TLS setting of a node.
     pub async fn change_node(&self, id: NodeId, change: NodeChange) -> Result<(), ClusterError> {
         self.execute(PendingChange::Update(id, change)).await.map(drop)
     }
@@ -119,12 +118,21 @@ impl Cluster {
             PendingChange::Add(new) => {
                 let node = self.identify_node(state, new).await?;
                 let (id, staged) = (node.id, without_former_nodes(state, &node)?);
-                let staged = staged.with(layout, StagedNode::new(node, false));
-                check_reachable(&staged.node_list(layout))?;
+                let staged = staged.with(layout, StagedNode::new(node.clone(), false));
+                let wanted = staged.node_list(layout);
+                check_reachable(&wanted)?;
+                self.check_tls(&node, &wanted).await?;
                 Outcome::Staged(id, staged)
             }
             PendingChange::Drain(id) => Outcome::Staged(id, drained(state, id)?),
-            PendingChange::Update(id, change) => Outcome::Staged(id, changed(state, id, change)?),
+            PendingChange::Update(id, change) => {
+                let (names_tls, staged) = (change.tls.is_some(), changed(state, id, change)?);
+                let wanted = staged.node_list(layout);
+                if names_tls && let Some(node) = wanted.iter().find(|node| node.id == id) {
+                    self.check_tls(node, &wanted).await?;
+                }
+                Outcome::Staged(id, staged)
+            }
         };
         if let Outcome::Staged(_, staged) | Outcome::Unstaged(_, staged) = &outcome {
             self.propose(layout, staged).await?;
@@ -132,19 +140,19 @@ impl Cluster {
         Ok(outcome)
     }
 
-    /// Asks a new node for its id. A known node keeps its zone and weight, and a new disk gets those of the former one.
+    /// Asks a new node for its id. A known node keeps its settings, and a new disk gets those of the former one.
     async fn identify_node(&self, state: &State, new: NewNode) -> Result<LayoutNode, ClusterError> {
-        let client = NodeClient::new(self.inner.caller.clone(), new.url.clone());
-        let info = client.info().await;
-        let info = info.map_err(|source| ClusterError::NoAnswer { url: new.url.clone(), source: Box::new(source) })?;
         let layout = state.layout.value.write_layout();
-        let at_same_address = || layout.nodes.iter().rfind(|node| node.url == new.url).cloned();
-        let known = state.staged().wanted(layout, info.id).or_else(at_same_address);
+        let at_same_address = layout.nodes.iter().rfind(|node| node.url == new.url).cloned();
+        let tls = new.tls.unwrap_or(at_same_address.as_ref().is_some_and(|former| former.tls));
+        let (info, is_encrypted) = self.greet(&new.url, tls).await?;
+        let known = state.staged().wanted(layout, info.id).or(at_same_address);
+        let tls = new.tls.unwrap_or(is_encrypted || known.as_ref().is_some_and(|known| known.tls));
         let (zone, weight) =
             known.map_or_else(|| (ZONE_DEFAULT.to_owned(), WEIGHT_DEFAULT), |known| (known.zone, known.weight));
         let (zone, weight) = (new.zone.unwrap_or(zone), new.weight.unwrap_or(weight));
         check_weight(weight).and_then(|()| check_zone(&zone)).map_err(ClusterError::Invalid)?;
-        let node = LayoutNode::active(info.id, new.url, zone, weight);
+        let node = LayoutNode { tls, ..LayoutNode::active(info.id, new.url, zone, weight) };
         check_is_new(state, &node, info.epoch)?;
         Ok(node)
     }
@@ -219,6 +227,7 @@ fn changed(state: &State, id: NodeId, change: NodeChange) -> Result<StagedLayout
     let node = LayoutNode {
         zone: change.zone.unwrap_or_else(|| wanted.zone.clone()),
         weight: change.weight.unwrap_or(wanted.weight),
+        tls: change.tls.unwrap_or(wanted.tls),
         ..wanted
     };
     Ok(state.staged().with(layout, StagedNode::new(node, remove)))

@@ -123,7 +123,8 @@ fn is_active(node: &LayoutNode) -> bool {
 fn descriptions(layout: &Layout, StagedNode { node, remove, .. }: &StagedNode) -> Vec<String> {
     let name = format!("node {} ({})", node.id, node.url);
     let Some(current) = layout.node(node.id) else {
-        let description = format!("add {name} with weight {} in zone {}", node.weight, node.zone);
+        let tls = if node.tls { ", with TLS" } else { "" };
+        let description = format!("add {name} with weight {} in zone {}{tls}", node.weight, node.zone);
         return if is_active(node) { vec![description] } else { Vec::new() };
     };
     let mut descriptions = Vec::new();
@@ -142,6 +143,9 @@ fn descriptions(layout: &Layout, StagedNode { node, remove, .. }: &StagedNode) -
     }
     if node.zone != current.zone {
         descriptions.push(format!("move {name} from zone {} to {}", current.zone, node.zone));
+    }
+    if node.tls != current.tls {
+        descriptions.push(format!("turn TLS {} for {name}", if node.tls { "on" } else { "off" }));
     }
     descriptions
 }
@@ -226,6 +230,18 @@ mod tests {
         let wanted = wanted.with(&layout, staged(leaving(2), false));
         let kept = wanted.after_automatic_change(node(1).id).after_automatic_change(node(2).id);
         assert_eq!(kept.nodes, [staged(LayoutNode { state: NodeState::Down, ..node(1) }, true)]);
+    }
+
+    #[test]
+    fn node_tls_moves_nothing_and_stays_out_of_the_digest() {
+        let layout = layout_of(5, 3);
+        let wanted = StagedLayout::default().with(&layout, staged(LayoutNode { tls: true, ..node(2) }, false));
+        let mut next = crate::changes::change_plan::propose(&layout, &wanted, 3).unwrap().unwrap().next;
+        assert!(next.nodes[1].tls);
+        assert_eq!(triton_placement::movement(&layout, &next).replicas, 0);
+        // An older node verifies the layout without this field.
+        next.nodes[1].tls = false;
+        triton_placement::verify(&next).unwrap();
     }
 
     #[test]

@@ -112,7 +112,7 @@ impl PartitionClient<'_> {
         if self.health.health(node) == NodeHealth::Down {
             return Err(PartitionError::Down(id));
         }
-        Ok(NodeClient::new(self.caller.clone(), node.url.clone()))
+        Ok(NodeClient::of(self.caller, node))
     }
 
     /// Copies everything that the sources have and the node lacks, step by step. Reports each step to `progress`.
@@ -247,7 +247,7 @@ impl PartitionClient<'_> {
     ) -> Result<(BTreeSet<BlobKey>, BTreeSet<BlobKey>), ClientError> {
         let (mut blobs, mut deleted) = (BTreeSet::new(), BTreeSet::new());
         let Some(node) = self.record.node(node) else { return Ok((blobs, deleted)) };
-        let client = NodeClient::new(self.caller.clone(), node.url.clone());
+        let client = NodeClient::of(self.caller, node);
         let mut cursor: Option<String> = None;
         loop {
             let page = client.inventory(partition, cursor.as_deref()).await?;

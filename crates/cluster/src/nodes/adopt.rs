@@ -5,7 +5,6 @@
 
 use triton_api::{
     Epoch, NodeUrl,
-    client::NodeClient,
     rest::{
         layout::{Layout, LayoutNode, LayoutRecord, NodeState},
         storage::NodeInfo,
@@ -49,6 +48,11 @@ impl Cluster {
         if found.is_empty() {
             return Ok(0);
         }
+        let joining = found.iter().map(|found| &found.node);
+        let all: Vec<_> = state.layout.value.current.nodes.iter().chain(joining.clone()).cloned().collect();
+        for node in joining {
+            self.check_tls(node, &all).await?;
+        }
         let added = self
             .records
             .decide(|state| {
@@ -80,7 +84,7 @@ impl Cluster {
     ) -> Result<Vec<IdentifiedNode>, ClusterError> {
         let mut identified: Vec<(NodeUrl, NodeInfo)> = Vec::with_capacity(urls.len());
         for url in urls {
-            let info = self.node_info(url).await?;
+            let (info, _) = self.greet(url, other.has_tls()).await?;
             if other.node(info.id).is_none() {
                 return Err(ClusterError::Invalid(format!(
                     "Node {} answers at {url}, but it does not belong to the exported installation.",
@@ -101,15 +105,10 @@ impl Cluster {
         Ok(found)
     }
 
-    async fn node_info(&self, url: &NodeUrl) -> Result<NodeInfo, ClusterError> {
-        let answer = NodeClient::new(self.inner.caller.clone(), url.clone()).info().await;
-        answer.map_err(|source| ClusterError::NoAnswer { url: url.clone(), source: Box::new(source) })
-    }
-
     async fn expect_node(&self, node: &LayoutNode) -> Result<NodeInfo, ClusterError> {
         let advice = "Start it (`storage-svc --listen ADDR DIR`) and give its address with `--node URL`, or leave out \
                       the content of the exported installation with `--without-nodes`.";
-        match self.node_info(&node.url).await {
+        match self.greet(&node.url, node.tls).await.map(|(info, _)| info) {
             Ok(info) if info.id == node.id => Ok(info),
             Ok(info) => Err(ClusterError::Invalid(format!(
                 "Node {} of the exported installation is no longer at {}: node {} answers there. {advice}",

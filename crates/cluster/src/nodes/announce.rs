@@ -65,7 +65,7 @@ impl Announcer {
     }
 
     fn client(&self, node: &LayoutNode) -> NodeClient {
-        NodeClient::new(self.caller.clone(), node.url.clone())
+        NodeClient::of(&self.caller, node)
     }
 
     /// The node's information about itself; `None` if it does not answer, or another node does.

@@ -7,10 +7,7 @@ use tokio::time::{Instant, timeout_at};
 use triton_api::{
     NodeId, NodeUrl,
     client::{Caller, ClientError, NodeClient},
-    rest::{
-        layout::{LayoutNode, LayoutRecord},
-        storage::NodeInfo,
-    },
+    rest::layout::{LayoutNode, LayoutRecord},
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -43,6 +40,9 @@ pub(crate) async fn load_or_create(
     let deadline = Instant::now() + settings.bootstrap_timeout;
     loop {
         if let Some(known) = records.layout().await? {
+            if known.value.has_tls() && !caller.has_secret() {
+                return Err(StartError::TlsWithoutSecret);
+            }
             return correct_addresses(records, caller, known, nodes).await;
         }
         match create(records, caller, settings, nodes).await {
@@ -71,7 +71,7 @@ async fn create(
     Ok(record)
 }
 
-/// Builds the first layout from the nodes at `urls`; all of them must answer.
+/// Builds the first layout from the nodes at `urls`; all of them must answer. Nodes that demand TLS get it.
 pub async fn first_record(
     caller: &Caller,
     settings: &ClusterSettings,
@@ -83,36 +83,37 @@ pub async fn first_record(
     check_addresses(urls.iter())?;
     let deadline = Instant::now() + settings.bootstrap_timeout;
     let mut nodes = Vec::with_capacity(urls.len());
-    for (url, answer) in urls.iter().zip(node_infos(caller, urls, deadline).await) {
-        let info = answer.map_err(|source| StartError::NoAnswer { url: url.clone(), source: Box::new(source) })?;
+    for (url, answer) in urls.iter().zip(ask_all(urls, deadline, |url| NodeClient::greet(caller, url)).await) {
+        let (info, tls) =
+            answer.map_err(|source| StartError::NoAnswer { url: url.clone(), source: Box::new(source) })?;
         if let Some(epoch) = info.epoch {
             return Err(StartError::NodeInUse { url: url.clone(), epoch });
         }
         let zone = ZONE_DEFAULT.to_owned();
-        nodes.push(LayoutNode::active(info.id, url.clone(), zone, WEIGHT_DEFAULT));
+        nodes.push(LayoutNode { tls, ..LayoutNode::active(info.id, url.clone(), zone, WEIGHT_DEFAULT) });
     }
     Ok(LayoutRecord::settled(triton_placement::build::first(nodes, settings.replicas)?))
 }
 
 /// Asks all nodes at once, each until it answers or the deadline passes.
-async fn node_infos(caller: &Caller, urls: &[NodeUrl], deadline: Instant) -> Vec<Result<NodeInfo, ClientError>> {
-    let node_info = |url: &NodeUrl| {
-        let client = NodeClient::new(caller.clone(), url.clone());
-        let url = url.to_string();
-        async move {
-            let mut last = ClientError::Timeout { url };
-            while Instant::now() < deadline {
-                match timeout_at(deadline, client.info()).await {
-                    Ok(Ok(info)) => return Ok(info),
-                    Ok(Err(error)) => last = error,
-                    Err(_) => break,
-                }
-                tokio::time::sleep(RETRY_INTERVAL).await;
+async fn ask_all<'a, T, F: Future<Output = Result<T, ClientError>>>(
+    urls: &'a [NodeUrl],
+    deadline: Instant,
+    ask: impl Fn(&'a NodeUrl) -> F + Copy,
+) -> Vec<Result<T, ClientError>> {
+    let answer = |url: &'a NodeUrl| async move {
+        let mut last = ClientError::Timeout { url: url.to_string() };
+        while Instant::now() < deadline {
+            match timeout_at(deadline, ask(url)).await {
+                Ok(Ok(answer)) => return Ok(answer),
+                Ok(Err(error)) => last = error,
+                Err(_) => break,
             }
-            Err(last)
+            tokio::time::sleep(RETRY_INTERVAL).await;
         }
+        Err(last)
     };
-    join_all(urls.iter().map(node_info)).await
+    join_all(urls.iter().map(answer)).await
 }
 
 /// Uses the existing record, but corrects the addresses of known nodes, for example after the port of an embedded node
@@ -124,7 +125,10 @@ async fn correct_addresses(
     urls: &[NodeUrl],
 ) -> Result<LayoutRecord, StartError> {
     let mut moved: Vec<(NodeId, NodeUrl)> = Vec::new();
-    for (url, answer) in urls.iter().zip(node_infos(caller, urls, Instant::now() + LATER_START_TIMEOUT).await) {
+    // Any node may answer at an address, so all are asked with TLS if one has it.
+    let tls = known.value.has_tls();
+    let info = |url| async move { NodeClient::new(caller.clone(), NodeUrl::clone(url)).with_tls(tls).info().await };
+    for (url, answer) in urls.iter().zip(ask_all(urls, Instant::now() + LATER_START_TIMEOUT, info).await) {
         match answer.map(|info| (info.id, known.value.node(info.id))) {
             Ok((id, Some(node))) if node.url != *url => moved.push((id, url.clone())),
             Ok((_, Some(_))) => {}

@@ -145,6 +145,7 @@ fn node_of(record: &LayoutRecord, node: &LayoutNode, board: &HealthBoard) -> Nod
         url: node.url.clone(),
         zone: node.zone.clone(),
         weight: node.weight,
+        tls: node.tls,
         state: node.state,
         health,
         health_since,

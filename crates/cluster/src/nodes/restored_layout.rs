@@ -107,7 +107,7 @@ impl Cluster {
             if self.inner.health.status(node).observation().epoch <= Some(record.current.epoch) {
                 continue;
             }
-            let client = NodeClient::new(self.inner.caller.clone(), node.url.clone());
+            let client = NodeClient::of(&self.inner.caller, node);
             if let Ok(Some(known)) = client.layout().await
                 && known.rank() > record.rank()
                 && is_same_cluster(record, &known)

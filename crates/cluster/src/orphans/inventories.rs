@@ -67,7 +67,7 @@ impl Cluster {
             .nodes()
             .into_iter()
             .filter(|node| !is_marked_down(record, node.id))
-            .map(|node| (node.id, NodeClient::new(self.inner.caller.clone(), node.url.clone())))
+            .map(|node| (node.id, NodeClient::of(&self.inner.caller, node)))
             .collect();
         let mut inventories = Inventories::default();
         for (id, client) in &nodes {

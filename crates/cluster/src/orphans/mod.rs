@@ -247,7 +247,7 @@ impl Cluster {
         let mut most = 0;
         for (id, keys) in by_node {
             let Some(node) = record.node(id) else { continue };
-            let client = NodeClient::new(self.inner.caller.clone(), node.url.clone());
+            let client = NodeClient::of(&self.inner.caller, node);
             let request = self.request(&keys, record.current.epoch);
             let done = async {
                 match action {

@@ -10,7 +10,7 @@ use triton_testkit::eventually;
 use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls};
 
 fn new(node: &Node) -> NewNode {
-    NewNode { url: node.url(), zone: None, weight: None }
+    NewNode { url: node.url(), zone: None, weight: None, tls: None }
 }
 
 async fn health_of(web: &WebService, node: &Node) -> NodeHealth {

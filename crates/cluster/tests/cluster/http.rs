@@ -31,7 +31,7 @@ async fn admin_adds_a_node_through_the_typed_client() {
     let web = WebService::start(&dir, quick_settings(), &urls(&nodes[..3])).await;
     web.write_blobs(20, 2000).await;
     let (client, origin) = serve(&web).await;
-    let added = client.add_node(&NewNode { url: nodes[3].url(), zone: None, weight: None }).await.unwrap();
+    let added = client.add_node(&NewNode { url: nodes[3].url(), zone: None, weight: None, tls: None }).await.unwrap();
     assert_eq!((added.id, added.staged, added.partitions), (nodes[3].id, true, 0));
     let plan = client.rebalance_plan().await.unwrap();
     assert_eq!(

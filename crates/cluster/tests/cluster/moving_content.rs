@@ -20,7 +20,7 @@ use triton_testkit::eventually;
 use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls};
 
 fn new(node: &Node) -> NewNode {
-    NewNode { url: node.url(), zone: None, weight: None }
+    NewNode { url: node.url(), zone: None, weight: None, tls: None }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -23,7 +23,7 @@ use triton_testkit::{eventually, patched};
 use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls};
 
 fn new(node: &Node) -> NewNode {
-    NewNode { url: node.url(), zone: None, weight: None }
+    NewNode { url: node.url(), zone: None, weight: None, tls: None }
 }
 
 async fn wait_until_down(web: &WebService, id: NodeId) {
@@ -44,7 +44,7 @@ async fn several_changes_of_nodes_are_applied_as_one_migration() {
         web.cluster.add_node(new(node)).await.unwrap();
     }
     web.cluster.drain_node(nodes[0].id).await.unwrap();
-    web.cluster.change_node(nodes[1].id, NodeChange { weight: Some(50), zone: None }).await.unwrap();
+    web.cluster.change_node(nodes[1].id, NodeChange { weight: Some(50), zone: None, tls: None }).await.unwrap();
     web.cluster.remove_node(nodes[4].id, true).await.unwrap();
     let plan = web.cluster.plan().await.unwrap();
     assert_eq!((plan.changes.len(), plan.partitions_lost), (5, 0), "{plan:?}");
@@ -66,7 +66,7 @@ async fn dry_run_returns_the_plan_or_the_error_and_changes_nothing() {
     let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(5).await);
     let web = WebService::start(&dir, quick_settings(), &urls(&nodes[..4])).await;
     web.write_blobs(40, 2000).await;
-    let (id, heavy) = (nodes[0].id, NodeChange { weight: Some(300), zone: None });
+    let (id, heavy) = (nodes[0].id, NodeChange { weight: Some(300), zone: None, tls: None });
     for change in [
         PendingChange::Add(new(&nodes[4])),
         PendingChange::Drain(id),
@@ -98,7 +98,10 @@ async fn drained_node_returns_with_its_zone_and_weight() {
     let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(4).await);
     let web = WebService::start(&dir, quick_settings(), &urls(&nodes)).await;
     let id = nodes[0].id;
-    web.cluster.change_node(id, NodeChange { weight: Some(50), zone: Some("east".to_owned()) }).await.unwrap();
+    web.cluster
+        .change_node(id, NodeChange { weight: Some(50), zone: Some("east".to_owned()), tls: None })
+        .await
+        .unwrap();
     web.cluster.drain_node(id).await.unwrap();
     web.cluster.add_node(new(&nodes[0])).await.unwrap();
     assert_eq!(web.status().await.staged.len(), 2, "the new weight and zone are still staged, but not the drain");

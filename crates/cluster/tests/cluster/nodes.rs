@@ -25,7 +25,7 @@ use crate::test_cluster::{
 };
 
 fn new(node: &Node) -> NewNode {
-    NewNode { url: node.url(), zone: None, weight: None }
+    NewNode { url: node.url(), zone: None, weight: None, tls: None }
 }
 
 fn copy_files(from: &TempDir, to: &TempDir) {
@@ -205,7 +205,7 @@ async fn impossible_changes_are_refused_with_a_reason() {
         assert!(matches!(&outcome, Err(ClusterError::Infeasible(_))), "{outcome:?}");
     }
     assert!(matches!(cluster.add_node(new(&nodes[1])).await, Err(ClusterError::Refused(_))));
-    let unreachable = NewNode { url: "http://127.0.0.1:1".parse().unwrap(), zone: None, weight: None };
+    let unreachable = NewNode { url: "http://127.0.0.1:1".parse().unwrap(), zone: None, weight: None, tls: None };
     assert!(matches!(cluster.add_node(unreachable).await, Err(ClusterError::NoAnswer { .. })));
     let zero_weight = NewNode { weight: Some(0), ..new(&nodes[3]) };
     assert!(matches!(cluster.add_node(zero_weight).await, Err(ClusterError::Invalid(_))));
@@ -226,7 +226,10 @@ async fn staged_changes_survive_a_restart_and_can_be_dropped() {
     let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(4).await);
     let web = WebService::start(&dir, quick_settings(), &urls(&nodes[..3])).await;
     let added = web.cluster.add_node(NewNode { weight: Some(50), ..new(&nodes[3]) }).await.unwrap();
-    web.cluster.change_node(nodes[0].id, NodeChange { zone: Some("east".to_owned()), weight: None }).await.unwrap();
+    web.cluster
+        .change_node(nodes[0].id, NodeChange { zone: Some("east".to_owned()), weight: None, tls: None })
+        .await
+        .unwrap();
     let plan = web.cluster.plan().await.unwrap();
     assert_eq!((plan.changes.len(), plan.replicas_to_move > 0), (2, true));
     web.crash().await;

@@ -66,7 +66,7 @@ async fn replaced_node_returns_without_blobs_deleted_meanwhile() {
 async fn dead_node_is_replaced_although_changes_are_staged_and_its_removal_is_kept() {
     let (dir, mut nodes) = (tempfile::tempdir().unwrap(), start_nodes(4).await);
     let web = WebService::start(&dir, quick_replacement(), &urls(&nodes)).await;
-    web.cluster.change_node(nodes[0].id, NodeChange { weight: Some(200), zone: None }).await.unwrap();
+    web.cluster.change_node(nodes[0].id, NodeChange { weight: Some(200), zone: None, tls: None }).await.unwrap();
     web.cluster.remove_node(nodes[3].id, false).await.unwrap();
     nodes[3].kill();
     wait_for_state(&web, nodes[3].id, NodeState::Down).await;
@@ -131,7 +131,7 @@ async fn node_with_a_new_disk_takes_the_place_of_a_replaced_one() {
     nodes[3].kill();
     wait_for_state(&web, replaced, NodeState::Down).await;
     nodes[3].replace_disk().await;
-    web.cluster.add_node(NewNode { url: nodes[3].url(), zone: None, weight: None }).await.unwrap();
+    web.cluster.add_node(NewNode { url: nodes[3].url(), zone: None, weight: None, tls: None }).await.unwrap();
     web.cluster.apply(ApplyRequest::default()).await.unwrap();
     web.until_stable().await;
     let layout = web.cluster.layout().borrow().current.clone();

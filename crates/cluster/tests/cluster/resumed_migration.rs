@@ -36,7 +36,7 @@ async fn begin(dir: &tempfile::TempDir) -> (WebService, StorageNode, StorageNode
         content_written.blobs.insert(key.clone(), BlobHash::of(&bytes));
         web.ring.put(&key, bytes).await.unwrap();
     }
-    web.cluster.add_node(NewNode { url: new.url.clone(), zone: None, weight: None }).await.unwrap();
+    web.cluster.add_node(NewNode { url: new.url.clone(), zone: None, weight: None, tls: None }).await.unwrap();
     web.cluster.apply(ApplyRequest::default()).await.unwrap();
     web.until(|status| status.bytes_done > 500_000).await;
     (web, old, new, content_written)

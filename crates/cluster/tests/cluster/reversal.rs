@@ -17,7 +17,7 @@ use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, s
 /// Adds the nodes, and returns when they are being filled.
 async fn begin_to_fill(web: &WebService, nodes: &[Node], weight: Option<u32>) {
     for node in nodes {
-        web.cluster.add_node(NewNode { url: node.url(), zone: None, weight }).await.unwrap();
+        web.cluster.add_node(NewNode { url: node.url(), zone: None, weight, tls: None }).await.unwrap();
     }
     let epoch = Some(web.cluster.plan().await.unwrap().epoch);
     web.cluster.apply(ApplyRequest { epoch, ..ApplyRequest::default() }).await.unwrap();
@@ -30,7 +30,7 @@ async fn abort_restores_the_table_and_keeps_new_blobs() {
     let web = WebService::start(&dir, throttled_settings(30_000), &urls(&nodes[..3])).await;
     let mut content = web.write_blobs(60, 4000).await;
     let before = web.cluster.layout().borrow().current.clone();
-    web.cluster.add_node(NewNode { url: nodes[3].url(), zone: None, weight: None }).await.unwrap();
+    web.cluster.add_node(NewNode { url: nodes[3].url(), zone: None, weight: None, tls: None }).await.unwrap();
     web.cluster.apply(ApplyRequest::default()).await.unwrap();
     web.until(|status| status.bytes_done > 0).await;
     for n in 0..40 {
@@ -71,7 +71,7 @@ async fn replacement_at_the_same_address_cannot_be_aborted_and_finishes() {
     let web = WebService::start(&dir, throttled_settings(60_000), &urls(&nodes)).await;
     let content = web.write_blobs(60, 4000).await;
     nodes[1].replace_disk().await;
-    web.cluster.add_node(NewNode { url: nodes[1].url(), zone: None, weight: None }).await.unwrap();
+    web.cluster.add_node(NewNode { url: nodes[1].url(), zone: None, weight: None, tls: None }).await.unwrap();
     web.cluster.apply(ApplyRequest::default()).await.unwrap();
     web.until(|status| status.bytes_done > 0).await;
     let refused = web.cluster.abort().await.unwrap_err();
@@ -146,7 +146,7 @@ async fn a_committed_migration_can_be_neither_aborted_nor_changed() {
     let mut layout = web.cluster.layout();
     let committed = layout.wait_for(|record| record.current.epoch.get() == 2).await.unwrap().clone();
     assert!(matches!(web.cluster.abort().await, Err(ClusterError::Refused(_))));
-    web.cluster.change_node(nodes[1].id, NodeChange { weight: Some(200), zone: None }).await.unwrap();
+    web.cluster.change_node(nodes[1].id, NodeChange { weight: Some(200), zone: None, tls: None }).await.unwrap();
     let refused = web.cluster.apply(ApplyRequest::default()).await.unwrap_err();
     assert!(matches!(&refused, ClusterError::Refused(text) if text.contains("about to end")), "{refused}");
     assert_eq!(*layout.borrow(), committed);

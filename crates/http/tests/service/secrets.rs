@@ -71,7 +71,7 @@ async fn protected_route_requires_a_signature() {
     let refused = client("another secret, as long".parse().ok()).nodes().await.unwrap_err();
     assert!(refused.to_string().contains("TRITON_CLUSTER_SECRET"), "{refused}");
     // Signed for one method, the request is not taken for another.
-    let node = NewNode { url: "http://127.0.0.1:1".parse().unwrap(), zone: None, weight: None };
+    let node = NewNode { url: "http://127.0.0.1:1".parse().unwrap(), zone: None, weight: None, tls: None };
     let error = client(Some(secret)).add_node(&node).await.unwrap_err();
     assert!(error.to_string().contains("method"), "{error}");
 }

@@ -48,6 +48,7 @@ pub(crate) struct Peer {
     pub(crate) zone: String,
     pub(crate) client: NodeClient,
     url: NodeUrl,
+    tls: bool,
     state: Mutex<PeerState>,
     in_flight: AtomicU32,
     /// True while a task probes this node. One task is enough, however often the circuit closes and opens meanwhile.
@@ -222,7 +223,7 @@ impl Peers {
         peers
     }
 
-    /// The nodes of the newest layout. The statistics of a node survive as long as its address and zone do.
+    /// The nodes of the newest layout. The statistics of a node survive as long as its address, zone and TLS setting do.
     pub(crate) fn view(&self) -> Arc<View> {
         let record = self.layout.borrow().clone();
         let mut view = self.lock();
@@ -242,7 +243,9 @@ impl Peers {
 
     fn view_of(&self, record: Arc<LayoutRecord>, known: &HashMap<NodeId, Arc<Peer>>) -> View {
         let peer = |node: &triton_api::rest::layout::LayoutNode| match known.get(&node.id) {
-            Some(peer) if peer.url == node.url && peer.zone == node.zone => (node.id, Arc::clone(peer)),
+            Some(peer) if peer.url == node.url && peer.zone == node.zone && peer.tls == node.tls => {
+                (node.id, Arc::clone(peer))
+            }
             _ => (node.id, Arc::new(self.peer_of(node))),
         };
         let peers = record.nodes().into_iter().map(peer).collect();
@@ -253,8 +256,9 @@ impl Peers {
         Peer {
             node: node.id,
             zone: node.zone.clone(),
-            client: NodeClient::new(self.caller.clone(), node.url.clone()),
+            client: NodeClient::of(&self.caller, node),
             url: node.url.clone(),
+            tls: node.tls,
             state: Mutex::new(PeerState {
                 breaker: Breaker::new(self.limits),
                 latency: Latency::default(),

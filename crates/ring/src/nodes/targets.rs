@@ -120,6 +120,7 @@ mod tests {
             zone: "z".to_owned(),
             weight: 100,
             state: *state,
+            tls: false,
             rest: UnknownFields::new(),
         };
         let nodes = states.iter().enumerate().map(node).collect();

@@ -31,7 +31,7 @@ impl NodeSide {
     pub(super) async fn ask(caller: Caller, urls: Vec<NodeUrl>) -> Result<Self, MoveError> {
         let (mut named, mut layouts) = (BTreeMap::new(), Vec::new());
         for url in urls {
-            let client = NodeClient::new(caller.clone(), url.clone());
+            let client = NodeClient::preferring_tls(&caller, &url).await.map_err(failed(&url))?;
             layouts.extend(client.layout().await.map_err(failed(&url))?);
             named.insert(client.info().await.map_err(failed(&url))?.id, url);
         }
@@ -130,8 +130,10 @@ impl NodeSide {
 
     fn clients(&self) -> Result<Vec<(NodeUrl, NodeClient)>, MoveError> {
         let nodes = self.layout()?.nodes().into_iter().filter(|node| node.state != NodeState::Down);
-        let urls = nodes.map(|node| self.named.get(&node.id).unwrap_or(&node.url));
-        Ok(urls.map(|url| (url.clone(), NodeClient::new(self.caller.clone(), url.clone()))).collect())
+        let urls = nodes.map(|node| (self.named.get(&node.id).unwrap_or(&node.url), node.tls));
+        Ok(urls
+            .map(|(url, tls)| (url.clone(), NodeClient::new(self.caller.clone(), url.clone()).with_tls(tls)))
+            .collect())
     }
 }
 

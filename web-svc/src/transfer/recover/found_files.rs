@@ -41,11 +41,14 @@ pub(super) enum Place {
 impl Inventory {
     /// Reads the nodes at `urls`, and all other nodes of their layout.
     pub(super) async fn read(caller: &Caller, urls: &[NodeUrl]) -> Result<Self, RecoverError> {
-        let client = |url: &NodeUrl| NodeClient::new(caller.clone(), url.clone());
         let failed = |url: &NodeUrl, source| RecoverError::Node { url: url.clone(), source: Box::new(source) };
         let (mut addresses, mut layouts, mut failure) = (HashMap::new(), Vec::new(), RecoverError::Unused);
         for url in urls {
-            match async { Ok((client(url).info().await?.id, client(url).layout().await?)) }.await {
+            let answer = async {
+                let client = NodeClient::preferring_tls(caller, url).await?;
+                Ok((client.info().await?.id, client.layout().await?))
+            };
+            match answer.await {
                 Ok((id, layout)) => {
                     addresses.insert(id, url);
                     layouts.extend(layout);
@@ -61,7 +64,8 @@ impl Inventory {
         for node in layout.nodes().into_iter().filter(|node| node.state != NodeState::Down) {
             let url = addresses.get(&node.id).copied().unwrap_or(&node.url);
             tracing::info!(%url, "reading the list of blobs");
-            if let Err(error) = read_node(&client(url), &mut videos).await {
+            let client = NodeClient::new(caller.clone(), url.clone()).with_tls(node.tls);
+            if let Err(error) = read_node(&client, &mut videos).await {
                 tracing::warn!(%url, %error, "a storage node does not list its content");
                 spare_nodes = spare_nodes.checked_sub(1).ok_or_else(|| failed(url, error))?;
             }

@@ -47,7 +47,7 @@ async fn embedded_node_serves_only_clients_with_its_secret() {
 
     // A node without a secret joins, and copies missing blobs from the embedded node.
     let joining = StorageNode::start(None).await;
-    let new = NewNode { url: joining.url.clone(), zone: None, weight: None };
+    let new = NewNode { url: joining.url.clone(), zone: None, weight: None, tls: None };
     web.client().add_node(&new).await.unwrap();
     web.client().rebalance_apply(ApplyRequest::default()).await.unwrap();
     eventually(SETTLE_DEADLINE, || async { joining.client().head(&key).await.is_ok() }).await;

@@ -27,7 +27,7 @@ async fn nothing_is_lost_if_a_service_is_killed_at_any_step_of_a_migration() {
     let mut cluster = StepCluster::start().await;
 
     // A fifth node joins and the first one leaves. The leader is killed at each of its steps.
-    let joining = NewNode { url: cluster.nodes[4].url.clone(), zone: None, weight: None };
+    let joining = NewNode { url: cluster.nodes[4].url.clone(), zone: None, weight: None, tls: None };
     let leaving = cluster.nodes[0].id;
     cluster.arm(MigrationStep::ChangeStaged);
     cluster.request_during_kill(None, async |web| web.add_node(&joining).await).await;
@@ -45,7 +45,7 @@ async fn nothing_is_lost_if_a_service_is_killed_at_any_step_of_a_migration() {
     cluster.check_blobs("after the leader's steps").await;
 
     // A weight changes, and the migration is aborted while blobs are copied.
-    let change = NodeChange { weight: Some(300), zone: None };
+    let change = NodeChange { weight: Some(300), zone: None, tls: None };
     cluster.web().change_node(cluster.nodes[1].id, &change).await.unwrap();
     cluster.web().rebalance_apply(ApplyRequest::default()).await.unwrap();
     cluster.wait_until_copying().await;
@@ -56,7 +56,7 @@ async fn nothing_is_lost_if_a_service_is_killed_at_any_step_of_a_migration() {
 
     // The first node joins again without content, and the last one leaves. A node is killed at each of its steps.
     let (returning, leaving) = (cluster.nodes[0].url.clone(), cluster.nodes[4].id);
-    cluster.web().add_node(&NewNode { url: returning, zone: None, weight: None }).await.unwrap();
+    cluster.web().add_node(&NewNode { url: returning, zone: None, weight: None, tls: None }).await.unwrap();
     cluster.web().remove_node(leaving, false).await.unwrap();
     cluster.arm(MigrationStep::LayoutLearned);
     cluster.web().rebalance_apply(ApplyRequest::default()).await.unwrap();

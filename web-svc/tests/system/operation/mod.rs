@@ -3,6 +3,7 @@
 mod cached_segments;
 mod changing_cluster;
 mod documented_proxies;
+mod encrypted_nodes;
 mod host_names;
 mod node_replacement;
 mod restored_catalog;

@@ -16,7 +16,7 @@ const SLOW: &[&str] =
 async fn begin_migration(installation: &Installation, web: usize) -> StorageNode {
     let fourth = StorageNode::start(None).await;
     let client = installation.webs[web].client();
-    client.add_node(&NewNode { url: fourth.url.clone(), zone: None, weight: None }).await.unwrap();
+    client.add_node(&NewNode { url: fourth.url.clone(), zone: None, weight: None, tls: None }).await.unwrap();
     client.rebalance_apply(ApplyRequest::default()).await.unwrap();
     eventually(SETTLE_DEADLINE, || async { client.rebalance().await.unwrap().bytes_done > 0 }).await;
     fourth
