@@ -105,6 +105,9 @@ pub(crate) enum Command {
         /// File with your password [default: ask for it]
         #[arg(long, value_name = "FILE")]
         password_file: Option<PathBuf>,
+        /// A code from your authenticator app, or a recovery code [default: ask for it if you have a second factor]
+        #[arg(long)]
+        code: Option<String>,
     },
     /// Sign out
     Logout,
@@ -203,6 +206,10 @@ mod tests {
             "token revoke AZqxJ2QkcYuS5T3mVb0aXw",
             "activity --all",
             "login anna --password-file x",
+            "login anna --code 287082",
+            "user reset-second-factor anna",
+            "user demand-second-factor admin creator",
+            "user demand-second-factor --nobody",
             "logout",
             "whoami",
             "completions zsh",

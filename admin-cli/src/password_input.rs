@@ -24,6 +24,16 @@ pub(crate) fn read_new(file: Option<&Path>) -> Result<String, Failure> {
     Ok(password)
 }
 
+/// Asks for the code of a second factor.
+pub(crate) fn read_code() -> Result<String, Failure> {
+    if !Term::stderr().is_term() {
+        return Err(Failure::Failed(
+            "This account has a second factor. Add --code with the code from your app.".to_owned(),
+        ));
+    }
+    ask("Code from your app, or recovery code: ")
+}
+
 fn ask(prompt: &str) -> Result<String, Failure> {
     let terminal = Term::stderr();
     if !terminal.is_term() {

@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use triton_api::{
+    ProblemType,
     client::ClientError,
-    rest::account::{Credentials, SessionInfo, TOKEN_PREFIX},
+    rest::account::{CreatedToken, Credentials, SessionInfo, TOKEN_PREFIX},
 };
 
 use crate::{
@@ -15,10 +16,14 @@ use crate::{
 };
 
 /// Signs in and saves an API token for the server.
-pub(crate) async fn login(session: &Session, name: String, password_file: Option<&Path>) -> Result<(), Failure> {
+pub(crate) async fn login(
+    session: &Session,
+    name: String,
+    password_file: Option<&Path>,
+    code: Option<String>,
+) -> Result<(), Failure> {
     let password = password_input::read(password_file, "Password: ")?;
-    let credentials = Credentials { name: name.clone(), password };
-    let token = session.client_without_token.sign_in(&credentials, "tritonctl").await?;
+    let token = sign_in(session, Credentials { name: name.clone(), password, code }).await?;
     if let Some(former) = saved_tokens::replace(session.server(), Some(&token.secret))? {
         // Most errors mean that the former token has ended already.
         revoke(session, &former).await.ok();
@@ -31,6 +36,22 @@ pub(crate) async fn login(session: &Session, name: String, password_file: Option
         );
     }
     Ok(())
+}
+
+/// Asks for a code if the server wants one.
+async fn sign_in(session: &Session, mut credentials: Credentials) -> Result<CreatedToken, Failure> {
+    loop {
+        match session.client_without_token.sign_in(&credentials, "tritonctl").await {
+            Err(ClientError::Problem(problem)) if problem.needs_code && credentials.code.is_none() => {
+                credentials.code = Some(password_input::read_code()?);
+            }
+            // The usual advice for this type is to run this very command.
+            Err(ClientError::Problem(problem)) if problem.problem_type() == Some(ProblemType::Unauthorized) => {
+                return Err(Failure::Failed(problem.detail));
+            }
+            answer => return Ok(answer?),
+        }
+    }
 }
 
 /// Revokes the saved API token, and deletes it here.

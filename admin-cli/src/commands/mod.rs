@@ -45,7 +45,9 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Group(command) => group_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,
         Command::Activity { all } => activity_command::run(session, all).await,
-        Command::Login { name, password_file } => account_command::login(session, name, password_file.as_deref()).await,
+        Command::Login { name, password_file, code } => {
+            account_command::login(session, name, password_file.as_deref(), code).await
+        }
         Command::Logout => account_command::logout(session).await,
         Command::Whoami => account_command::whoami(session).await,
         Command::Completions { shell } => completions::write(shell),

@@ -8,6 +8,7 @@ use triton_api::{
     rest::{
         account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
         people::{Belongings, Handover, INVITATION_USES_MAX, PeoplePatch},
+        site::{Site, SitePatch},
     },
 };
 
@@ -69,6 +70,20 @@ pub(crate) enum UserCommand {
     PasswordLink {
         /// The name for signing in
         name: String,
+    },
+    /// Remove the second factor of a person who has lost it, and end their sessions
+    ResetSecondFactor {
+        /// The name for signing in
+        name: String,
+    },
+    /// Choose the roles that need a second factor. Their people have to set one up before they can do anything else
+    DemandSecondFactor {
+        /// The roles, instead of all earlier ones
+        #[arg(value_enum, required_unless_present = "nobody")]
+        roles: Vec<RoleName>,
+        /// Let everybody decide for themselves
+        #[arg(long, conflicts_with = "roles")]
+        nobody: bool,
     },
     /// Print a link with which people can create an account. It works for seven days
     Invite {
@@ -196,6 +211,16 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             let link = session.client.create_password_link(find(session, &name).await?.id).await?;
             session.output.show(&link, |link| link.url.clone())
         }
+        UserCommand::ResetSecondFactor { name } => {
+            session.client.reset_second_factor(find(session, &name).await?.id).await?;
+            session.output.note(&format!("{name} has no second factor now."));
+            Ok(())
+        }
+        UserCommand::DemandSecondFactor { roles, nobody: _ } => {
+            let roles = roles.into_iter().map(Role::from).collect();
+            let patch = SitePatch { second_factor_roles: Some(Some(roles)), ..SitePatch::default() };
+            session.output.show(&session.client.edit_site(&patch).await?, render_demand)
+        }
         UserCommand::Invite { role, groups, uses } => {
             let new = NewInvitation { role: role.into(), groups, expires_at: None, uses_max: uses };
             session.output.show(&session.client.invite(&new).await?, |invitation| invitation.url.clone())
@@ -272,6 +297,11 @@ fn render_belongings(Belongings { videos, collections, links, attendance }: &Bel
         );
     }
     format!("{counts}\n\n{}", table::render(&rows, "No links end with this account."))
+}
+
+fn render_demand(site: &Site) -> String {
+    let roles: Vec<String> = site.second_factor_roles.iter().map(enum_name).collect();
+    format!("Roles that need a second factor: {}.", if roles.is_empty() { "none".to_owned() } else { roles.join(", ") })
 }
 
 fn render_one(user: &User) -> String {

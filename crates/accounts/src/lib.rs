@@ -18,13 +18,14 @@ mod passwords;
 mod permission;
 pub mod records;
 mod routes;
+mod second_factor;
 mod secrets;
 pub mod single_sign_on;
 
 pub use accounts::{Accounts, AccountsConfig};
 pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
-pub use identity::{Identity, Person};
+pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
 pub use permission::{
     Action,
@@ -32,3 +33,4 @@ pub use permission::{
     finds, is_visible, list_viewer, may, may_collection, may_upload_into, reaches_further,
 };
 pub use routes::{bulk::cell_text::write as text_cell, document_security, routes};
+pub use second_factor::demanded_roles;

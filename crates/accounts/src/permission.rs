@@ -184,7 +184,7 @@ mod tests {
         let all = &Scope::ALL[..];
         let callers = [
             // Public, unlisted, internal, private.
-            (Identity::Anonymous { needs_setup: false }, ["w", "w", "-", "-"]),
+            (Identity::ANYBODY, ["w", "w", "-", "-"]),
             (Identity::Operator { is_signed: true }, ["wm", "wm", "wm", "wm"]),
             (person(Role::Viewer, other, &[], all), ["w", "w", "w", "-"]),
             (person(Role::Viewer, friend, &[], all), ["w", "w", "w", "w"]),

@@ -7,6 +7,8 @@ use triton_api::{
     rest::account::{Role, Scope, Session, Token, User},
 };
 
+pub use crate::second_factor::SecondFactorRecord;
+
 /// The record of a person.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserRecord {
@@ -41,6 +43,9 @@ pub struct UserRecord {
     /// The link with which the person can choose a password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_link: Option<PasswordLinkRecord>,
+    /// The second factor, from the moment at which the person begins to set it up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub second_factor: Option<SecondFactorRecord>,
     /// The time at which the account was created.
     pub created_at: Timestamp,
     /// Fields of newer versions.
@@ -67,6 +72,7 @@ impl UserRecord {
             needs_claim: false,
             provider_sign_in_at: None,
             password_link: None,
+            second_factor: None,
             created_at: clock::now(),
             rest: UnknownFields::new(),
         }
@@ -76,6 +82,25 @@ impl UserRecord {
     /// and then, because nobody tells this installation when they leave the organisation.
     pub(crate) fn may_use_tokens(&self, now: Timestamp) -> bool {
         self.password_hash.is_some() || self.provider_sign_in_at.is_some_and(|at| at + TOKENS_AFTER_SIGN_IN > now)
+    }
+
+    /// Returns true if the person needs a code beside their password.
+    pub fn has_second_factor(&self) -> bool {
+        self.second_factor.as_ref().and_then(SecondFactorRecord::view).is_some()
+    }
+
+    /// Sets a new password. This ends the password link, and a set-up of a second factor that the former one has begun.
+    pub(crate) fn set_password(&mut self, hash: String) {
+        (self.password_hash, self.password_link) = (Some(hash), None);
+        self.second_factor.take_if(|factor| factor.view().is_none());
+    }
+
+    /// Ends the wait after wrong codes. Only an administrator's help may do this. If a change of one's own password did,
+    /// a thief with the password and a session could guess without a limit.
+    pub(crate) fn forget_wrong_codes(&mut self) {
+        if let Some(factor) = &mut self.second_factor {
+            factor.forget_wrong_codes();
+        }
     }
 
     /// Returns true if the person can act as an administrator.
@@ -95,6 +120,7 @@ impl UserRecord {
             groups: self.groups.clone(),
             disabled: self.disabled,
             has_password: self.password_hash.is_some(),
+            second_factor: self.second_factor.as_ref().and_then(SecondFactorRecord::view),
             created_at: self.created_at,
         }
     }
@@ -105,6 +131,7 @@ impl UserRecord {
             role: Role::default(),
             quota_bytes: None,
             has_password: false,
+            second_factor: None,
             created_at: Timestamp::UNIX_EPOCH,
             ..self.view(0)
         }

@@ -148,8 +148,8 @@ async fn authorization(fleet: &FleetInfo, caller: &Caller) -> anyhow::Result<Hea
     if anybody.session().await?.open {
         return Ok(HeaderMap::new());
     }
-    let credentials = Credentials { name: "chaos".to_owned(), password: "chaos test password".to_owned() };
-    let Credentials { name, password } = credentials.clone();
+    let credentials = Credentials { name: "chaos".to_owned(), password: "chaos test password".to_owned(), code: None };
+    let Credentials { name, password, .. } = credentials.clone();
     let (display_name, role, groups) = (None, Role::Admin, Vec::new());
     let new = NewUser { name, password: Some(password), display_name, role, groups };
     match WebClient::new(caller.clone(), origin).add_user(&new).await {

@@ -32,6 +32,7 @@ struct Parts {
     detail: String,
     cause: Option<Cause>,
     headers: HeaderMap,
+    needs_code: bool,
 }
 
 impl ApiError {
@@ -41,7 +42,7 @@ impl ApiError {
         if matches!(kind.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::TOO_MANY_REQUESTS) {
             headers.insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_SECONDS));
         }
-        Self(Box::new(Parts { kind, detail: detail.into(), cause: None, headers }))
+        Self(Box::new(Parts { kind, detail: detail.into(), cause: None, headers, needs_code: false }))
     }
 
     /// A 500, caused by a bug or a broken machine. The cause is only logged.
@@ -79,6 +80,13 @@ impl ApiError {
         self.with_header(RETRY_AFTER, HeaderValue::from(seconds))
     }
 
+    /// Tells the client that only the code of a second factor stands in the way.
+    #[must_use]
+    pub fn with_need_for_code(mut self) -> Self {
+        self.0.needs_code = true;
+        self
+    }
+
     /// The type of the problem.
     pub fn kind(&self) -> ProblemType {
         self.0.kind
@@ -97,8 +105,8 @@ impl From<Problem> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let Parts { kind, detail, cause, headers } = *self.0;
-        let mut problem = Problem::new(kind, &*detail);
+        let Parts { kind, detail, cause, headers, needs_code } = *self.0;
+        let mut problem = Problem { needs_code, ..Problem::new(kind, &*detail) };
         if problem.status == StatusCode::INTERNAL_SERVER_ERROR.as_u16() {
             "The service failed. Try again. If it fails again, search its log for the request id."
                 .clone_into(&mut problem.detail);

@@ -46,7 +46,7 @@ pub(super) async fn list(
     headers: HeaderMap,
 ) -> Result<Json<Page<Video>>, ApiError> {
     // Without an administrator, `all=true` needs a signature. The refusal has a text of its own in this state.
-    if query.all && matches!(caller, Identity::Anonymous { needs_setup: true }) {
+    if query.all && matches!(caller, Identity::Anonymous { needs_setup: true, .. }) {
         return Err(caller.refusal(""));
     }
     let viewer = match list_viewer(&caller, query.all || query.deleted) {

@@ -44,6 +44,9 @@ pub(crate) async fn edit(app: &App, patch: &SitePatch) -> Result<Changed, ApiErr
     if patch.default_visibility.flatten().is_some_and(|visibility| visibility != Visibility::Public) {
         app.membership.require(Feature::DefaultAudience)?;
     }
+    if patch.second_factor_roles.iter().flatten().any(|roles| !roles.is_empty()) {
+        app.membership.require(Feature::SecondFactor)?;
+    }
     let apply = |record: &mut SettingsRecord| Ok(record.apply(patch)?);
     update(app, apply, || Ok(Change::new())).await
 }
@@ -79,6 +82,7 @@ fn differences(before: &Site, after: &Site) -> Vec<&'static str> {
         ("accent", before.accent != after.accent),
         ("legal_url", before.legal_url != after.legal_url),
         ("default_visibility", before.default_visibility != after.default_visibility),
+        ("second_factor_roles", before.second_factor_roles != after.second_factor_roles),
     ];
     settings.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
 }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use thiserror::Error;
+use triton_accounts::demanded_roles;
 use triton_api::{
     UnknownFields,
     rest::{
@@ -43,6 +44,9 @@ pub(super) struct SettingsRecord {
     logo: Value,
     legal_url: Value,
     default_visibility: Value,
+    /// `triton_accounts` reads this field, too.
+    #[serde(skip_serializing_if = "Value::is_null")]
+    second_factor_roles: Value,
     #[serde(flatten)]
     rest: UnknownFields,
 }
@@ -74,6 +78,7 @@ impl SettingsRecord {
             }),
             legal_url: self.legal_url.as_str().and_then(|text| legal_url(text).ok()),
             default_visibility,
+            second_factor_roles: demanded_roles(&self.second_factor_roles),
         }
     }
 
@@ -89,6 +94,9 @@ impl SettingsRecord {
         }
         if let Some(visibility) = patch.default_visibility {
             self.default_visibility = json!(visibility);
+        }
+        if let Some(roles) = &patch.second_factor_roles {
+            self.second_factor_roles = json!(demanded_roles(&json!(roles)));
         }
         Ok(())
     }

@@ -3,7 +3,8 @@
 //! Each batch includes the progress of the import. Jobs come after their videos, because jobs without a video are
 //! deleted.
 
-use serde_json::{Value, value::RawValue};
+use serde_json::{Value, json, value::RawValue};
+use triton_accounts::{demanded_roles, records::UserRecord};
 use triton_api::{
     NodeUrl, RecordKind,
     metadata::{MetadataImport, MetadataRecord},
@@ -96,7 +97,9 @@ fn is_of_people(key: &str) -> bool {
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     if is_of_people(&record.key) {
-        return Some(Feature::Accounts);
+        let user = serde_json::from_str::<UserRecord>(record.value.get());
+        let has_second_factor = user.is_ok_and(|user| user.has_second_factor());
+        return Some(if has_second_factor { Feature::SecondFactor } else { Feature::Accounts });
     }
     if matches!(RecordKind::of(&record.key), RecordKind::Renditions | RecordKind::History) {
         return Some(Feature::PackedRecords);
@@ -110,6 +113,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     if record.key == RecordKey::site_settings().as_str() {
         let settings: Value = serde_json::from_str(record.value.get()).ok()?;
+        if !demanded_roles(&settings["second_factor_roles"]).is_empty() {
+            return Some(Feature::SecondFactor);
+        }
         let audience = settings.get("default_visibility").filter(|audience| !audience.is_null())?;
         return (audience != "public").then_some(Feature::DefaultAudience);
     }
@@ -185,6 +191,24 @@ async fn merge_history(app: &App, key: &RecordKey, value: &RawValue) -> Result<(
     .await
 }
 
+/// The settings that are here stay, but imported people must not lose the demand for a second factor.
+async fn merge_demanded_roles(app: &App, imported: &RawValue) -> Result<(), JournalError> {
+    const FIELD: &str = "second_factor_roles";
+    let imported = demanded_roles(&serde_json::from_str::<Value>(imported.get()).unwrap_or_default()[FIELD]);
+    decide(&*app.journal, || async {
+        let stored = app.store.get::<Value>(&RecordKey::site_settings()).await.map_err(JournalError::Unavailable)?;
+        let Some(mut here) = stored.filter(|here| here.value.is_object()) else { return Ok(((), None)) };
+        let mut roles = demanded_roles(&here.value[FIELD]);
+        if imported.iter().all(|role| roles.contains(role)) {
+            return Ok(((), None));
+        }
+        roles.extend(&imported);
+        here.value[FIELD] = json!(roles);
+        Ok(((), Some(Change::new().put(RecordKey::site_settings(), Expect::At(here.revision), &here.value)?)))
+    })
+    .await
+}
+
 struct Importer<'a> {
     app: &'a App,
     progress: Progress,
@@ -208,6 +232,10 @@ impl Importer<'_> {
                 Presence::Same => {
                     if key.kind() == RecordKind::History {
                         let merged = merge_history(self.app, &key, &record.value).await;
+                        merged.map_err(|error| interrupted(error, self.imported))?;
+                    }
+                    if key == RecordKey::site_settings() {
+                        let merged = merge_demanded_roles(self.app, &record.value).await;
                         merged.map_err(|error| interrupted(error, self.imported))?;
                     }
                     self.skipped += 1;

@@ -9,7 +9,10 @@ use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
     ProblemType, UserId, clock,
-    rest::account::{Scope, TOKEN_PREFIX},
+    rest::{
+        account::{Scope, TOKEN_PREFIX, route::SESSION},
+        second_factor::route::SECOND_FACTOR,
+    },
 };
 use triton_http::{ApiError, signature::checked_body, site::is_from_other_site};
 use triton_metadata::{
@@ -40,13 +43,17 @@ impl Accounts {
         if let Some(token) = bearer_token(&parts.headers) {
             return self.person_of_token(token).await.map(signed_in);
         }
+        let mut needs_second_factor = false;
         // Ignore sessions in requests from other sites. Otherwise, a site could start a download and learn who may
         // watch the video.
         if !is_from_other_site(&parts.headers)
             && let Some(cookie) = self.cookie(COOKIE, &parts.headers)
             && let Some(person) = self.person_of_session(cookie).await?
         {
-            return Ok(signed_in(person));
+            needs_second_factor = self.owes_second_factor(&person).await?;
+            if !needs_second_factor || is_for_setting_up(parts.uri.path(), person.id) {
+                return Ok(signed_in(person));
+            }
         }
         if let Some(signature) = self.signature(parts).await? {
             *body = checked_body(std::mem::take(body), &parts.headers, &signature)?;
@@ -55,7 +62,7 @@ impl Accounts {
         if self.is_open(parts).await? {
             return Ok(Identity::Operator { is_signed: false });
         }
-        Ok(Identity::Anonymous { needs_setup: !self.is_protected().await? })
+        Ok(Identity::Anonymous { needs_setup: !self.is_protected().await?, needs_second_factor })
     }
 
     async fn person_of_session(&self, cookie: &str) -> Result<Option<Person>, StoreError> {
@@ -79,8 +86,17 @@ impl Accounts {
     }
 
     /// The caller with the current role and groups, for responses that stay open. `None` if the session or the API
-    /// token has ended, if the account is disabled, or if the installation was open and is protected now.
+    /// token has ended, if the account is disabled or lacks a demanded second factor, or if the installation was open and
+    /// is protected now.
     pub async fn current(&self, caller: &Identity) -> Result<Option<Identity>, StoreError> {
+        match self.renewed(caller).await? {
+            Some(Identity::Person(person)) if self.owes_second_factor(&person).await? => Ok(None),
+            current => Ok(current),
+        }
+    }
+
+    /// Like [`Self::current`], but it ignores a demand for a second factor, so that requests can set one up.
+    async fn renewed(&self, caller: &Identity) -> Result<Option<Identity>, StoreError> {
         match caller {
             Identity::Anonymous { .. } | Identity::Operator { is_signed: true } => Ok(Some(caller.clone())),
             Identity::Operator { is_signed: false } => Ok((!self.is_protected().await?).then(|| caller.clone())),
@@ -96,7 +112,7 @@ impl Accounts {
 
     /// Checks that the caller has not lost access since the request began.
     pub(crate) async fn check_again(self, caller: Identity) -> Result<(), ApiError> {
-        let has_access = match (&caller, self.current(&caller).await?) {
+        let has_access = match (&caller, self.renewed(&caller).await?) {
             (Identity::Person(before), Some(Identity::Person(now))) => now.role >= before.role,
             (_, now) => now.is_some(),
         };
@@ -181,6 +197,11 @@ impl Expiry {
     fn is_in_future(&self) -> bool {
         self.expires_at.is_none_or(|expires_at| expires_at > clock::now())
     }
+}
+
+/// Returns true for the only paths at which a person counts as signed in while they lack a demanded second factor.
+fn is_for_setting_up(path: &str, person: UserId) -> bool {
+    path == SESSION || path == SECOND_FACTOR.replace("{id}", &person.to_string())
 }
 
 fn signed_in(person: Person) -> Identity {

@@ -1,6 +1,7 @@
 //! The person or service behind a request.
 
 pub(crate) mod credentials;
+pub(crate) mod new_session;
 pub(crate) mod open_mode;
 mod signed_requests;
 
@@ -25,6 +26,8 @@ pub enum Identity {
     Anonymous {
         /// True if the installation has no administrator yet.
         needs_setup: bool,
+        /// True if the request has a session that counts only after its person has set up a second factor.
+        needs_second_factor: bool,
     },
     /// The built-in administrator.
     Operator {
@@ -64,7 +67,7 @@ impl Person {
 
 impl Identity {
     /// Any visitor who is not signed in.
-    pub const ANYBODY: Self = Self::Anonymous { needs_setup: false };
+    pub const ANYBODY: Self = Self::Anonymous { needs_setup: false, needs_second_factor: false };
 
     /// The id of the person, if there is one.
     pub fn user_id(&self) -> Option<UserId> {
@@ -79,7 +82,10 @@ impl Identity {
         match self {
             Self::Anonymous { .. } | Self::Operator { is_signed: true } => false,
             Self::Operator { is_signed: false } => *record == RecordKey::protected(),
-            Self::Person(person) => *record == person.credential || *record == RecordKey::user(person.id),
+            Self::Person(person) => {
+                *record == person.credential
+                    || [RecordKey::user(person.id), RecordKey::site_settings()].contains(record)
+            }
         }
     }
 
@@ -161,14 +167,16 @@ impl Identity {
     /// The error for an action that the caller may not perform: 401 if signing in may help, otherwise 403.
     pub fn refusal(&self, detail: &str) -> ApiError {
         match self {
-            Self::Anonymous { needs_setup: true } => ApiError::new(
+            Self::Anonymous { needs_setup: true, .. } => ApiError::new(
                 ProblemType::Unauthorized,
                 "This installation has no administrator yet, so nothing can be changed. Open the address that web-svc \
                  printed in its log, or run `tritonctl user add NAME --role admin` with the cluster secret.",
             ),
-            Self::Anonymous { needs_setup: false } => {
-                ApiError::new(ProblemType::Unauthorized, "Sign in first, or send an API token.")
-            }
+            Self::Anonymous { needs_second_factor: true, .. } => ApiError::new(
+                ProblemType::Unauthorized,
+                "Your role needs a second factor. Sign in on the web page, and set it up first.",
+            ),
+            Self::Anonymous { .. } => ApiError::new(ProblemType::Unauthorized, "Sign in first, or send an API token."),
             Self::Operator { .. } | Self::Person(_) => ApiError::new(ProblemType::Forbidden, detail),
         }
     }
@@ -185,6 +193,7 @@ impl Identity {
             used_bytes: 0,
             disabled: false,
             has_password: false,
+            second_factor: None,
             created_at: jiff::Timestamp::UNIX_EPOCH,
         }
     }
@@ -235,6 +244,27 @@ impl<S: Send + Sync> FromRequestParts<S> for OwnOrAdmin {
         if identity.user_id() != Some(id) {
             identity.require_admin()?;
         }
+        Ok(Self { id, identity })
+    }
+}
+
+/// The person in the path of a request. Only that person may use it, and not with a limited API token.
+#[derive(Debug, Clone)]
+pub(crate) struct Oneself {
+    pub(crate) id: UserId,
+    pub(crate) identity: Identity,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for Oneself {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let identity = Identity::from_request_parts(parts, state).await?;
+        let Path(id) = Path::from_request_parts(parts, state).await?;
+        if identity.user_id() != Some(id) {
+            return Err(identity.refusal("People can do this only for their own account."));
+        }
+        identity.require_full_access()?;
         Ok(Self { id, identity })
     }
 }

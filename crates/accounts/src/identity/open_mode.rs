@@ -13,10 +13,15 @@ pub(crate) fn is_from_this_machine(parts: &Parts) -> bool {
     let peer = parts.extensions.get::<ConnectInfo<SocketAddr>>();
     peer.is_some_and(|ConnectInfo(peer)| peer.ip().to_canonical().is_loopback())
         && is_addressed_to_loopback(&parts.headers)
-        && !parts.headers.keys().any(is_added_by_proxies)
+        && !is_proxied(&parts.headers)
         // nginx adds none of these headers unless it is told to. But before version 1.29.7 it used HTTP/1.0, as no
         // browser does. A newer one without settings cannot be recognised.
         && parts.version != Version::HTTP_10
+}
+
+/// Returns true if a request has one of the headers that proxies add.
+pub fn is_proxied(headers: &HeaderMap) -> bool {
+    headers.keys().any(is_added_by_proxies)
 }
 
 fn is_addressed_to_loopback(headers: &HeaderMap) -> bool {

@@ -11,16 +11,17 @@ use argon2::{
     Argon2, PasswordHasher as _, PasswordVerifier as _,
     password_hash::{self, phc::PasswordHash},
 };
+use http::HeaderMap;
 use tokio::{sync::Semaphore, task::spawn_blocking, time::timeout};
 use triton_api::{
     ProblemType,
     rest::account::{PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN},
 };
-use triton_http::ApiError;
+use triton_http::{ApiError, ClientAddress};
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::{login_limits::Guesser, wrong_passwords::WrongPasswords};
-use crate::Accounts;
+use crate::{Accounts, records::UserRecord};
 
 /// The number of passwords that are hashed at once. Each takes 19 MiB of memory and some hundredths of a second.
 const HASHES_MAX: usize = 2;
@@ -69,6 +70,21 @@ impl Accounts {
             None => {}
         }
         Ok(is_right)
+    }
+
+    /// Checks the password of a person who is signed in, before a change that an open browser alone must not make.
+    pub(crate) async fn confirm_password(
+        &self,
+        user: &UserRecord,
+        password: &str,
+        client: ClientAddress,
+        request: &HeaderMap,
+    ) -> Result<(), ApiError> {
+        let guesser = self.guesser(Some(user), client, request).await?;
+        if self.check_password(&user.name, guesser, password, user.password_hash.clone()).await? {
+            return Ok(());
+        }
+        Err(ApiError::new(ProblemType::Forbidden, "The current password is wrong."))
     }
 
     /// Returns an error if there were too many wrong passwords.

@@ -25,7 +25,7 @@ const VIDEOS: u32 = 200;
 const PEOPLE: usize = 60;
 /// A comparison by prefix, by pattern or without case would confuse these.
 const GROUPS: [&str; 6] = ["7", "7b", "7B", "7_", "%", "o'\"ö"];
-const ANONYMOUS: Identity = Identity::Anonymous { needs_setup: false };
+const ANONYMOUS: Identity = Identity::ANYBODY;
 
 #[tokio::test]
 async fn lists_and_media_follow_the_rules_of_may() {

@@ -221,7 +221,7 @@ pub(super) async fn accept_invitation(
     let user = create_with(&accounts, new, Some(&invitation), None).await?;
     audit_acceptance(&accounts, &user, invitation.created_by).await;
     // If somebody else is still signed in to this browser, that person has not accepted anything.
-    Ok((StatusCode::CREATED, Extension(Unaudited), signed_in(&accounts, &user, &headers).await?).into_response())
+    Ok((StatusCode::CREATED, Extension(Unaudited), signed_in(&accounts, &user, None, &headers).await?).into_response())
 }
 
 /// Adds the role and the groups of an invitation to an existing account. The role never becomes lower. If nothing

@@ -2,7 +2,7 @@
 
 mod activity_routes;
 pub(crate) mod bulk;
-mod end_access;
+pub(crate) mod end_access;
 mod group_routes;
 mod identity_routes;
 mod invitation_routes;
@@ -20,7 +20,7 @@ use utoipa::openapi::{
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use self::bulk::{import_routes, password_link_routes, selection_routes};
-use crate::{Accounts, identity::credentials::COOKIE};
+use crate::{Accounts, identity::credentials::COOKIE, second_factor::routes as second_factor_routes};
 
 /// The routes. They need the layer of [`Accounts::identify`].
 pub fn routes() -> OpenApiRouter<Accounts> {
@@ -34,6 +34,11 @@ pub fn routes() -> OpenApiRouter<Accounts> {
         .routes(routes!(user_routes::list_users, user_routes::create_user, selection_routes::edit_users))
         .routes(routes!(user_routes::show_user, user_routes::edit_user, user_routes::delete_user))
         .routes(routes!(identity_routes::link_identity))
+        .routes(routes!(
+            second_factor_routes::begin_second_factor,
+            second_factor_routes::confirm_second_factor,
+            second_factor_routes::delete_second_factor
+        ))
         .routes(routes!(import_routes::import_users))
         .routes(routes!(password_link_routes::create_password_link))
         .routes(routes!(password_link_routes::show_password_link, password_link_routes::use_password_link))

@@ -21,7 +21,6 @@ use utoipa::IntoParams;
 use super::{
     invitation_routes,
     names::{usable_groups, usable_name},
-    session_routes::begin_session,
     users::{self, NewIdentity},
 };
 use crate::{
@@ -215,7 +214,7 @@ async fn sign_in(
         return Err("no-access");
     }
     tracing::info!(target: "audit", who = user.name, "signed in with the identity provider");
-    begin_session(accounts, &user, SessionKind::Provider, headers).await.map_err(failed)
+    accounts.begin_session(&user, SessionKind::Provider, headers).await.map_err(failed)
 }
 
 /// The account of a person, which is created if the person may have one.

@@ -9,7 +9,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use jiff::SignedDuration;
 use triton_api::{
-    Page, Problem, ProblemType, UnknownFields, clock,
+    Page, Problem, ProblemType, clock,
     rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, route},
 };
 use triton_http::{
@@ -24,21 +24,13 @@ use triton_metadata::{
 use super::{provider_routes, users};
 use crate::{
     Accounts, Identity,
-    identity::{SignedIn, credentials::COOKIE},
+    identity::{SignedIn, credentials::COOKIE, new_session::SESSIONS_READ_MAX},
     records::{SessionKind, SessionRecord, UserRecord},
     secrets,
 };
 
 /// The minimum time between two extensions of a session.
 const EXTENSION_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
-/// The maximum number of sessions per person. A new one replaces the oldest one. A whole school may share one account.
-const SESSIONS_MAX: usize = 1_000;
-/// The maximum number of sessions that one sign-in removes, because the size of a change is limited.
-const REMOVED_MAX: usize = 50;
-/// The maximum number of sessions that are read to find the oldest ones.
-const SESSIONS_READ_MAX: u32 = 2_000;
-/// The number of characters of a `User-Agent` that are stored. They name the browser and the system.
-const USER_AGENT_CHARS_MAX: usize = 256;
 
 /// Get the person who is signed in.
 #[utoipa::path(
@@ -58,31 +50,35 @@ pub(super) async fn show_session(
     Ok(with_cookies(info.into_response(), cookie))
 }
 
-async fn session_info(accounts: &Accounts, identity: &Identity) -> Result<SessionInfo, ApiError> {
-    let user = match identity {
-        Identity::Anonymous { .. } => None,
-        Identity::Operator { .. } => Some(Identity::built_in_user()),
+pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Result<SessionInfo, ApiError> {
+    let (user, needs_second_factor) = match identity {
+        Identity::Anonymous { .. } => (None, false),
+        Identity::Operator { .. } => (Some(Identity::built_in_user()), false),
         Identity::Person(person) => match accounts.user(person.id).await? {
-            Some(user) => Some(accounts.view(&user).await?),
-            None => None,
+            Some(user) => (Some(accounts.view(&user).await?), accounts.owes_second_factor(person).await?),
+            None => (None, false),
         },
     };
-    let open = matches!(identity, Identity::Operator { is_signed: false });
-    Ok(SessionInfo { user, open, needs_setup: !accounts.is_protected().await?, provider: accounts.provider_name() })
+    let (open, needs_setup) =
+        (matches!(identity, Identity::Operator { is_signed: false }), !accounts.is_protected().await?);
+    Ok(SessionInfo { user, open, needs_setup, provider: accounts.provider_name(), needs_second_factor })
 }
 
 /// Sign in.
 ///
 /// The answer sets a cookie for the session, and another one by which the service recognises the browser later. After ten
 /// wrong passwords in a row, the client has to wait for five minutes. Browsers that are recognised are counted separately.
+///
+/// People with a second factor also need `code`. If only the code is missing or wrong, the problem has `needs_code`. After ten
+/// wrong codes in a row, the account has to wait for five minutes, and twice as long after each further one.
 #[utoipa::path(
     post, path = route::SESSION, tag = "accounts", operation_id = "signIn", request_body = Credentials,
     responses(
         (status = 200, description = "The person is signed in.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
-        (status = 401, description = "The user name or the password is wrong.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The user name, the password or the code is wrong.", body = Problem, content_type = "application/problem+json"),
         (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 429, description = "There were too many wrong passwords or codes.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn sign_in(
@@ -92,7 +88,7 @@ pub(super) async fn sign_in(
     Json(credentials): Json<Credentials>,
 ) -> Result<Response, ApiError> {
     accounts.check_tls(&headers)?;
-    let Credentials { name, password } = credentials;
+    let Credentials { name, password, code } = credentials;
     if name.chars().count() > NAME_CHARS_MAX {
         return Err(ApiError::new(ProblemType::Unauthorized, "The user name or the password is wrong."));
     }
@@ -107,30 +103,26 @@ pub(super) async fn sign_in(
         tracing::info!(target: "audit", name = known_name, %client, "wrong password");
         return Err(ApiError::new(ProblemType::Unauthorized, "The user name or the password is wrong."));
     };
+    let response = signed_in(&accounts, &user, code.as_deref(), &headers).await?;
     tracing::info!(target: "audit", who = user.name, %client, "signed in");
-    signed_in(&accounts, &user, &headers).await
+    Ok(response)
 }
 
-/// The answer that signs a person in.
+/// The answer that signs a person in. People with a second factor are refused without the right code.
 pub(super) async fn signed_in(
     accounts: &Accounts,
     user: &UserRecord,
+    code: Option<&str>,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    let cookies = begin_password_session(accounts, user, headers).await?;
-    let user = Some(accounts.view(user).await?);
-    let info = SessionInfo { user, open: false, needs_setup: false, provider: accounts.provider_name() };
+    let cookies = accounts.begin_password_session(user, code, headers).await?;
+    let needs_second_factor = !user.has_second_factor() && accounts.demands_second_factor(user.role).await?;
+    // A recovery code may be used up now.
+    let current = accounts.user(user.id).await?;
+    let user = Some(accounts.view(current.as_ref().unwrap_or(user)).await?);
+    let info =
+        SessionInfo { user, open: false, needs_setup: false, provider: accounts.provider_name(), needs_second_factor };
     Ok(with_cookies(Json(info).into_response(), cookies))
-}
-
-/// Starts a session after a sign-in with a password, and returns its cookie and that of the browser.
-pub(super) async fn begin_password_session(
-    accounts: &Accounts,
-    user: &UserRecord,
-    request: &HeaderMap,
-) -> Result<[HeaderValue; 2], ApiError> {
-    let session = begin_session(accounts, user, SessionKind::Password, request).await?;
-    Ok([session, accounts.known_browser_cookie(user, request).await?])
 }
 
 /// Sign out.
@@ -146,7 +138,7 @@ pub(super) async fn begin_password_session(
 )]
 pub(super) async fn sign_out(State(accounts): State<Accounts>, headers: HeaderMap) -> Result<Response, ApiError> {
     let cookies =
-        [Some(session_cookie(&accounts, "", 0, &headers)?), provider_routes::remember_sign_out(&accounts, &headers)?];
+        [Some(accounts.session_cookie("", 0, &headers)?), provider_routes::remember_sign_out(&accounts, &headers)?];
     let response = match end_session(&accounts, &headers).await {
         Ok(Some(SessionKind::Provider)) => {
             let address = provider_routes::sign_out_address(&accounts).await;
@@ -263,59 +255,7 @@ pub(super) async fn set_up(
     let new = NewUser { name, password: Some(password), display_name: None, role: Role::Admin, groups: Vec::new() };
     let user = users::create(&accounts, new).await?;
     tracing::info!(target: "audit", who = user.name, "created the first administrator");
-    Ok((StatusCode::CREATED, signed_in(&accounts, &user, &headers).await?).into_response())
-}
-
-/// Starts a session for a person whose password or identity was just checked, and returns its cookie.
-/// Also removes the person's expired sessions, and the oldest ones above the limit.
-pub(super) async fn begin_session(
-    accounts: &Accounts,
-    user: &UserRecord,
-    kind: SessionKind,
-    request: &HeaderMap,
-) -> Result<HeaderValue, ApiError> {
-    let id = user.id;
-    // The password may have changed since it was checked, and that ended all sessions.
-    let current = users::find(accounts, id)
-        .await?
-        .filter(|current| !current.value.disabled && current.value.password_hash == user.password_hash);
-    let current =
-        current.ok_or_else(|| ApiError::new(ProblemType::Unauthorized, "Your account has changed. Sign in again."))?;
-    let prefix = RecordKey::sessions_prefix(id);
-    let mut sessions = accounts.store().list::<SessionRecord>(&prefix, SESSIONS_READ_MAX).await?;
-    sessions.sort_by_key(|(_, session)| Reverse(session.value.expires_at));
-    let now = clock::now();
-    let secret = secrets::generate_with_time();
-    let session = SessionRecord {
-        v: 1,
-        user_id: id,
-        expires_at: now + kind.valid_for(),
-        is_extendable: kind == SessionKind::Password,
-        created_at: Some(now),
-        user_agent: user_agent(request),
-        rest: UnknownFields::new(),
-    };
-    let mut change = Change::new().put(RecordKey::session(id, &secrets::hash(&secret)), Expect::Absent, &session)?;
-    change = match kind {
-        SessionKind::Password => change.require(RecordKey::user(id), Expect::At(current.revision)),
-        SessionKind::Provider => {
-            let user = UserRecord { provider_sign_in_at: Some(now), ..current.value };
-            change.put(RecordKey::user(id), Expect::At(current.revision), &user)?
-        }
-    };
-    let is_old = |position: usize, session: &SessionRecord| position + 1 >= SESSIONS_MAX || session.expires_at <= now;
-    let old = sessions.iter().enumerate().filter(|(position, (_, session))| is_old(*position, &session.value));
-    for (_, (key, _)) in old.take(REMOVED_MAX) {
-        change = change.delete(key.clone(), Expect::Anything);
-    }
-    accounts.journal().commit(change).await?;
-    session_cookie(accounts, &format!("{id}{secret}"), kind.valid_for().as_secs(), request)
-}
-
-/// The beginning of the header `User-Agent`, by which people recognise their browser.
-fn user_agent(request: &HeaderMap) -> Option<String> {
-    let text = request.get(header::USER_AGENT)?.to_str().ok()?;
-    Some(text.chars().take(USER_AGENT_CHARS_MAX).collect())
+    Ok((StatusCode::CREATED, signed_in(&accounts, &user, None, &headers).await?).into_response())
 }
 
 /// Extends the session of a request if that has not happened for a day.
@@ -332,21 +272,12 @@ async fn extend_session(accounts: &Accounts, request: &HeaderMap) -> Result<Opti
     let change = Change::new().put(key, Expect::At(revision), &session)?;
     // Without a quorum of etcd, people stay signed in until their session ends.
     match accounts.journal().commit(change).await {
-        Ok(_) => Ok(Some(session_cookie(accounts, cookie, valid_for.as_secs(), request)?)),
+        Ok(_) => Ok(Some(accounts.session_cookie(cookie, valid_for.as_secs(), request)?)),
         Err(error) => {
             tracing::debug!(%error, "cannot extend a session now");
             Ok(None)
         }
     }
-}
-
-fn session_cookie(
-    accounts: &Accounts,
-    value: &str,
-    seconds: i64,
-    request: &HeaderMap,
-) -> Result<HeaderValue, ApiError> {
-    HeaderValue::try_from(accounts.set_cookie(COOKIE, value, seconds, request)).map_err(ApiError::internal)
 }
 
 /// Adds cookies to a response that must not be cached.

@@ -5,10 +5,10 @@ use axum::{
     extract::State,
     response::{IntoResponse, Response},
 };
-use http::{HeaderMap, StatusCode, header::LOCATION};
+use http::{HeaderMap, HeaderValue, StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_api::{
-    Page, Problem, ProblemType, UserId,
+    Page, Problem, ProblemType, RecordKind, UserId,
     rest::account::{NewUser, User, UserPatch, folded_name, route},
 };
 use triton_http::{
@@ -17,14 +17,11 @@ use triton_http::{
 };
 use utoipa::IntoParams;
 
-use super::{
-    session_routes::{begin_password_session, with_cookies},
-    users,
-};
+use super::{session_routes::with_cookies, users};
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange,
     identity::{Admin, OwnOrAdmin},
-    records::UserRecord,
+    records::{SessionKind, UserRecord},
 };
 
 /// The minimum number of characters with which people who are not administrators can search.
@@ -174,13 +171,25 @@ pub(super) async fn edit_user(
     {
         accounts.note(&identity, vec![NotedChange::of_groups(id, detail)]).await;
     }
-    let cookies = if is_self && has_new_password {
-        Some(begin_password_session(&accounts, &user, &headers).await?)
-    } else {
-        None
-    };
+    let cookies =
+        if is_self && has_new_password { next_session(&accounts, &identity, &user, &headers).await? } else { None };
     let response = (new_role.or(new_groups).map(Extension), Json(accounts.view(&user).await?)).into_response();
     Ok(with_cookies(response, cookies.into_iter().flatten()))
+}
+
+/// The cookies of the session that follows a change of one's own password.
+async fn next_session(
+    accounts: &Accounts,
+    caller: &Identity,
+    user: &UserRecord,
+    request: &HeaderMap,
+) -> Result<Option<[HeaderValue; 2]>, ApiError> {
+    // An API token must not lead to a session without a code.
+    if user.has_second_factor() && caller.require_person()?.credential.kind() != RecordKind::Session {
+        return Ok(None);
+    }
+    let session = accounts.begin_session(user, SessionKind::Password, request).await?;
+    Ok(Some([session, accounts.known_browser_cookie(user, request).await?]))
 }
 
 async fn check_current_password(
@@ -197,11 +206,7 @@ async fn check_current_password(
             "You sign in with an identity provider, so you cannot set a password yourself. Ask another administrator.";
         return Err(ApiError::new(ProblemType::Forbidden, detail));
     }
-    let guesser = accounts.guesser(Some(&user), client, request).await?;
-    if accounts.check_password(&user.name, guesser, password.unwrap_or_default(), user.password_hash).await? {
-        return Ok(());
-    }
-    Err(ApiError::new(ProblemType::Forbidden, "The current password is wrong."))
+    accounts.confirm_password(&user, password.unwrap_or_default(), client, request).await
 }
 
 /// Delete a person.

@@ -31,7 +31,7 @@ pub(super) const PEOPLE_PER_CHANGE: usize = 50;
 /// The number of watch positions that one change moves to another person.
 const POSITIONS_PER_CHANGE: u32 = 50;
 
-pub(super) async fn find(accounts: &Accounts, id: UserId) -> Result<Option<Stored<UserRecord>>, StoreError> {
+pub(crate) async fn find(accounts: &Accounts, id: UserId) -> Result<Option<Stored<UserRecord>>, StoreError> {
     accounts.store().get(&RecordKey::user(id)).await
 }
 
@@ -184,7 +184,7 @@ fn check_first(accounts: &Accounts, role: Role) -> Result<(), ApiError> {
     Ok(accounts.membership().require(Feature::Accounts)?)
 }
 
-/// Changes a person. `patch.current_password` is ignored: the caller has to check it.
+/// Changes a person. `patch.current_password` marks their own change, and the caller has to check it.
 pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> Result<UserRecord, ApiError> {
     let display_name = patch.display_name.as_deref().map(cleaned_name).transpose()?;
     let groups = patch.groups.as_deref().map(checked_groups).transpose()?;
@@ -200,8 +200,13 @@ pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         user.role = patch.role.unwrap_or(user.role);
         user.quota_bytes = patch.quota_bytes.unwrap_or(user.quota_bytes);
         user.disabled = patch.disabled.unwrap_or(user.disabled);
-        user.password_hash = password_hash.clone().or(user.password_hash);
-        user.password_link = user.password_link.filter(|_| password_hash.is_none() && !user.disabled);
+        user.password_link = user.password_link.filter(|_| !user.disabled);
+        if let Some(hash) = &password_hash {
+            user.set_password(hash.clone());
+            if patch.current_password.is_none() {
+                user.forget_wrong_codes();
+            }
+        }
         let mut change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
         if was_admin && !user.is_active_admin() {
             change = require_other_admin(accounts, &[id], change).await?;
@@ -296,7 +301,7 @@ pub(super) fn only_admin() -> ApiError {
     conflict("This is the only administrator. Make somebody else an administrator first.")
 }
 
-pub(super) fn not_found(id: UserId) -> ApiError {
+pub(crate) fn not_found(id: UserId) -> ApiError {
     ApiError::not_found(format!("There is no person {id}."))
 }
 

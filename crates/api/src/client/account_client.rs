@@ -17,6 +17,8 @@ use crate::{
         },
         activity::{self, ActivityPage, ActivityQuery},
         people::{self, Belongings, GroupQuery, Handover, NewGroup, PasswordLink, PeopleImport, PeoplePatch},
+        second_factor,
+        site::{self, Site, SitePatch},
     },
 };
 
@@ -78,6 +80,16 @@ impl WebClient {
     /// Creates a link with which a person chooses a password.
     pub async fn create_password_link(&self, id: UserId) -> Result<PasswordLink, ClientError> {
         self.post(&people::route::USER_PASSWORD_LINK.replace("{id}", &id.to_string())).await
+    }
+
+    /// Removes the second factor of somebody else, and ends their sessions.
+    pub async fn reset_second_factor(&self, id: UserId) -> Result<(), ClientError> {
+        self.send_delete(&second_factor::route::SECOND_FACTOR.replace("{id}", &id.to_string())).await
+    }
+
+    /// Changes the settings of the site.
+    pub async fn edit_site(&self, patch: &SitePatch) -> Result<Site, ClientError> {
+        self.call(Method::PATCH, site::route::SITE, Some(patch)).await
     }
 
     /// All groups.

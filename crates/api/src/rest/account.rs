@@ -8,7 +8,10 @@ use utoipa::{
     openapi::{RefOr, Schema},
 };
 
-use super::schema::{Name, NewPassword};
+use super::{
+    schema::{Name, NewPassword},
+    second_factor::SecondFactor,
+};
 use crate::{InvitationId, TokenId, UserId};
 
 /// Paths of the account API.
@@ -127,6 +130,9 @@ pub struct User {
     #[serde(default)]
     #[schema(required)]
     pub has_password: bool,
+    /// Present if the person needs a code beside their password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub second_factor: Option<SecondFactor>,
     /// The time at which the account was created.
     pub created_at: Timestamp,
 }
@@ -171,6 +177,10 @@ pub struct SessionInfo {
     #[serde(default)]
     #[schema(required)]
     pub provider: Option<String>,
+    /// True if the person's role demands a second factor, and they have none. Until they set one up, their other requests
+    /// count as anonymous.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_second_factor: bool,
 }
 
 /// A browser or program in which a person is signed in.
@@ -202,6 +212,9 @@ pub struct Credentials {
     /// The password.
     #[schema(format = Password)]
     pub password: String,
+    /// A code from the authenticator app, or a recovery code. Only for people with a second factor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
 }
 
 /// The first administrator.

@@ -73,7 +73,8 @@ pub struct Activity {
     /// `attendance-started`, `attendance-stopped`, `links-handed-over`,
     /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
-    /// `password-link-created` or `password-chosen`. Later releases may add names.
+    /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
+    /// Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.

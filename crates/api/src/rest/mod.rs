@@ -19,6 +19,7 @@ pub mod people;
 pub mod problem;
 pub mod rebalance;
 pub mod schema;
+pub mod second_factor;
 pub mod share;
 pub mod site;
 pub mod slides;

@@ -164,6 +164,10 @@ pub struct Problem {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schema(example = "urn:uuid:0192f0c1-2d3e-7f4a-8b5c-6d7e8f901234")]
     pub instance: Option<String>,
+    /// True if the request was refused only for the `code` of a second factor: it is missing or wrong, or there were too many
+    /// wrong ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_code: bool,
 }
 
 impl Problem {
@@ -175,6 +179,7 @@ impl Problem {
             status: kind.status().as_u16(),
             detail: detail.into(),
             instance: None,
+            needs_code: false,
         }
     }
 

@@ -1,9 +1,13 @@
-//! The settings of the site: its name, its look, and the audience of new uploads.
+//! The settings of the site: its name, its look, the audience of new uploads, and who needs a second factor.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{account::present, schema::Name, video::Visibility};
+use super::{
+    account::{Role, present},
+    schema::Name,
+    video::Visibility,
+};
 
 /// Paths of the settings.
 pub mod route {
@@ -39,6 +43,9 @@ pub struct Site {
     #[serde(default, deserialize_with = "super::open_enum::optional")]
     #[schema(required)]
     pub default_visibility: Option<Visibility>,
+    /// The roles whose people need a second factor when they sign in with a password.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "super::open_enum::list")]
+    pub second_factor_roles: Vec<Role>,
 }
 
 /// The logo of the site, a PNG picture.
@@ -72,4 +79,8 @@ pub struct SitePatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Visibility>)]
     pub default_visibility: Option<Option<Visibility>>,
+    /// The roles whose people need a second factor. Those without one can only set it up, also in their present sessions.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Vec<Role>>)]
+    pub second_factor_roles: Option<Option<Vec<Role>>>,
 }

@@ -30,6 +30,8 @@ enum Access {
     Uploaders,
     /// People who are signed in.
     SignedIn,
+    /// Only the person in the path.
+    Oneself,
     /// Administrators.
     Admins,
 }
@@ -132,7 +134,8 @@ fn access(operation: &str) -> Option<Access> {
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
         | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers"
         | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" | "endGroupShares"
-        | "showBelongings" | "handOver" => Access::Admins,
+        | "showBelongings" | "handOver" | "deleteSecondFactor" => Access::Admins,
+        "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => return None,
     })
 }
@@ -148,7 +151,7 @@ fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
         Access::OfVideo | Access::OfCollection if is_revoked => sign_in,
         Access::OfVideo | Access::OfCollection | Access::Media => Some(StatusCode::NOT_FOUND),
         Access::SignedIn => sign_in,
-        Access::Uploaders | Access::Admins => {
+        Access::Uploaders | Access::Oneself | Access::Admins => {
             let is_allowed = access == Access::Uploaders && caller.name == "creator";
             sign_in.or((!is_allowed).then_some(StatusCode::FORBIDDEN))
         }

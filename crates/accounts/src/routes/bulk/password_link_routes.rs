@@ -32,7 +32,7 @@ use crate::{
     records::{PasswordLinkRecord, UserRecord},
     routes::{
         end_access::{end_sessions, with_end_of_sessions},
-        session_routes::signed_in,
+        session_routes::{session_info, signed_in},
         users,
     },
 };
@@ -93,13 +93,14 @@ pub(crate) async fn show_password_link(
 
 /// Choose a password with a link.
 ///
-/// This ends all sessions of the person, and signs them in.
+/// This ends all sessions of the person, and signs them in. People with a second factor have to sign in themselves
+/// afterwards, with the new password and a code.
 #[utoipa::path(
     post, path = route::PASSWORD_LINK, tag = "accounts", operation_id = "usePasswordLink",
     params(("token" = String, Path, description = "The last part of the link's address.")),
     request_body = ChosenPassword,
     responses(
-        (status = 200, description = "The person has the password and is signed in.", body = SessionInfo,
+        (status = 200, description = "The person has the password. They are signed in unless `user` is null.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
         (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "The link has expired, or was used or replaced.", body = Problem, content_type = "application/problem+json"),
@@ -117,8 +118,9 @@ pub(crate) async fn use_password_link(
     find(&accounts, &token).await?;
     let password_hash = passwords::hash(&chosen.password).await?;
     let user = decide(accounts.journal(), || async {
-        let Stored { value: before, revision } = find(&accounts, &token).await?;
-        let user = UserRecord { password_hash: Some(password_hash.clone()), password_link: None, ..before };
+        let Stored { value: mut user, revision } = find(&accounts, &token).await?;
+        user.set_password(password_hash.clone());
+        user.forget_wrong_codes();
         let change = Change::new().put(RecordKey::user(user.id), Expect::At(revision), &user)?;
         let change = with_end_of_sessions(&accounts, user.id, change).await?;
         Ok::<_, ApiError>((user, Some(change)))
@@ -129,7 +131,10 @@ pub(crate) async fn use_password_link(
     if let Some(person) = accounts.identity_of(user.id).await? {
         accounts.note(&person, vec![NotedChange::of_people("password-chosen", None, None)]).await;
     }
-    Ok((Extension(Unaudited), signed_in(&accounts, &user, &headers).await?).into_response())
+    if user.has_second_factor() {
+        return Ok((Extension(Unaudited), Json(session_info(&accounts, &Identity::ANYBODY).await?)).into_response());
+    }
+    Ok((Extension(Unaudited), signed_in(&accounts, &user, None, &headers).await?).into_response())
 }
 
 /// The link of a person, if they have one.

@@ -16,7 +16,7 @@ use triton_metadata::{
 };
 
 use super::*;
-use crate::{AccountsConfig, records::SessionKind, routes::session_routes::begin_session};
+use crate::{AccountsConfig, records::SessionKind};
 
 /// Fails after the first change of a person, as if the process had died.
 struct DiesAfterChange {
@@ -98,6 +98,6 @@ async fn many_people_can_use_the_same_account_at_once() {
     let accounts = accounts(&dir, id, key, serde_json::json!({"expires_at": Timestamp::MAX})).await;
     add_sessions(&accounts, id).await;
     let user = find(&accounts, id).await.unwrap().unwrap().value;
-    begin_session(&accounts, &user, SessionKind::Password, &HeaderMap::new()).await.unwrap();
+    accounts.begin_session(&user, SessionKind::Password, &HeaderMap::new()).await.unwrap();
     assert_eq!(session_count(&accounts, id).await, 102);
 }
