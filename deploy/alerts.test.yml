@@ -181,3 +181,16 @@ tests:
           - exp_labels: { severity: warning, job: triton, instance: leader }
             exp_annotations:
               summary: The catalog lacks videos that the storage nodes have. Restore a newer backup, or run `web-svc recover`.
+
+  - name: a certificate that ends soon raises an alert, and a new order does not
+    interval: 5m
+    input_series:
+      - { series: 'triton_certificate_expiry_timestamp_seconds{job="triton", instance="old"}', values: "800000x6" }
+      - { series: 'triton_certificate_expiry_timestamp_seconds{job="triton", instance="new"}', values: "0 900000x5" }
+    alert_rule_test:
+      - alertname: TritonTubeCertificateEnding
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: old }
+            exp_annotations:
+              summary: "The certificate of old is missing, or ends within ten days. Run `tritonctl doctor`."

@@ -76,6 +76,14 @@ groups:
         annotations:
           summary: The last complete backup is too old. Check why the backups fail.
 
+      # Automatic renewal begins when a third of the lifetime is left, which is 15 days or more at Let's Encrypt.
+      - alert: TritonTubeCertificateEnding
+        expr: triton_certificate_expiry_timestamp_seconds - time() < 10 * 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} is missing, or ends within ten days. Run `tritonctl doctor`."
+
       - alert: TritonTubeLostOriginals
         expr: triton_lost_originals > 0 and on (job, instance) triton_leads == 1
         labels: { severity: warning }

@@ -45,6 +45,9 @@ pub(crate) struct Connection {
     /// File with the cluster secret (`TRITON_CLUSTER_SECRET` contains the secret itself)
     #[arg(long, global = true, env = "TRITON_CLUSTER_SECRET_FILE", value_name = "FILE")]
     pub(crate) cluster_secret_file: Option<PathBuf>,
+    /// PEM file with a further authority to trust for HTTPS, such as the server's /ca.pem
+    #[arg(long, global = true, env = "TRITON_CA_FILE", value_name = "FILE")]
+    pub(crate) ca_file: Option<PathBuf>,
 }
 
 #[derive(Debug, Subcommand)]

@@ -1,12 +1,14 @@
 //! The connection to the web service for one command.
 
 use std::{
-    env, fs,
+    env,
+    fmt::Display,
+    fs,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
     path::Path,
 };
 
-use reqwest::Url;
+use reqwest::{Certificate, Url};
 use triton_api::{
     client::{Caller, WebClient},
     secret::ClusterSecret,
@@ -38,7 +40,8 @@ impl Session {
             (None, None) => package_secret(Path::new(PACKAGE_SETTINGS), &connection.server),
             (secret, _) => secret,
         };
-        let mut caller = Caller::untraced(secret)?;
+        let authorities = connection.ca_file.as_deref().map(authorities).transpose()?;
+        let mut caller = Caller::trusting(authorities.unwrap_or_default(), secret, |_| {})?;
         let client_without_token = WebClient::new(caller.clone(), &server);
         if let Some(token) = token {
             let invalid = |_| Failure::Usage("The API token has invalid characters. Check TRITON_TOKEN.".to_owned());
@@ -57,6 +60,13 @@ impl Session {
     pub(crate) fn link(&self, path: &str) -> String {
         format!("{}{path}", self.server)
     }
+}
+
+fn authorities(path: &Path) -> Result<Vec<Certificate>, Failure> {
+    let unusable = |cause: &dyn Display| Failure::Usage(format!("--ca-file: cannot use {}: {cause}.", path.display()));
+    let content = fs::read(path).map_err(|error| unusable(&error))?;
+    let found = Certificate::from_pem_bundle(&content).ok().filter(|found| !found.is_empty());
+    found.ok_or_else(|| unusable(&"it has no certificate in PEM format"))
 }
 
 fn secret(connection: &Connection) -> Result<Option<ClusterSecret>, Failure> {

@@ -48,6 +48,12 @@ impl From<ClientError> for Failure {
         match error {
             ClientError::Problem(problem) if is_not_found(&problem) => Self::NotFound(problem.detail),
             ClientError::Problem(problem) => Self::Failed(with_advice(&problem)),
+            ClientError::Unreachable { url, reason } if reason.contains("certificate verify failed") => {
+                Self::Unreachable(format!(
+                    "cannot verify the certificate of {url}. Use the name of the site. If it has an authority of its own, \
+                     download its /ca.pem, and add --ca-file FILE (TRITON_CA_FILE)."
+                ))
+            }
             ClientError::Unreachable { .. } | ClientError::Timeout { .. } => Self::Unreachable(format!(
                 "{error}. Is web-svc running? Set its address with --server (TRITON_SERVER)."
             )),
@@ -89,7 +95,7 @@ fn with_advice(problem: &Problem) -> String {
         }
         _ => return problem.detail.clone(),
     };
-    format!("{} {advice}", problem.detail)
+    format!("{}. {advice}", problem.detail.trim_end_matches('.'))
 }
 
 #[cfg(test)]

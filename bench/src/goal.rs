@@ -55,6 +55,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     GROWTH,
     STATISTICS,
     SERVING,
+    HTTPS,
     RELAY,
     READ_COST,
     WRITES,
@@ -305,6 +306,14 @@ const SERVING: Topic = Topic {
          spares nginx a copy, while the services send only bytes that they have verified. A gigabit link carries \
          about 600 segments of 200 KiB per second; compare the [rates](#rates-and-costs).",
     ],
+};
+
+const HTTPS: Topic = Topic {
+    title: "HTTPS, compared with nginx",
+    method: "The method is that for serving. Both sides use HTTP/1.1 and TLS 1.3, with the same certificate and cipher.",
+    bound_heading: "Goal",
+    goals: &[ratio("web-hot-tls-1m", "web-svc from its hot cache, 1 MiB / nginx", AtLeast(1.0))],
+    remarks: &[],
 };
 
 const RELAY: Topic = Topic {

@@ -25,6 +25,21 @@ impl Nginx {
         Self::start(bench, "", &format!("location / {{ root {}; }}", root.display()))
     }
 
+    /// Also serves the files with TLS 1.3 at this address.
+    pub(crate) fn with_tls(
+        bench: &Bench,
+        root: &Path,
+        address: &str,
+        [chain, key]: [&Path; 2],
+    ) -> anyhow::Result<Self> {
+        let (root, chain, key) = (root.display(), chain.display(), key.display());
+        let server = format!(
+            "listen {address} ssl backlog=4096; ssl_protocols TLSv1.3; ssl_certificate {chain}; \
+             ssl_certificate_key {key}; location / {{ root {root}; }}"
+        );
+        Self::start(bench, "", &server)
+    }
+
     /// Forwards requests to `upstream` (`host:port`) over persistent connections.
     pub(crate) fn proxy(bench: &Bench, upstream: &str) -> anyhow::Result<Self> {
         let http = format!("upstream node {{ server {upstream}; keepalive 128; keepalive_requests 1000000000; }}");

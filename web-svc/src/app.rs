@@ -17,6 +17,7 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
+    https::Https,
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::Speech,
     statistics::Reports,
@@ -86,6 +87,8 @@ pub struct App {
     pub queued_minutes_max: u32,
     /// The public URL of this installation, if it is configured.
     pub public_url: Option<Arc<PublicUrl>>,
+    /// The certificate, if this process offers HTTPS.
+    pub(crate) https: Option<Https>,
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.
     pub embed_origins: Option<Arc<str>>,
     /// Stops all tasks that would otherwise run forever.

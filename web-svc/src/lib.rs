@@ -6,6 +6,7 @@ mod collections;
 pub mod config;
 mod handover;
 pub mod http;
+mod https;
 pub mod jobs;
 mod leader_tasks;
 mod links;

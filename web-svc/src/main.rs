@@ -59,7 +59,10 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     }
     let running = service::start(config).await?;
     let name = if config.role == Some(Role::Worker) { "web-svc worker" } else { "web-svc" };
-    writeln!(std::io::stdout(), "{name} listens on http://{}", running.address())?;
+    let encrypted = running.tls_address().map(|address| format!("{name} listens on https://{address}\n"));
+    // One write, because a script may close the pipe after the first line.
+    let announcement = format!("{name} listens on http://{}\n{}", running.address(), encrypted.unwrap_or_default());
+    std::io::stdout().write_all(announcement.as_bytes())?;
     // The branch that loses is not resumed.
     let signal = tokio::select! {
         signal = shutdown::signal() => signal.context("cannot wait for signals")?,

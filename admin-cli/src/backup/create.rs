@@ -178,7 +178,7 @@ impl<'a> Copier<'a> {
         let renditions = self.options.renditions;
         let mut rounds = 0;
         let (mut records, Round { videos, bytes, missing, .. }) = loop {
-            let mut records = RecordFile::of_server(self.session, BackupQuery { renditions }).await?;
+            let mut records = RecordFile::of_server(self.session, BackupQuery { renditions, keys: false }).await?;
             let (round, workload) = (RefCell::default(), Workload::new("Backing up", records.bytes_min));
             let videos = records.videos().await?;
             videos.try_for_each_concurrent(VIDEOS_AT_ONCE, |files| self.copy_video(files, &workload, &round)).await?;

@@ -1,6 +1,7 @@
 //! `tritonctl doctor`.
 
 use triton_api::rest::{
+    certificate::CertificateStatus,
     health::{Finding, Health, Machine, VideoQueue, VideoSpace},
     slides::SlideSupport,
 };
@@ -38,11 +39,14 @@ fn render(health: &Health) -> String {
         || "none".to_owned(),
         |backup| format!("{}, in {}", backup.taken_at.strftime("%F %R UTC"), backup.destination),
     );
+    let certificate = health.certificate.as_ref();
     let figures = fields(&[
         ("Storage", health.bucket.as_ref().map(|bucket| bucket.address.clone()).unwrap_or_default()),
         ("Space", health.bucket.as_ref().map_or_else(|| space(&health.space), bucket_usage)),
         ("Queue", queue(&health.queue)),
         ("Slides", health.slides.map(slides).unwrap_or_default()),
+        ("Certificate", certificate.map(certificate_end).unwrap_or_default()),
+        ("Authority", certificate.and_then(|own| own.authority_fingerprint.clone()).unwrap_or_default()),
         ("Last backup", backup),
         ("Version", health.version.clone()),
     ]);
@@ -71,6 +75,11 @@ fn slides(support: SlideSupport) -> String {
         SlideSupport::Missing => "not read. Install tesseract-ocr and tesseract-ocr-deu, then restart".to_owned(),
         SlideSupport::On | SlideSupport::Off => enum_name(&support),
     }
+}
+
+fn certificate_end(CertificateStatus { name, source, expires_at, .. }: &CertificateStatus) -> String {
+    let end = expires_at.map_or_else(|| "none yet".to_owned(), |at| at.strftime("until %F %R UTC").to_string());
+    format!("{end}, for {name} ({source})")
 }
 
 fn queue(queue: &VideoQueue) -> String {

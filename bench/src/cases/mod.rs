@@ -34,6 +34,7 @@ pub(crate) struct Case {
 /// The cases whose figures stand in `RESULTS.md`. The others run only on request.
 pub(crate) const REPORTED: &[&str] = &[
     "web-hot-200k",
+    "web-hot-tls",
     "population",
     "put-200k",
     "first-play",
@@ -62,6 +63,7 @@ pub(crate) const CASES: &[Case] = &[
         what: "hot segments of a private and of a public video",
         run: web_serving::hot_private,
     },
+    Case { name: "web-hot-tls", what: "hot segments of 1 MiB over TLS", run: web_serving::hot_encrypted },
     Case { name: "web-hot-s3", what: "hot segments from S3 and from a node", run: web_serving::hot_in_s3 },
     Case { name: "relay-1m", what: "relayed segments of 1 MiB, 16 connections", run: web_serving::relay_one_mib },
     Case {

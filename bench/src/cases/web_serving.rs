@@ -1,8 +1,8 @@
 //! Compares the web service with nginx, from its hot cache and as a relay for a storage node, and S3 with a node.
 
-use std::path::Path;
+use std::{path::Path, process::Command};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, ensure};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use triton_api::{
@@ -11,7 +11,7 @@ use triton_api::{
 };
 use triton_ring::{Ring, bucket::Bucket};
 use triton_s3::S3Settings;
-use triton_testkit::{Program, S3Server, StorageNode, WebService, clips, content};
+use triton_testkit::{EtcdCertificates, Program, S3Server, StorageNode, WebService, clips, content, free_port};
 
 use crate::{
     corpus::Corpus,
@@ -37,6 +37,43 @@ pub(super) fn hot_one_mib(bench: &Bench) -> anyhow::Result<Outcome> {
 
 pub(super) fn hot_two_hundred_kib(bench: &Bench) -> anyhow::Result<Outcome> {
     hot(bench, 200 * 1024, 64, ["web-hot-sendfile-200k", "web-hot-proxy-cache-200k"])
+}
+
+/// Hot segments of 1 MiB over TLS, with the same certificate and cipher on both sides.
+pub(super) fn hot_encrypted(bench: &Bench) -> anyhow::Result<Outcome> {
+    let (bytes_each, connections, name) = (1024 * 1024, 16, "web-svc with TLS");
+    let (corpus, files) = (Corpus { count: SEGMENTS, bytes_each }, EtcdCertificates::create());
+    let (chain, key) = (files.file("127.0.0.1.crt"), files.file("127.0.0.1.key"));
+    let [theirs, ours] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
+    let nginx = Nginx::with_tls(bench, &corpus.write_files(bench)?, &theirs, [&chain, &key])?;
+    let mut fixture = bench.runtime.block_on(Fixture::start(&corpus, CACHE_BYTES))?;
+    // With a public URL, the upload would have needed an account.
+    fixture.web.process.add_args([
+        format!("--public-url=https://{ours}"),
+        format!("--tls-cert={}", chain.display()),
+        format!("--tls-key={}", key.display()),
+    ]);
+    bench.runtime.block_on(fixture.web.restart());
+    let cipher = cipher_of(&ours)?;
+    ensure!(cipher_of(&theirs)? == cipher, "nginx does not choose {cipher}");
+    let load = |prefix| Wrk::whole(prefix, SEGMENTS, connections, bytes_each).load(bench);
+    let sides = vec![
+        Side {
+            name: "nginx with TLS",
+            pids: vec![nginx.pid()],
+            load: load(format!("https://{theirs}/{}", corpus.prefix()))?,
+        },
+        Side { name, pids: vec![fixture.web.process.pid()], load: load(format!("https://{ours}{}/", fixture.folder))? },
+    ];
+    let title = format!("Hot segments of 1 MiB, 16 connections, {cipher}");
+    Ok(Outcome::of("web-hot-tls-1m", compare(bench, &title, sides)?, name))
+}
+
+/// The cipher that a server agrees on with OpenSSL, which wrk uses.
+fn cipher_of(address: &str) -> anyhow::Result<String> {
+    let output = Command::new("openssl").args(["s_client", "-brief", "-connect", address]).output()?;
+    let report = String::from_utf8_lossy(&output.stderr);
+    Ok(report.lines().find_map(|line| line.strip_prefix("Ciphersuite: ")).context("no handshake")?.to_owned())
 }
 
 /// Segments of a private video, whose addresses contain a grant, and segments of a public one.

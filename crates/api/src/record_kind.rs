@@ -57,7 +57,7 @@ pub enum RecordKind {
     WrongPasswords,
     /// A change that administrators can look up.
     Activity,
-    /// The key for grants, and the note that there is an administrator.
+    /// The keys for grants and for HTTPS, and the note that there is an administrator.
     Access,
     /// The settings and the logo of the site.
     Site,

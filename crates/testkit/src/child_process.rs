@@ -192,6 +192,11 @@ impl Process {
         self.is_running.store(true, Ordering::Relaxed);
     }
 
+    /// Adds arguments for the next start.
+    pub fn add_args<T: Into<OsString>>(&mut self, args: impl IntoIterator<Item = T>) {
+        self.program.args.extend(args.into_iter().map(Into::into));
+    }
+
     /// Restarts the process with one more argument.
     pub fn restart_with(&mut self, arg: impl Into<OsString>) {
         self.program.args.push(arg.into());

@@ -5,6 +5,7 @@ mod etcd;
 mod ladder;
 mod s3_flags;
 mod stores;
+mod tls_flags;
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -32,6 +33,8 @@ use crate::speech::ModelChoice;
 pub use etcd::EtcdArgsError;
 pub use s3_flags::MoveArgs;
 pub use stores::{ConfigError, Metadata, Storage};
+pub use tls_flags::TlsArgsError;
+pub(crate) use tls_flags::{CertificateSource, TlsSettings};
 
 /// The default port of the REST API and the web page.
 const PORT: u16 = 8080;
@@ -59,10 +62,12 @@ pub struct Config {
     #[arg(long, global = true, env = "TRITON_LISTEN", value_name = "ADDR")]
     listen: Option<SocketAddr>,
     /// The public URL of this installation, such as `https://videos.example.com`. Set it if people use a domain name,
-    /// as behind a proxy
+    /// as with HTTPS or behind a proxy
     #[arg(long, env = "TRITON_PUBLIC_URL", value_name = "URL", default_value = "", hide_default_value = true,
           value_parser = public_url)]
     pub public_url: IfSet<PublicUrl>,
+    #[command(flatten)]
+    tls: tls_flags::TlsArgs,
     /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site [default: all sites]
     #[arg(long, env = "TRITON_EMBED_ORIGINS", value_name = "URL,...", default_value = "", hide_default_value = true,
           value_parser = EmbedOrigins::from_str)]
@@ -238,6 +243,11 @@ impl Config {
     pub fn listen(&self) -> SocketAddr {
         let port = if self.role == Some(Role::Worker) { 0 } else { PORT };
         self.listen.unwrap_or_else(|| (Ipv4Addr::LOCALHOST, port).into())
+    }
+
+    /// The settings for HTTPS, if this process offers it.
+    pub(crate) fn tls(&self) -> Result<Option<TlsSettings>, TlsArgsError> {
+        if self.role.is_some() { Ok(None) } else { self.tls.settings(self.public_url.as_ref(), self.listen()) }
     }
 
     /// The time for which packing waits for older processes.

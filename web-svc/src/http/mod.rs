@@ -6,6 +6,7 @@ mod cross_origin;
 mod download_route;
 mod edits;
 mod etag;
+mod https;
 mod immutable_content;
 mod job_list;
 mod library;
@@ -36,6 +37,7 @@ use triton_http::{
 use utoipa::openapi::OpenApi;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+pub(crate) use self::https::HttpsSite;
 use self::{
     captions::transcription_routes,
     viewing::{history_routes, search_routes, slide_routes},
@@ -46,7 +48,13 @@ use crate::{access::with_grants_in_paths, app::App, machines, transfer};
 const NAME: &str = "web-svc";
 
 /// Assembles the whole service.
-pub fn service(app: App, cluster: &Cluster, readiness: health_routes::Readiness, guard: SiteGuard) -> Service {
+pub(crate) fn service(
+    app: App,
+    cluster: &Cluster,
+    readiness: health_routes::Readiness,
+    guard: SiteGuard,
+    https: Option<HttpsSite>,
+) -> Service {
     let (player, accounts) = (Arc::new(app.clone()), app.accounts.clone());
     let (media, media_document) = media_routes().with_state(Arc::clone(&player)).split_for_parts();
     let account_routes = triton_accounts::routes().with_state(accounts.clone());
@@ -58,7 +66,11 @@ pub fn service(app: App, cluster: &Cluster, readiness: health_routes::Readiness,
         .merge(machines::routes(app.clone(), cluster.clone()))
         .merge(transfer::routes(app, cluster.clone()))
         .split_for_parts();
-    let (service, service_document) = health_routes::routes::<()>(readiness).split_for_parts();
+    let (mut service, service_document) = health_routes::routes::<()>(readiness).split_for_parts();
+    let https = https.map(Arc::new);
+    if let Some(site) = &https {
+        service = site.guard_metrics(service, &accounts).merge(site.routes(player.store.clone()));
+    }
     let document = assemble(document, [media_document, admin_document, service_document]);
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
@@ -66,9 +78,13 @@ pub fn service(app: App, cluster: &Cluster, readiness: health_routes::Readiness,
     let router = open.merge(admin).merge(service).merge(document::docs(document)).fallback_service(page);
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(tus::with_method_override(layers::layers(router, NAME)));
-    Service::from(router).with_fast_path(guard, NAME, video::route::MEDIA_FILE, move |uri, headers| {
+    let service = Service::from(router).with_fast_path(guard, NAME, video::route::MEDIA_FILE, move |uri, headers| {
         media::file_from_memory(&player, uri, headers)
-    })
+    });
+    match https {
+        Some(site) => site.redirect_others(service),
+        None => service,
+    }
 }
 
 /// The service of a worker, which only reports its health.

@@ -18,7 +18,7 @@ use super::{
     names::MachineNames,
     verdicts::{Facts, Services},
 };
-use crate::app::App;
+use crate::{app::App, https::Https};
 
 /// The number of videos that the queue shows of each state.
 const VIDEOS_PER_STATE: u32 = 3;
@@ -63,6 +63,7 @@ fn services(app: &App) -> Services {
         etcd: app.membership.etcd_condition(),
         feature_warnings: app.membership.feature_warnings(),
         slides: app.membership.slide_support(),
+        certificate: app.https.as_ref().map(Https::status),
         speech: processes.into_iter().filter_map(|process| process.speech).collect(),
     }
 }

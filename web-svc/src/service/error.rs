@@ -17,6 +17,12 @@ pub enum StartError {
     /// The settings of the identity provider are unusable.
     #[error(transparent)]
     Provider(#[from] ProviderError),
+    /// The flags for HTTPS do not fit together.
+    #[error(transparent)]
+    TlsArgs(#[from] crate::config::TlsArgsError),
+    /// A file for HTTPS is unusable.
+    #[error("HTTPS: {0}")]
+    Https(#[from] crate::https::HttpsError),
     /// The service cannot listen on the address.
     #[error(transparent)]
     Bind(#[from] BindError),

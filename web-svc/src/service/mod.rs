@@ -2,6 +2,7 @@
 
 pub(crate) mod dirs;
 mod error;
+mod listeners;
 pub(crate) mod open_metadata;
 pub(crate) mod open_storage;
 
@@ -12,7 +13,8 @@ use std::{
     time::Duration,
 };
 
-use tokio::{net::TcpListener, sync::Semaphore};
+use futures_util::future::OptionFuture;
+use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::{Accounts, AccountsConfig};
 use triton_api::{
@@ -23,11 +25,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_http::{
     SiteGuard, background, process_memory,
-    server::{
-        health_routes::Readiness,
-        listener::{self, Drained},
-    },
-    signature,
+    server::{health_routes::Readiness, listener::Drained},
 };
 use triton_media::{Pipeline, Settings, sandbox::Sandbox};
 use triton_metadata::{
@@ -37,11 +35,12 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 use uuid::Uuid;
 
-use self::{open_metadata::Metadata, open_storage::Node};
+use self::{listeners::Listeners, open_metadata::Metadata, open_storage::Node};
 use crate::{
     app::App,
     config::{Config, Role},
-    http,
+    http::{self, HttpsSite},
+    https::Renewer,
     jobs::Worker,
     leader_tasks,
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
@@ -53,14 +52,13 @@ use crate::{
 
 pub use self::{error::StartError, open_storage::take_over};
 
-/// The time for which running requests may continue after a stop.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
-/// The time that background tasks then have to end.
+/// The time that background tasks have to end, after the last request.
 const WORK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A service running in this process.
 pub struct Running {
     address: SocketAddr,
+    tls_address: Option<SocketAddr>,
     stop: CancellationToken,
     sources_stop: CancellationToken,
     serving: tokio::task::JoinHandle<Drained>,
@@ -74,10 +72,9 @@ pub struct Running {
 
 /// Starts the service. It accepts requests when this function returns.
 pub async fn start(config: &Config) -> Result<Running, StartError> {
-    let secret = config.secret.load()?;
-    signature::check_listen("--listen", config.listen(), secret.as_ref())?;
-    let listener = listener::bind("--listen", config.listen()).await?;
-    let address = listener.local_addr().map_err(StartError::Address)?;
+    let (secret, tls) = (config.secret.load()?, config.tls()?);
+    let listeners = Listeners::bind(config.listen(), tls.as_ref(), secret.as_ref()).await?;
+    let (address, tls_address) = (listeners.address, listeners.tls_address);
     dirs::make_dir(&config.data_dir)?;
     let lock = dirs::lock(&config.data_dir)?;
     dirs::keep_private(&config.data_dir);
@@ -86,19 +83,26 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
 
     let stop = CancellationToken::new();
     let tasks = TaskTracker::new();
-    let (ring, cluster, node) =
-        match Box::pin(open_storage::open(config, &metadata, secret.clone(), &tasks, &stop)).await {
-            Ok(opened) => opened,
-            Err(error) => {
-                // Otherwise the cluster would count this process as running until its lease ends.
-                metadata.close().await;
-                return Err(error);
-            }
-        };
+    let opened = Box::pin(async {
+        let renewer = OptionFuture::from(tls.map(|tls| Renewer::start(tls, &metadata))).await.transpose()?;
+        Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &tasks, &stop).await?))
+    });
+    let (renewer, (ring, cluster, node)) = match opened.await {
+        Ok(opened) => opened,
+        Err(error) => {
+            // Otherwise the cluster would count this process as running until its lease ends.
+            metadata.close().await;
+            return Err(error);
+        }
+    };
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone())?;
-    let app = build_app(config, &metadata, accounts, ring, sources.clone(), &tasks, stop.clone()).await?;
+    let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), &tasks, stop.clone()).await?;
+    if let Some(renewer) = renewer {
+        app.https = Some(renewer.https.clone());
+        tasks.spawn(background::run(renewer, stop.clone()));
+    }
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
     let sources_stop = CancellationToken::new();
     tasks.spawn(sources.serve(source_listener, sources_stop.clone()));
@@ -107,14 +111,26 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
         tasks.spawn(statistics::commit_until(app.clone(), sources_stop.clone()));
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
-    let service = choose_service(config, address, secret, readiness, &app, &cluster).await;
-    let captions = app.captions.clone();
+    let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
+    let (captions, tls) = (app.captions.clone(), app.https.clone().map(|https| https.tls));
     spawn_tasks(&tasks, config, app, cluster);
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
     }
-    let serving = tokio::spawn(serve_until(listener, service, stop.clone()));
-    Ok(Running { address, stop, sources_stop, serving, tasks, node, is_on_nodes, captions, metadata, _lock: lock })
+    let serving = tokio::spawn(listeners.serve(service, tls, stop.clone()));
+    Ok(Running {
+        address,
+        tls_address,
+        stop,
+        sources_stop,
+        serving,
+        tasks,
+        node,
+        is_on_nodes,
+        captions,
+        metadata,
+        _lock: lock,
+    })
 }
 
 fn accounts(
@@ -180,6 +196,7 @@ async fn build_app(
         upload_bytes_max: config.upload_bytes_max,
         queued_minutes_max: config.queued_minutes_max,
         public_url: config.public_url.clone().map(Arc::new),
+        https: None,
         embed_origins: config.embed_origins().map(Into::into),
         shutdown: stop,
     })
@@ -188,7 +205,7 @@ async fn build_app(
 /// A worker only reports its health. Other processes serve the whole API and the page.
 async fn choose_service(
     config: &Config,
-    address: SocketAddr,
+    &Listeners { address, plain_port, .. }: &Listeners,
     secret: Option<ClusterSecret>,
     readiness: Readiness,
     app: &App,
@@ -204,7 +221,10 @@ async fn choose_service(
     if let Err(error) = app.accounts.announce_setup(&origin, has_others).await {
         tracing::warn!(?error, "cannot create the address for the first administrator");
     }
-    http::service(app.clone(), cluster, readiness, guard).with_client_limits(config.proxies.trusted())
+    let proxies = config.proxies.trusted();
+    let https =
+        app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies: proxies.clone() });
+    http::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies)
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.
@@ -247,10 +267,6 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
         speech: config.speech_model().and_then(ModelChoice::first_status),
         reads_slides: None,
     }
-}
-
-async fn serve_until(listener: TcpListener, service: triton_http::Service, stop: CancellationToken) -> Drained {
-    listener::serve(listener, service, stop, DRAIN_TIMEOUT).await
 }
 
 async fn pipeline(config: &Config, threads: u32) -> Result<Pipeline, StartError> {
@@ -304,6 +320,11 @@ impl Running {
     /// The address on which the service listens.
     pub fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// The address on which the service offers HTTPS.
+    pub fn tls_address(&self) -> Option<SocketAddr> {
+        self.tls_address
     }
 
     /// The records of the service.

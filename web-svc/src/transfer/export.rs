@@ -15,7 +15,7 @@ use triton_api::{
     RecordKind, clock,
     metadata::{BACKUP_FORMAT, ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
     record_kind::Exported,
-    rest::backup::BackupQuery,
+    rest::{backup::BackupQuery, certificate::AUTHORITY_RECORDS},
 };
 use triton_cluster::in_s3::StorageRecord;
 use triton_metadata::{
@@ -70,17 +70,21 @@ impl Content {
             Self::Backup(query) if matches!(kind, RecordKind::Plan | RecordKind::Track | RecordKind::Renditions) => {
                 query.renditions
             }
-            Self::Backup(_) => kind.is_backed_up(),
+            Self::Backup(query) => kind.is_backed_up() || query.keys && kind == RecordKind::Access,
             Self::ForEarlierRelease => matches!(kind.exported(), Exported::Always | Exported::WithPeople),
         }
     }
 
-    /// Earlier releases refuse a file with an unknown kind of job.
     fn omits(self, key: &RecordKey) -> bool {
         let is_newer =
             |name: &str| name.starts_with(JobRules::SPEECH.label) || name.starts_with(JobRules::SLIDES.label);
-        matches!((self, key.kind()), (Self::ForEarlierRelease, RecordKind::Job))
-            && key.as_str().rsplit('/').next().is_some_and(is_newer)
+        match (self, key.kind()) {
+            // Earlier releases refuse a file with an unknown kind of job.
+            (Self::ForEarlierRelease, RecordKind::Job) => key.as_str().rsplit('/').next().is_some_and(is_newer),
+            // A restored installation can replace its other keys, but devices have installed this one.
+            (_, RecordKind::Access) => !key.as_str().starts_with(AUTHORITY_RECORDS),
+            _ => false,
+        }
     }
 }
 

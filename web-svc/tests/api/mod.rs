@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod accounts;
 pub(crate) mod collections;
+mod https;
 mod newer_records;
 mod search;
 pub(crate) mod statistics;

@@ -12,5 +12,6 @@ pub(crate) mod ring_fixture;
 pub(crate) mod sized_clip;
 pub(crate) mod slow_upload;
 pub(crate) mod test_app;
+pub(crate) mod tls_site;
 pub(crate) mod tus_client;
 pub(crate) mod video_builder;

@@ -4,6 +4,7 @@ mod attacks;
 mod backup;
 mod edits;
 mod export_import;
+mod https;
 mod import;
 mod migration_steps;
 mod operation;

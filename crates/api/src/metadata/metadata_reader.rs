@@ -131,8 +131,11 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
 
     fn check_record(&mut self, record: &MetadataRecord) -> Result<(), MetadataFileError> {
         let kind = RecordKind::of(&record.key);
-        let is_allowed =
-            if self.format == BACKUP_FORMAT { kind.is_backed_up() } else { kind.exported() != Exported::Never };
+        let is_allowed = if self.format == BACKUP_FORMAT {
+            kind.is_backed_up() || record.key.starts_with(crate::rest::certificate::AUTHORITY_RECORDS)
+        } else {
+            kind.exported() != Exported::Never
+        };
         if !is_key(&record.key) || !is_allowed {
             return Err(self.malformed(&"no record of this name can be imported"));
         }

@@ -60,6 +60,9 @@ pub struct BackupQuery {
     /// Also list the encoded files, so that a restore does not have to encode the videos again.
     #[serde(default)]
     pub renditions: bool,
+    /// Also include the private key of the local certificate authority. Only an encrypted backup should ask for it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keys: bool,
 }
 
 /// Names a blob.

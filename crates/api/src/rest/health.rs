@@ -6,6 +6,7 @@ use utoipa::ToSchema;
 
 use super::{
     backup::LastBackup,
+    certificate::CertificateStatus,
     cluster::{BucketStatus, Node},
     open_enum::OpenEnum,
     rebalance::Rebalance,
@@ -58,6 +59,9 @@ pub struct Health {
     /// Tells if the slides of new videos are read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slides: Option<SlideSupport>,
+    /// The certificate of the web service that answers. Absent if it offers no HTTPS itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<CertificateStatus>,
     /// The version of the web service that answers.
     pub version: String,
 }

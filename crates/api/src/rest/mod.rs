@@ -4,6 +4,7 @@ pub mod account;
 pub mod activity;
 pub mod backup;
 pub mod caption;
+pub mod certificate;
 pub mod cluster;
 pub mod collection;
 pub mod editing;

@@ -2,7 +2,9 @@
 
 use std::fmt;
 
-use triton_api::{CollectionId, Generation, InvitationId, RecordKind, TokenId, UserId, VideoId};
+use triton_api::{
+    CollectionId, Generation, InvitationId, RecordKind, TokenId, UserId, VideoId, rest::certificate::AUTHORITY_RECORDS,
+};
 
 /// The name of a record: its kind, a slash, and its identifier within that kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -283,6 +285,16 @@ impl RecordKey {
     /// The secret key for playback grants.
     pub fn access_key() -> Self {
         Self("access/key".to_owned())
+    }
+
+    /// The local certificate authority for a name.
+    pub fn authority(name: &str) -> Self {
+        Self(format!("{AUTHORITY_RECORDS}{name}"))
+    }
+
+    /// The certificate for a name from an ACME authority. `digest` stands for the address of the authority.
+    pub fn acme(name: &str, digest: &str) -> Self {
+        Self(format!("access/acme/{name}/{digest}"))
     }
 
     /// Exists as soon as there is an administrator.

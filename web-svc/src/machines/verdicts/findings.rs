@@ -34,6 +34,8 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
     findings.extend(storage.machines.iter().filter_map(|machine| absence(storage, machine)));
     findings.extend(storage.machines.iter().flat_map(disk_faults));
     findings.extend(services(facts));
+    findings
+        .extend(facts.services.certificate.iter().filter_map(|own| super::certificate_findings::worst(own, facts.now)));
     findings.extend(space.days_left.filter(|days| *days <= SPACE_DAYS_MIN).map(space_ending));
     findings.extend(slowness(storage));
     findings.extend(backup(facts));

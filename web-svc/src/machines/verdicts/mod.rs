@@ -1,6 +1,7 @@
 //! Judges an installation. Pure, and the only source of the verdicts on the page and in `tritonctl doctor`.
 
 mod bucket_findings;
+mod certificate_findings;
 mod findings;
 #[cfg(test)]
 mod sample;
@@ -17,6 +18,7 @@ use triton_api::{
     NodeId,
     rest::{
         backup::LastBackup,
+        certificate::CertificateStatus,
         cluster::BucketStatus,
         health::{Health, Machine, SpaceSample, VideoQueue},
         rebalance::Rebalance,
@@ -73,6 +75,8 @@ pub(super) struct Services {
     /// The speech recognition of each process that has it turned on.
     pub(super) speech: Vec<SpeechStatus>,
     pub(super) slides: SlideSupport,
+    /// The certificate of this process.
+    pub(super) certificate: Option<CertificateStatus>,
 }
 
 /// Turns the facts into verdicts.
@@ -108,6 +112,7 @@ pub(super) fn judge(facts: &Facts) -> Health {
         last_backup: facts.last_backup.clone(),
         speech: facts.services.speech.clone(),
         slides: Some(facts.services.slides),
+        certificate: facts.services.certificate.clone(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     }
 }

@@ -130,8 +130,12 @@ async fn is_needed(app: &App, record: &MetadataRecord) -> Result<bool, ApiError>
                       web-svc with a new data directory, and restore again.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
-    // An empty installation can have settings, which those of the backup replace.
-    Ok(key.kind() == RecordKind::Site || app.store.get::<IgnoredAny>(&key).await?.is_none())
+    Ok(is_replaced(key.as_str()) || app.store.get::<IgnoredAny>(&key).await?.is_none())
+}
+
+/// An empty installation can have settings and a local authority, which those of the backup replace.
+fn is_replaced(key: &str) -> bool {
+    matches!(RecordKind::of(key), RecordKind::Site | RecordKind::Access)
 }
 
 async fn write(app: &App, batch: &mut Batch) -> Result<(), ApiError> {
@@ -141,7 +145,7 @@ async fn write(app: &App, batch: &mut Batch) -> Result<(), ApiError> {
     }
     let mut change = Change::new();
     for MetadataRecord { key, value } in records {
-        let expect = if RecordKind::of(&key) == RecordKind::Site { Expect::Anything } else { Expect::Absent };
+        let expect = if is_replaced(&key) { Expect::Anything } else { Expect::Absent };
         change = change.put(RecordKey::from_stored(key), expect, &value)?;
     }
     Ok(app.journal.commit(change).await.map(drop)?)

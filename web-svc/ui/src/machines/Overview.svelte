@@ -7,6 +7,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import Certificate from './Certificate.svelte';
   import AddMachine from './changes/AddMachine.svelte';
   import { abort, explainChange } from './changes/machine-changes';
   import Move from './changes/Move.svelte';
@@ -37,7 +38,7 @@
 {:else if health.refusal === 404}
   <EmptyState title={m.machines_title()} icon={Server}><p>{m.machines_too_old()}</p></EmptyState>
 {:else if health.current && !health.refusal}
-  {@const { summary, findings, machines, bucket, rebalance, queue, speech, slides } = health.current}
+  {@const { summary, findings, machines, bucket, rebalance, queue, speech, slides, certificate } = health.current}
   {@const texts = describeFinding(summary)}
   {@const isTrouble = summary.severity !== 'good'}
   {@const isMoving = rebalance.phase !== 'stable'}
@@ -90,6 +91,7 @@
         <!-- During an upgrade, an older web service may answer, which knows nothing about speech or slides. -->
         {#if speech}<Speech {speech} />{/if}
         {#if slides}<SlideReading {slides} />{/if}
+        {#if certificate}<Certificate {certificate} />{/if}
       </div>
       <Figures current={health.current} />
     </div>

@@ -1,0 +1,52 @@
+//! A certificate in files, which another program renews.
+
+use std::path::{Path, PathBuf};
+
+use tokio::{fs::File, io::AsyncReadExt as _};
+use triton_api::clock;
+use triton_http::server::tls::ServerCertificate;
+
+use super::{Https, HttpsError};
+
+/// The rest of a longer file is ignored.
+const FILE_BYTES_MAX: u64 = 1024 * 1024;
+
+pub(super) struct OwnFiles {
+    chain: PathBuf,
+    key: PathBuf,
+    /// The content of both files for the certificate in use.
+    content: [Vec<u8>; 2],
+    in_use: ServerCertificate,
+}
+
+impl OwnFiles {
+    /// Also installs a certificate that has ended or has another name, because a restart must not stop the service.
+    pub(super) async fn open(chain: &Path, key: &Path, https: &Https) -> Result<Self, HttpsError> {
+        let content = [read(chain).await?, read(key).await?];
+        let in_use = ServerCertificate::parse(&content[0], &content[1]);
+        let in_use = in_use.map_err(|source| HttpsError::File { path: chain.to_owned(), source })?;
+        https.install(in_use.clone());
+        Ok(Self { chain: chain.to_owned(), key: key.to_owned(), content, in_use })
+    }
+
+    /// Compares the content, because tools replace links and keep the times of files.
+    pub(super) async fn load(&mut self, https: &Https) -> Result<(), HttpsError> {
+        let content = [read(&self.chain).await?, read(&self.key).await?];
+        let unusable = |source| HttpsError::File { path: self.chain.clone(), source };
+        if content == self.content {
+            return self.in_use.check(&https.settings.name, clock::now()).map_err(unusable);
+        }
+        let certificate = ServerCertificate::parse(&content[0], &content[1]).map_err(unusable)?;
+        certificate.check(&https.settings.name, clock::now()).map_err(unusable)?;
+        https.install(certificate.clone());
+        (self.content, self.in_use) = (content, certificate);
+        Ok(())
+    }
+}
+
+pub(super) async fn read(path: &Path) -> Result<Vec<u8>, HttpsError> {
+    let mut content = Vec::new();
+    let read = async { File::open(path).await?.take(FILE_BYTES_MAX).read_to_end(&mut content).await };
+    read.await.map_err(|source| HttpsError::Read { path: path.to_owned(), source })?;
+    Ok(content)
+}
