@@ -30,7 +30,11 @@ export function listCollections(query: CollectionQuery, signal?: AbortSignal): P
   return bodyOf(api.GET('/api/v1/collections', { params: { query }, signal }));
 }
 
-export function getCollection(id: string, signal?: AbortSignal): Promise<Collection> {
+/** The share dialog saves while it closes, so the next page could otherwise show the former audience. */
+let lastChange: Promise<unknown> = Promise.resolve();
+
+export async function getCollection(id: string, signal?: AbortSignal): Promise<Collection> {
+  await lastChange;
   return bodyOf(api.GET('/api/v1/collections/{id}', { params: { path: { id } }, signal }));
 }
 
@@ -44,7 +48,9 @@ export function createCollection(collection: NewCollection): Promise<Collection>
 }
 
 export function changeCollection(id: string, changes: CollectionPatch): Promise<Collection> {
-  return bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, body: changes }));
+  const changed = bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, body: changes }));
+  lastChange = changed.catch(() => undefined);
+  return changed;
 }
 
 export async function deleteCollection(id: string): Promise<void> {

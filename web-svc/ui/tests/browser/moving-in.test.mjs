@@ -4,12 +4,14 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { Installation, prepared } from './installation.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const CLICKS_MAX = 10;
 /** The server checks each file with a low priority, which takes long on a busy machine. */
 const UPLOADS_MS = 300_000;
+const SLOW_SAVE_MS = 1_500;
 const CLASS = 'Class 7b';
 const PUPIL = { name: 'ada', password: 'a long password of ada' };
 const SRT = '1\n00:00:00,100 --> 00:00:00,900\nHello\n';
@@ -74,6 +76,12 @@ describe('moving in', () => {
     });
     await page.getByRole('link', { name: 'Upload', exact: true }).filter({ visible: true }).first().click();
     await start(files);
+    // A busy server saves the audience after the next page has opened.
+    const late = async (route) => {
+      if (route.request().method() === 'PATCH') await setTimeout(SLOW_SAVE_MS);
+      await route.continue();
+    };
+    await page.route(/\/api\/v1\/collections\/[^/]+$/, late);
     const dialog = page.getByRole('dialog');
     await dialog.getByRole('combobox').click();
     await page.getByRole('option', { name: CLASS }).click();
@@ -86,6 +94,7 @@ describe('moving in', () => {
     await page.locator('a[href="/upload"]').filter({ visible: true }).first().click();
     await page.getByRole('heading', { name: `${count} videos uploaded` }).waitFor({ timeout: UPLOADS_MS });
     await page.getByText(new RegExp(`Who can watch: .*${CLASS}`)).waitFor();
+    await page.unrouteAll();
     const videos = await videosOf(teacher, id);
     assert.deepEqual([...new Set(videos.map((video) => video.visibility))], ['private']);
     assert.equal(videos[1].captions[0]?.language, 'de');
