@@ -1,5 +1,6 @@
-"""Completes the cases about groups, password links and many people with things that exist."""
+"""Completes the cases about groups, password links, second factors and many people with things that exist."""
 
+import subprocess
 import time
 from typing import Any
 
@@ -20,7 +21,7 @@ def new_person() -> str:
 def existing(operation: str) -> dict[str, str] | None:
     """Path parameters for a new person, or for their password link. None for other operations."""
     match operation:
-        case "createPasswordLink" | "showBelongings" | "handOver":
+        case "createPasswordLink" | "showBelongings" | "handOver" | "deleteSecondFactor":
             return {"id": new_person()}
         case "showPasswordLink" | "usePasswordLink":
             return {"token": api.post(f"/api/v1/users/{new_person()}/password-link")["url"].rsplit("/", 1)[1]}
@@ -39,5 +40,26 @@ def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
         case.body["add_groups"] = [new_name() for _ in case.body.get("add_groups", [])]
     if operation == "handOver" and case.body.get("owner") is not None:
         case.body["owner"] = api.post("/api/v1/users", json={"name": new_name(), "role": "creator"})["name"]
+    if operation in ("beginSecondFactor", "confirmSecondFactor"):
+        set_up_second_factor(operation, case)
+    if operation == "editSite" and case.body.get("second_factor_roles"):
+        # Other cases sign in as the administrator.
+        case.body["second_factor_roles"] = ["creator"]
     if operation == "importUsers":
         kwargs["data"] = f"User name,Group\n{new_name()},7b\n".encode()
+
+
+def set_up_second_factor(operation: str, case: Any) -> None:
+    """People can do this only for themselves, so the administrator of the API token does it."""
+    password = FACTS["credentials"]["password"]
+    case.path_parameters["id"] = api.get("/api/v1/session")["user"]["id"]
+    case.body = {"password": password}
+    if operation == "confirmSecondFactor":
+        secret = api.post(f"/api/v1/users/{case.path_parameters['id']}/second-factor", json=case.body)["secret"]
+        case.body = {"code": subprocess.check_output(["oathtool", "--totp", "-b", secret], text=True).strip()}
+
+
+def turn_second_factor_off(path: str, recovery_codes: list[str]) -> None:
+    """Lets later cases sign in with the password alone."""
+    proof = {"password": FACTS["credentials"]["password"], "code": recovery_codes[0]}
+    api.send("DELETE", path, json=proof).raise_for_status()

@@ -61,6 +61,12 @@ def before_call(context, case, kwargs):
 
 
 @schemathesis.hook
+def after_call(context, case, response):
+    if case.operation.definition.raw["operationId"] == "confirmSecondFactor" and response.status_code == 200:
+        people_cases.turn_second_factor_off(case.formatted_path, response.json()["recovery_codes"])
+
+
+@schemathesis.hook
 def filter_failure(context, failure, case, response) -> bool:
     """Drops complaints that a request with an unknown header succeeded. HTTP services have to ignore such headers."""
     return not (isinstance(failure, AcceptedNegativeData) and UNKNOWN_HEADER in case.headers)

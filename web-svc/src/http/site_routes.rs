@@ -52,7 +52,7 @@ pub(super) async fn show(State(app): State<App>) -> Result<Json<Site>, ApiError>
     responses(
         (status = 200, description = "The new settings.", body = Site),
         (status = 403, description = "Only administrators can change the settings.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A service is too old to apply the audience of new uploads.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "A service is too old to apply the audience of new uploads, or to demand a second factor.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "A value is invalid. Nothing was changed.", body = Problem, content_type = "application/problem+json"),
     )
 )]
