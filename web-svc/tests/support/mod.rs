@@ -1,5 +1,6 @@
 //! The test application, builders and clients that several tests use.
 
+pub(crate) mod authenticator;
 pub(crate) mod backups;
 pub(crate) mod callers;
 #[expect(dead_code, reason = "the tests of the media crate use more of it")]

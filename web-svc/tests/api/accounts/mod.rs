@@ -6,6 +6,7 @@ mod groups;
 mod leaving_people;
 pub(crate) mod many_people;
 mod moved_people;
+mod second_factors;
 mod sessions;
 mod site_settings;
 mod typed_text;

@@ -7,7 +7,10 @@ use triton_testkit::{Etcd, EtcdGateway, StorageNode, WebService, clips, eventual
 
 use crate::{
     READY_DEADLINE,
-    support::callers::{Caller, PASSWORD, People},
+    support::{
+        authenticator::{Authenticator, own_path},
+        callers::{Caller, PASSWORD, People},
+    },
 };
 
 /// While a service without accounts runs, nothing can be restricted, because that service would show it.
@@ -93,10 +96,17 @@ async fn features_wait_until_every_process_knows_them() {
     // And it would end the invitation of a class after the first pupil.
     admin.send(Method::POST, "/api/v1/invitations", json!({"uses_max": 30}), 409).await;
     admin.send(Method::POST, "/api/v1/invitations", json!({"uses_max": 1}), 201).await;
+    let second_factor = format!("{}/second-factor", own_path(&owner).await);
+    for (method, body) in [(Method::POST, json!({"password": PASSWORD})), (Method::PUT, json!({"code": "287082"}))] {
+        let refused = owner.send(method, &second_factor, body, 409).await;
+        assert!(refused["detail"].as_str().unwrap().contains("without their second factor"), "{refused}");
+    }
+    admin.send(Method::PATCH, "/api/v1/site", json!({"second_factor_roles": ["admin"]}), 409).await;
     gateway.delete(&endpoint, older).await;
     eventually(READY_DEADLINE, async || !is_known().await).await;
     owner.send(Method::PATCH, &path, json!({"allow_download": false}), 200).await;
     owner.send(Method::PATCH, &path, later, 200).await;
     set_default("private", 200).await;
+    Authenticator::set_up(&owner).await;
     assert!(warnings().await.is_null());
 }
