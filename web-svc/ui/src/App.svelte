@@ -5,7 +5,7 @@
   import Notice from './components/Notice.svelte';
   import { isReachable } from './lib/load-code';
   import { followLink, navigation } from './lib/navigation.svelte';
-  import type { Route } from './lib/route';
+  import { loginPath, type Route } from './lib/route';
   import { isIsolated, session } from './lib/session.svelte';
   import { toaster } from './lib/toast.svelte';
   import { PAGES } from './pages';
@@ -21,6 +21,9 @@
 
   /** Pages that stay in full screen when the next video changes their address. */
   const PLAYS_ON: Route['page'][] = ['watch', 'guest-collection'];
+
+  /** Pages that need no account. Those of embedded players do not either. */
+  const WITHOUT_ACCOUNT: Route['page'][] = ['login', 'invite', 'password', 'guest', 'guest-collection', 'hand-in'];
 
   /** The page in the document. It stays until the code of the next one has arrived. */
   let shown: { route: Route; path: string; Page: Component<Route> } | null = $state.raw(null);
@@ -68,7 +71,7 @@
   /** The person who has used this document. */
   let person: string | undefined;
 
-  const current = $derived(session.hasAccount ? session.user?.id : undefined);
+  const current = $derived(session.hasAccount ? session.user?.id : session.withoutFactor?.id);
 
   $effect(() => {
     if (person && current !== person) untrack(startAnew);
@@ -84,6 +87,15 @@
     else if (uploadStatus.sending) navigation.go('/upload');
     else if (!navigation.beforeLeaving) setTimeout(() => location.reload(), Math.max(0, RELOAD_PAUSE_MS - performance.now()));
   }
+
+  // The sign-in page sets up a demanded second factor. Recordings and unsaved forms stay, and offer to sign in.
+  $effect(() => {
+    const { page } = navigation.route;
+    if (!session.withoutFactor || WITHOUT_ACCOUNT.includes(page) || page.startsWith('embed')) return;
+    untrack(() => {
+      if (!recordingStatus.label && !navigation.beforeLeaving) navigation.replace(loginPath(navigation.path));
+    });
+  });
 
   function warnBeforeLeaving(event: BeforeUnloadEvent): void {
     if (uploadStatus.sending) event.preventDefault();

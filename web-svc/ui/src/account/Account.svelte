@@ -5,11 +5,12 @@
   import { pageTitle } from '../site/site.svelte';
   import NameForm from './NameForm.svelte';
   import PasswordForm from './PasswordForm.svelte';
+  import SecondFactor from './second-factor/SecondFactor.svelte';
   import Sessions from './Sessions.svelte';
   import Tokens from './Tokens.svelte';
 
-  /** A new password ends all other sessions, so their list has to be loaded again. */
-  let passwordChanges = $state(0);
+  /** A new password or second factor ends all other sessions, so their list has to be loaded again. */
+  let changes = $state(0);
 </script>
 
 <svelte:head><title>{pageTitle(m.shell_your_account())}</title></svelte:head>
@@ -20,10 +21,13 @@
     <div class="parts">
       <div>
         <NameForm user={session.user} />
-        {#if session.user.has_password}<PasswordForm user={session.user} onChange={() => (passwordChanges += 1)} />{/if}
+        {#if session.user.has_password}
+          <PasswordForm user={session.user} onChange={() => (changes += 1)} />
+          <SecondFactor user={session.user} onChange={() => (changes += 1)} />
+        {/if}
       </div>
       <div>
-        {#key passwordChanges}<Sessions />{/key}
+        {#key changes}<Sessions />{/key}
         <Tokens user={session.user} />
       </div>
     </div>

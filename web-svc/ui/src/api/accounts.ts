@@ -39,8 +39,8 @@ export function getSession(): Promise<SessionState> {
   return bodyOf(api.GET('/api/v1/session'));
 }
 
-export function signIn(name: string, password: string): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/session', { body: { name, password } }));
+export function signIn(name: string, password: string, code?: string): Promise<SessionState> {
+  return bodyOf(api.POST('/api/v1/session', { body: { name, password, code } }));
 }
 
 /** Returns the page at which the person signs out of the identity provider, too, if there is one. */

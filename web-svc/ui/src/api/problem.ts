@@ -46,6 +46,7 @@ export function parseProblem(status: number, contentType: string | null, body: s
       status,
       detail: field('detail'),
       instance: field('instance'),
+      needs_code: 'needs_code' in value && value.needs_code === true,
     };
   } catch {
     return fallback;

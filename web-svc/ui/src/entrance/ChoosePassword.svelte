@@ -13,6 +13,7 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { pageTitle } from '../site/site.svelte';
+  import CodeForm from './CodeForm.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from './focus-first-empty';
   import picture from './pictures/aurora.webp';
@@ -26,6 +27,7 @@
   let person: OpenPasswordLink | null = $state.raw(null);
   let hasEnded = $state(false);
   let password = $state('');
+  let asksForCode = $state(false);
 
   onMount(load);
 
@@ -49,7 +51,9 @@
   function submit(event: SubmitEvent): void {
     event.preventDefault();
     run(async () => {
-      await choosePassword(token, password);
+      // The link signs nobody in who has a second factor.
+      asksForCode = !(await choosePassword(token, password)).user;
+      if (asksForCode) return;
       await session.load();
       navigation.replace('/');
     });
@@ -63,6 +67,10 @@
     <p>{m.people_link_ended_hint()}</p>
     <a class="button primary" href={loginPath()}>{m.shell_sign_in()}</a>
   </EmptyState>
+{:else if person && asksForCode}
+  <Entrance title={m.account_code_title()} hint={m.account_code_after_link()} {picture}>
+    <CodeForm name={person.name} {password} onDone={() => navigation.replace('/')} onCancel={() => navigation.replace('/')} />
+  </Entrance>
 {:else if person}
   <Entrance title={m.people_choose_password()} hint={m.people_choose_password_hint({ name: person.display_name })} {picture}>
     <form onsubmit={submit} {@attach focusFirstEmpty}>

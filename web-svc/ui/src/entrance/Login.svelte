@@ -1,7 +1,8 @@
 <script lang="ts">
   import PasswordField from '../account/PasswordField.svelte';
   import UserNameField from '../account/UserNameField.svelte';
-  import { explainSignIn } from '../api/accounts';
+  import { explainSignIn, type User } from '../api/accounts';
+  import { needsCode } from '../api/second-factor';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { navigation } from '../lib/navigation.svelte';
@@ -9,6 +10,8 @@
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { pageTitle } from '../site/site.svelte';
+  import CodeForm from './CodeForm.svelte';
+  import DemandedFactor from './DemandedFactor.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from './focus-first-empty';
   import picture from './pictures/sea.webp';
@@ -37,37 +40,58 @@
   const attempt = new Attempt();
   let name = $state('');
   let password = $state('');
+  let asksForCode = $state(false);
+  /** The person who sets up a demanded second factor. They stay here until they have saved their recovery codes. */
+  let settingUp: User | null = $state.raw(null);
 
-  // Also for somebody who is signed in already and follows an old link.
   $effect(() => {
-    if (session.user) navigation.replace(next);
+    if (!session.user) settingUp = session.withoutFactor;
+    // Also for somebody who is signed in already and follows an old link.
+    else if (!settingUp) navigation.replace(next);
   });
+
+  async function signIn(): Promise<void> {
+    try {
+      await session.signIn(name.trim(), password);
+    } catch (error) {
+      if (!needsCode(error)) throw error;
+      asksForCode = true;
+    }
+  }
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    void attempt.run(() => session.signIn(name.trim(), password), explainSignIn);
+    void attempt.run(signIn, explainSignIn);
   }
 </script>
 
 <svelte:head><title>{pageTitle(m.shell_sign_in())}</title></svelte:head>
 
-<Entrance title={m.shell_sign_in()} hint={session.needsSetup ? m.account_none_yet() : m.account_sign_in_hint()} {picture}>
-  <form onsubmit={submit} {@attach focusFirstEmpty}>
-    {#if attempt.error}
-      <Notice error={attempt.error} />
-    {:else if problem}
-      <Notice error={{ what: m.account_provider_failed(), why: PROBLEMS[problem](), todo: m.account_provider_failed_hint(), reference: null }} />
-    {/if}
-    <UserNameField bind:value={name} />
-    <div>
-      <PasswordField label={m.account_password()} bind:value={password} />
-      <p class="muted">{m.account_forgotten()}</p>
-    </div>
-    <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_sign_in()}</button>
-    <ProviderLink {next} {invitation} />
-    <a href="/">{m.account_without()}</a>
-  </form>
-</Entrance>
+{#if settingUp}
+  <DemandedFactor user={settingUp} onDone={() => (settingUp = null)} />
+{:else if asksForCode}
+  <Entrance title={m.account_code_title()} hint={m.account_code_hint()} {picture}>
+    <CodeForm name={name.trim()} {password} onCancel={() => ([asksForCode, password] = [false, ''])} />
+  </Entrance>
+{:else}
+  <Entrance title={m.shell_sign_in()} hint={session.needsSetup ? m.account_none_yet() : m.account_sign_in_hint()} {picture}>
+    <form onsubmit={submit} {@attach focusFirstEmpty}>
+      {#if attempt.error}
+        <Notice error={attempt.error} />
+      {:else if problem}
+        <Notice error={{ what: m.account_provider_failed(), why: PROBLEMS[problem](), todo: m.account_provider_failed_hint(), reference: null }} />
+      {/if}
+      <UserNameField bind:value={name} />
+      <div>
+        <PasswordField label={m.account_password()} bind:value={password} />
+        <p class="muted">{m.account_forgotten()}</p>
+      </div>
+      <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_sign_in()}</button>
+      <ProviderLink {next} {invitation} />
+      <a href="/">{m.account_without()}</a>
+    </form>
+  </Entrance>
+{/if}
 
 <style>
   p {

@@ -18,7 +18,7 @@ class Session {
 
   constructor() {
     // The page then offers to sign in.
-    whenSignedOut(() => this.user && void this.load());
+    whenSignedOut(() => this.#state?.user && void this.load());
   }
 
   /** False until the server has answered for the first time. */
@@ -27,7 +27,12 @@ class Session {
   }
 
   get user(): User | null {
-    return this.#state?.user ?? null;
+    return this.withoutFactor ? null : (this.#state?.user ?? null);
+  }
+
+  /** A person who has to set up a second factor. Until then, they count as signed out, as they do on the server. */
+  get withoutFactor(): User | null {
+    return this.#state?.needs_second_factor ? this.#state.user : null;
   }
 
   /** No accounts exist, and this browser may do everything. */
@@ -73,8 +78,8 @@ class Session {
     this.settled = true;
   }
 
-  async signIn(name: string, password: string): Promise<void> {
-    this.#state = await signIn(name, password);
+  async signIn(name: string, password: string, code?: string): Promise<void> {
+    this.#state = await signIn(name, password, code);
   }
 
   async setUp(name: string, password: string, token: string | null): Promise<void> {

@@ -45,6 +45,7 @@
     accent: m.site_accent,
     legal_url: m.shell_legal,
     default_visibility: m.site_audience,
+    second_factor_roles: m.people_factor_roles,
   };
 
   const list = $derived(session.isAdmin ? navigation.keep(`activity ${person ?? ''}`, createList) : null);

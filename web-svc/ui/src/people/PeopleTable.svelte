@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { FileUp, QrCode, RotateCw, ShieldCheck, UserPlus, Users } from 'lucide';
+  import { FileUp, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
   import { onMount } from 'svelte';
   import { changeUser, explainUserChange, foldedName, listUsers, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
@@ -17,6 +17,7 @@
   import { m } from '../paraglide/messages';
   import AddPerson from './AddPerson.svelte';
   import ChangePeople from './bulk/ChangePeople.svelte';
+  import DemandFactor from './bulk/DemandFactor.svelte';
   import GroupList from './bulk/GroupList.svelte';
   import ImportPeople from './bulk/ImportPeople.svelte';
   import InvitationLink from './bulk/InvitationLink.svelte';
@@ -35,6 +36,7 @@
     class: m.people_invite_class,
     import: m.people_import,
     list: m.people_groups,
+    factor: m.account_factor,
     role: m.people_change_role,
     groups: m.people_change_groups,
     invitation: m.people_invitation,
@@ -136,6 +138,7 @@
   <h1>{m.shell_people()}</h1>
   <div class="chips">
     <button class="button" type="button" onclick={() => (task = 'list')}><Icon icon={Users} />{m.people_groups()}</button>
+    <button class="button" type="button" onclick={() => (task = 'factor')}><Icon icon={Smartphone} />{m.account_factor()}</button>
     <button class="button" type="button" onclick={() => (task = 'import')}><Icon icon={FileUp} />{m.people_import()}</button>
     <button class="button" type="button" onclick={() => (task = 'class')}><Icon icon={QrCode} />{m.people_invite_class()}</button>
     <button class="button primary" type="button" onclick={() => (task = 'add')}><Icon icon={UserPlus} />{m.people_add()}</button>
@@ -224,6 +227,8 @@
     <ImportPeople onImport={load} onDone={close} />
   {:else if task === 'list'}
     <GroupList onChange={load} />
+  {:else if task === 'factor'}
+    <DemandFactor people={people ?? []} onDone={close} />
   {:else if task === 'role' || task === 'groups'}
     <ChangePeople people={selected} part={task} onChange={(changed) => show(...changed)} onDone={close} />
   {:else if task === 'invitation' && shownInvitation}
@@ -241,6 +246,11 @@
   .section-head {
     flex-wrap: wrap;
     justify-content: space-between;
+  }
+
+  /* If the buttons need more room, they move below the heading. */
+  .section-head h1 {
+    flex: none;
   }
 
   .toolbar {

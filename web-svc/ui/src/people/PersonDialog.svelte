@@ -1,6 +1,6 @@
 <script lang="ts" module>
   /** `disable` and `lower` ask for confirmation, because **Undo** cannot restore the guest links that they end. */
-  export type PersonAction = 'edit' | 'link' | 'password' | 'remove' | 'disable' | 'lower';
+  export type PersonAction = 'edit' | 'link' | 'password' | 'factor' | 'remove' | 'disable' | 'lower';
 </script>
 
 <script lang="ts">
@@ -14,6 +14,7 @@
     type User,
     type UserPatch,
   } from '../api/accounts';
+  import { removeFactor } from '../api/second-factor';
   import CopyField from '../components/CopyField.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
@@ -47,6 +48,7 @@
       edit: name,
       link: m.people_password_link(),
       password: passwordTitle,
+      factor: m.people_factor_reset_title({ name }),
       remove: m.people_remove_title({ name }),
       disable: m.people_disable_title({ name }),
       lower: m.people_lower_title({ name, role: roleName(role) }),
@@ -63,6 +65,13 @@
       await changeUser(person.id, { password: next });
       password = next;
     });
+  }
+
+  async function resetFactor(): Promise<void> {
+    if (!(await attempt.run(() => removeFactor(person.id)))) return;
+    onChange({ ...person, second_factor: undefined });
+    toaster.show(m.people_factor_was_reset({ name }));
+    open = false;
   }
 
   async function save(patch: UserPatch, text: string): Promise<void> {
@@ -83,6 +92,8 @@
     <button class="button" type="button" data-focus onclick={() => (open = false)}>{keep}</button>
     {#if action === 'lower'}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={lower}>{m.people_change_role()}</button>
+    {:else if action === 'factor'}
+      <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void resetFactor()}>{m.people_factor_reset_now()}</button>
     {:else}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={resetPassword}>{m.people_create_password()}</button>
     {/if}
@@ -98,6 +109,8 @@
     <EndAccount {person} {people} removes={action === 'remove'} {onEnd} onDone={() => (open = false)} />
   {:else if action === 'lower'}
     {@render question(linksWarning(person, role) ?? '', m.shell_cancel())}
+  {:else if action === 'factor'}
+    {@render question(m.people_factor_reset_why({ name }), m.shell_cancel())}
   {:else if password}
     <p>{m.people_password_hint({ name })}</p>
     <CopyField label={m.people_new_password()} value={password} />

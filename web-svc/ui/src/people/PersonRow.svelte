@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Ban, ChevronDown, CircleCheck, EllipsisVertical, KeyRound, Link, Pencil, Trash2, UserRound } from 'lucide';
+  import { Ban, ChevronDown, CircleCheck, EllipsisVertical, KeyRound, Link, Pencil, Smartphone, Trash2, UserRound } from 'lucide';
   import { linksWarning, roleName, ROLES, type Role, type User, type UserPatch } from '../api/accounts';
   import Avatar from '../components/Avatar.svelte';
   import Icon from '../components/Icon.svelte';
@@ -38,6 +38,7 @@
       : [
           ...(person.disabled ? [] : [{ label: m.people_password_link(), hint: m.people_password_link_hint(), icon: Link, onSelect: () => onAction('link') }]),
           { label: m.people_new_password(), icon: KeyRound, onSelect: () => onAction('password') },
+          ...(person.second_factor ? [{ label: m.people_factor_reset(), hint: m.people_factor_reset_hint(), icon: Smartphone, onSelect: () => onAction('factor') }] : []),
           person.disabled
             ? { label: m.people_enable(), icon: CircleCheck, onSelect: toggle }
             : { label: m.people_disable(), hint: m.people_disable_hint(), icon: Ban, onSelect: toggle },
@@ -73,6 +74,9 @@
           {#if person.name !== name}{person.name}<span class="phone">{' · '}</span>{/if}<span class="phone">{[roleName(person.role), ...person.groups].join(' · ')}</span>
         </span>
       </div>
+      {#if person.second_factor}
+        <span class="factor" role="img" aria-label={m.people_factor_has()} title={m.people_factor_has()}><Icon icon={Smartphone} small /></span>
+      {/if}
       {#if person.disabled}<span class="badge">{m.people_is_disabled()}</span>{/if}
     </div>
   </td>
@@ -105,6 +109,11 @@
   .who :global(.avatar) {
     width: 2.25rem;
     height: 2.25rem;
+  }
+
+  .factor {
+    display: flex;
+    color: var(--accent);
   }
 
   strong {

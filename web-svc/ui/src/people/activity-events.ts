@@ -26,4 +26,7 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'group-shares-ended': m.people_activity_group_shares_ended,
   'password-link-created': m.people_activity_password_link_created,
   'password-chosen': m.people_activity_password_chosen,
+  'second-factor-on': m.people_activity_second_factor_on,
+  'second-factor-off': m.people_activity_second_factor_off,
+  'second-factor-reset': m.people_activity_second_factor_reset,
 };

@@ -7,6 +7,7 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { formatDate, formatList } from '../../lib/format';
+  import { saveText } from '../../lib/save-text';
   import { m } from '../../paraglide/messages';
   import { explainNote, explainRow } from './row-problems';
   import UnusedShares from './UnusedShares.svelte';
@@ -60,9 +61,7 @@
   }
 
   function download(text: string): void {
-    const href = URL.createObjectURL(new Blob([text], { type: 'text/csv' }));
-    Object.assign(document.createElement('a'), { href, download: `${m.people_links_file()}.csv` }).click();
-    URL.revokeObjectURL(href);
+    saveText(`${m.people_links_file()}.csv`, text, 'text/csv');
   }
 </script>
 

@@ -1,0 +1,71 @@
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { ROLES, type Role, type User } from '../../api/accounts';
+  import { explainOlderService } from '../../api/second-factor';
+  import { changeSite } from '../../api/site';
+  import Notice from '../../components/Notice.svelte';
+  import { Attempt } from '../../lib/attempt.svelte';
+  import { session } from '../../lib/session.svelte';
+  import { toaster } from '../../lib/toast.svelte';
+  import { m } from '../../paraglide/messages';
+  import { site } from '../../site/site.svelte';
+
+  interface Props {
+    people: User[];
+    onDone(): void;
+  }
+  const { people, onDone }: Props = $props();
+
+  const attempt = new Attempt();
+  /** Null until the administrator changes something. */
+  let edited: Role[] | null = $state.raw(null);
+  const roles: Role[] = $derived(edited ?? site.current.second_factor_roles ?? []);
+  const affectsSelf = $derived(roles.includes('admin') && session.user?.has_password && !session.user.second_factor);
+
+  // Another administrator may have changed the roles.
+  onMount(() => void site.load());
+
+  function toggle(role: Role): void {
+    edited = roles.includes(role) ? roles.filter((other) => other !== role) : [...roles, role];
+  }
+
+  /** Leaves out people who cannot sign in with a password. */
+  function progress(role: Role): string {
+    const members = people.filter((person) => person.role === role && person.has_password && !person.disabled);
+    return m.people_factor_count({ count: members.filter((person) => person.second_factor).length, total: members.length });
+  }
+
+  async function save(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    if (!(await attempt.run(async () => site.show(await changeSite({ second_factor_roles: roles })), explainOlderService))) return;
+    toaster.show(m.site_saved());
+    onDone();
+    await session.load();
+  }
+</script>
+
+<form class="form" onsubmit={save}>
+  <fieldset class="field">
+    <legend>{m.people_factor_roles()}</legend>
+    {#each ROLES as { value, name } (value)}
+      <label class="check-row">
+        <input class="check" type="checkbox" checked={roles.includes(value)} onchange={() => toggle(value)} />
+        {name()}<span class="hint">{progress(value)}</span>
+      </label>
+    {/each}
+  </fieldset>
+  <p class="muted">{m.people_factor_roles_hint()}</p>
+  {#if affectsSelf}<p class="notice warning">{m.people_factor_own_role()}</p>{/if}
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
+  <div class="form-buttons">
+    <button class="button" type="button" onclick={onDone}>{m.shell_cancel()}</button>
+    <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_save()}</button>
+  </div>
+</form>
+
+<style>
+  .hint {
+    margin-left: auto;
+    font-weight: 400;
+  }
+</style>
