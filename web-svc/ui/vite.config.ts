@@ -36,6 +36,6 @@ export default defineConfig({
     },
   },
   server: {
-    proxy: { '/api': server, '/media': server, '/g': server },
+    proxy: { '/api': server, '/media': server, '/g': server, '/manifest.webmanifest': server, '/app-icon.svg': server },
   },
 });

@@ -10,7 +10,7 @@ use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use percent_encoding::percent_decode_str;
 use rust_embed::{EmbeddedFile, RustEmbed};
 use triton_api::{CollectionId, VideoId};
-use triton_http::public_url::own_origin;
+use triton_http::{ApiError, public_url::own_origin};
 use triton_metadata::store::StoreError;
 
 use super::{immutable_content::IMMUTABLE, link_preview};
@@ -36,6 +36,14 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
     if let Some(clean) = without_punctuation(uri.path()) {
         let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
         return Redirect::temporary(&format!("{clean}{query}")).into_response();
+    }
+    match site::web_app::file(&app.store, path).await {
+        Ok(Some(content)) => {
+            let hash = *blake3::hash(content.as_bytes()).as_bytes();
+            return answer(&app, uri.path(), path, Cow::Owned(content.into_bytes()), hash, &request);
+        }
+        Ok(None) => {}
+        Err(error) => return ApiError::from(error).into_response(),
     }
     match Files::get(path) {
         Some(file) => {

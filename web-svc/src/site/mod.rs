@@ -4,6 +4,7 @@
 
 pub(crate) mod logo;
 mod settings_record;
+pub(crate) mod web_app;
 
 use triton_api::{
     ProblemType,

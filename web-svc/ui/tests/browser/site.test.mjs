@@ -24,15 +24,15 @@ after(async () => {
 
 const accentOf = (locator) => locator.evaluate((element) => getComputedStyle(element).getPropertyValue('--accent'));
 
-async function drawLogo() {
-  const address = await session.page.evaluate(() => {
-    const canvas = Object.assign(document.createElement('canvas'), { width: 200, height: 100 });
+async function drawLogo(size = { width: 200, height: 100 }) {
+  const address = await session.page.evaluate((size) => {
+    const canvas = Object.assign(document.createElement('canvas'), size);
     const context = canvas.getContext('2d');
     context.fillStyle = '#e8590c';
     context.ellipse(100, 50, 98, 48, 0, 0, 2 * Math.PI);
     context.fill();
     return canvas.toDataURL();
-  });
+  }, size);
   return { name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from(address.split(',')[1], 'base64') };
 }
 
@@ -95,4 +95,27 @@ test('the upload page starts with the audience of the site', async () => {
   assert.equal((await session.send('GET', `/api/v1/videos/${uploadId}`)).visibility, 'unlisted');
   assert.ok(await page.getByRole('radio', { name: 'Anyone with the link' }).isChecked());
   assert.deepEqual([...session.pageErrors, ...session.foreignRequests], []);
+});
+
+test('Chromium can install the page with a wide logo, a tiny one and none', async (t) => {
+  // Only the whole browser checks this, and a flag chooses it.
+  const whole = await Session.open(installation.url, [], ['--no-default-browser-check']);
+  t.after(() => whole.close());
+  const devTools = await whole.context.newCDPSession(whole.page);
+  async function installableManifest() {
+    await whole.visit('/videos');
+    assert.deepEqual(await devTools.send('Page.getInstallabilityErrors'), { installabilityErrors: [] });
+    const { errors, data } = await devTools.send('Page.getAppManifest');
+    assert.deepEqual(errors, []);
+    return JSON.parse(data);
+  }
+
+  const wide = await installableManifest();
+  assert.deepEqual([wide.name, wide.theme_color], [NAME, '#ffee00']);
+  await session.send('PUT', '/api/v1/site/logo', (await drawLogo({ width: 32, height: 32 })).buffer);
+  assert.notEqual((await installableManifest()).icons[0].src, wide.icons[0].src);
+  await session.send('DELETE', '/api/v1/site/logo');
+  assert.equal((await installableManifest()).icons[0].type, 'image/png');
+  assert.deepEqual(await whole.page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
+  assert.deepEqual([...whole.pageErrors, ...whole.foreignRequests], []);
 });
