@@ -8,27 +8,25 @@ use std::{
     collections::HashMap,
     os::unix::fs::PermissionsExt as _,
     path::PathBuf,
-    sync::Arc,
     time::Duration,
 };
 
 use bytes::Bytes;
 use clap::{Args, builder::BoolishValueParser};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use object_store::buffered::BufWriter;
 use serde::Serialize;
-use tokio::io::AsyncWriteExt as _;
 use triton_api::{
     BlobKey,
     rest::backup::{BackupFile, BackupQuery, BlobSum, DESTINATION_CHARS_MAX, Installation, LastBackup, disk_id},
 };
 
 use super::{
+    content::ContentWriter,
     counted,
     destination::{BACKUPS, Destination, Found, VIDEOS},
     lock,
     record_file::RecordFile,
-    stored_file::{self, FileError, path_id, sums_path},
+    stored_file::{self, FileError, path_id, stored_bytes_min, sums_name},
     summary::{self, Summary},
     workload::{Fault, FileWork, PIECE_BYTES, VIDEOS_AT_ONCE, Workload},
 };
@@ -43,8 +41,6 @@ const BLOBS_AT_ONCE: u64 = 4;
 /// S3 allows 10,000 parts. The rest is for the bytes that the records do not know.
 const PARTS_MAX: u64 = 9_000;
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// The longest wait for the removal of an unfinished file, whose retries could take minutes.
-const ABORT_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Options {
@@ -69,6 +65,9 @@ struct Report {
 }
 
 pub(super) async fn run(session: &Session, destination: &Destination, options: Options) -> Result<(), Failure> {
+    // A key that does not fit must not even begin a backup on the server.
+    destination.owner().await?;
+    check_key_is_elsewhere(destination)?;
     let installation = session.client.begin_backup().await?;
     // The first check protects the files of others from the lock's cleaning. The second one decides.
     is_owner(destination, &installation, options).await?;
@@ -104,6 +103,15 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
     Ok(())
 }
 
+fn check_key_is_elsewhere(destination: &Destination) -> Result<(), Failure> {
+    let key_file = destination.key.as_ref().and_then(|key| key.file.canonicalize().ok());
+    if key_file.zip(destination.dir.as_ref()).is_some_and(|(key_file, dir)| key_file.starts_with(dir)) {
+        let advice = "Everybody who gets the backups could read them. Move the key elsewhere";
+        return Err(Failure::Failed(format!("The key file is inside {destination}. {advice}.")));
+    }
+    Ok(())
+}
+
 /// Returns true if the destination belongs to this installation, and false if it may take it.
 async fn is_owner(destination: &Destination, installation: &Installation, options: Options) -> Result<bool, Failure> {
     let refusal = match destination.owner().await? {
@@ -136,8 +144,9 @@ async fn is_owner(destination: &Destination, installation: &Installation, option
 fn render(report: &Report, destination: &Destination) -> String {
     let Summary { number, videos, people, bytes, .. } = report.summary;
     let people = if people == 1 { "1 person".to_owned() } else { format!("{people} people") };
+    let kind = if destination.key.is_some() { "Encrypted backup" } else { "Backup" };
     format!(
-        "Backup {number} in {destination} has {} and {people} ({}). Copied {} ({}).{}",
+        "{kind} {number} in {destination} has {} and {people} ({}). Copied {} ({}).{}",
         counted(videos, "video"),
         quantities::bytes(bytes),
         counted(report.copied_files, "new file"),
@@ -176,10 +185,12 @@ impl<'a> Copier<'a> {
     async fn back_up(&self) -> Result<Report, Failure> {
         let number = summary::numbers(self.destination).await?.last().map_or(1, |last| last + 1);
         let renditions = self.options.renditions;
+        let query = BackupQuery { renditions, keys: self.destination.key.is_some() };
         let mut rounds = 0;
         let (mut records, Round { videos, bytes, missing, .. }) = loop {
-            let mut records = RecordFile::of_server(self.session, BackupQuery { renditions, keys: false }).await?;
-            let (round, workload) = (RefCell::default(), Workload::new("Backing up", records.bytes_min));
+            let mut records = RecordFile::of_server(self.session, query).await?;
+            let (round, workload) =
+                (RefCell::default(), Workload::new("Backing up", self.destination, records.bytes_min));
             let videos = records.videos().await?;
             videos.try_for_each_concurrent(VIDEOS_AT_ONCE, |files| self.copy_video(files, &workload, &round)).await?;
             let round: Round = round.into_inner();
@@ -193,7 +204,7 @@ impl<'a> Copier<'a> {
         // A restore makes encoded files again.
         let missing_files = missing.iter().filter(|fault| !fault.is_encoded).count() as u64;
         let summary = Summary { number, taken_at, videos, people, bytes, renditions, missing_files, records_blake3 };
-        self.destination.write_json(&Summary::path(number), &summary).await?;
+        self.destination.write_json(&Summary::name(number), &summary).await?;
         let (copied_files, copied_bytes) = self.copied.get();
         Ok(Report { summary, copied_files, copied_bytes, missing })
     }
@@ -208,14 +219,16 @@ impl<'a> Copier<'a> {
         let mut stored = HashMap::new();
         if let Some(file) = files.iter().find(|file| known(file).is_none()) {
             let listed = self.destination.list(&format!("{VIDEOS}/{}", file.video_id).into()).await?;
-            stored.extend(listed.into_iter().map(|file| (file.location.to_string(), file.size)));
+            stored.extend(listed.into_iter().map(|file| (file.location, file.size)));
         }
         for file in &files {
             let outcome = if let Some(outcome) = known(file) {
                 workload.skip(file);
                 outcome
             } else {
-                let stored_bytes = stored.get(&file.path).filter(|_| stored.contains_key(sums_path(file).as_ref()));
+                let name = self.destination.name_of(file);
+                let has_sums = stored.contains_key(&self.destination.locate(&sums_name(name)));
+                let stored_bytes = stored.get(&self.destination.locate(name)).filter(|_| has_sums);
                 let outcome = match self.copy_if_needed(file, stored_bytes.copied(), workload).await {
                     Ok(len_bytes) => Ok(len_bytes),
                     Err(FileError::Fault(cause)) => Err(cause),
@@ -234,14 +247,15 @@ impl<'a> Copier<'a> {
         Ok(())
     }
 
-    /// Returns the length of the file.
+    /// Returns the length of the file in the destination.
     async fn copy_if_needed(
         &self,
         file: &BackupFile,
         stored_bytes: Option<u64>,
         workload: &Workload,
     ) -> Result<u64, FileError> {
-        if let Some(len_bytes) = stored_bytes.filter(|len| !self.options.recheck && *len >= file.len_bytes_min) {
+        let least_bytes = stored_bytes_min(self.destination, file.len_bytes_min);
+        if let Some(len_bytes) = stored_bytes.filter(|len| !self.options.recheck && *len >= least_bytes) {
             workload.skip(file);
             return Ok(len_bytes);
         }
@@ -252,21 +266,18 @@ impl<'a> Copier<'a> {
                 checked => return checked,
             }
         }
-        let part_bytes = usize::try_from(PIECE_BYTES.max(file.len_bytes_min / PARTS_MAX)).unwrap_or(usize::MAX);
-        let writer =
-            BufWriter::with_capacity(Arc::clone(&self.destination.store), file.path.as_str().into(), part_bytes);
-        let mut writer = writer.with_max_concurrency(2);
+        let name = self.destination.name_of(file);
+        let mut writer = ContentWriter::new(self.destination, name, PIECE_BYTES.max(file.len_bytes_min / PARTS_MAX))?;
         let sums = match self.copy_blobs(file, &mut writer, &mut work).await {
             Ok(sums) => sums,
             Err(error) => {
-                // If this fails, too, the next command or the bucket's rules remove the parts.
-                tokio::time::timeout(ABORT_TIMEOUT, writer.abort()).await.ok();
+                writer.abort().await;
                 return Err(error);
             }
         };
-        writer.shutdown().await.map_err(|error| self.destination.failed("write to", &error))?;
-        self.destination.write_json(&sums_path(file), &sums).await?;
-        let (len_bytes, (files, bytes)) = (sums.iter().map(|sum| sum.len_bytes).sum::<u64>(), self.copied.get());
+        let len_bytes = writer.finish().await?;
+        self.destination.write_json(&sums_name(name), &sums).await?;
+        let (files, bytes) = self.copied.get();
         self.copied.set((files + 1, bytes + len_bytes));
         Ok(len_bytes)
     }
@@ -274,19 +285,17 @@ impl<'a> Copier<'a> {
     async fn copy_blobs(
         &self,
         file: &BackupFile,
-        writer: &mut BufWriter,
+        writer: &mut ContentWriter<'_>,
         work: &mut FileWork<'_>,
     ) -> Result<Vec<BlobSum>, FileError> {
         let at_once = usize::try_from((PIECE_BYTES / file.blob_bytes_max.max(1)).clamp(1, BLOBS_AT_ONCE)).unwrap_or(1);
         let mut blobs = stream::iter(file.blobs()).map(|key| self.fetch(key)).buffered(at_once);
         let (mut sums, mut cached_bytes) = (Vec::new(), 0);
         while let Some((sum, pieces)) = blobs.try_next().await? {
-            for piece in pieces {
-                writer.put(piece).await.map_err(|error| self.destination.failed("write to", &error))?;
-            }
+            writer.write(pieces).await?;
             cached_bytes += sum.len_bytes;
             if cached_bytes >= PIECE_BYTES {
-                self.destination.write_back(&file.path).await;
+                self.destination.write_back(self.destination.name_of(file)).await;
                 cached_bytes = 0;
             }
             work.advance(sum.len_bytes);

@@ -7,18 +7,21 @@ use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, local::LocalFil
 use rustix::fs::{Advice, fadvise};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
-use triton_api::BlobHash;
+use triton_api::{BlobHash, rest::backup::BackupFile};
 use triton_s3::{BACKUP_MARKER, S3Prefix, S3Settings, STORAGE_MARKER};
 use uuid::Uuid;
 
+use super::encryption::{self, AGE_SUFFIX, Key};
 use crate::failure::Failure;
 
 /// The folder with the records of each backup.
 pub(super) const BACKUPS: &str = "backups";
 /// The folder with the files of the videos, which all backups share.
 pub(super) const VIDEOS: &str = "videos";
-/// The version of the layout that this program writes, and the newest one that it reads.
-const VERSION: u32 = 1;
+/// The version of the layout of plain backups.
+const PLAIN_VERSION: u32 = 1;
+/// The version of the layout of encrypted backups, and the newest one that this program reads.
+const ENCRYPTED_VERSION: u32 = 2;
 /// The longest JSON file. The sums of an original with a million parts fit.
 const JSON_BYTES_MAX: u64 = 160 * 1024 * 1024;
 
@@ -29,6 +32,8 @@ pub(super) struct Destination {
     pub(super) dir: Option<PathBuf>,
     /// `None` for a directory.
     s3: Option<S3Prefix>,
+    /// `None` for plain backups. [`Self::owner`] checks that it fits.
+    pub(super) key: Option<Key>,
     name: String,
 }
 
@@ -52,13 +57,20 @@ struct Sealed<'a> {
 pub(super) struct Owner {
     v: u32,
     pub(super) installation: Uuid,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    key_id: Option<BlobHash>,
 }
 
 impl Destination {
     /// With `create`, a missing directory is created, but not its parent: that may be a disk that is not mounted.
-    pub(super) async fn open(name: &str, instance_credentials: bool, create: bool) -> Result<Self, Failure> {
+    pub(super) async fn open(
+        name: &str,
+        key: Option<Key>,
+        instance_credentials: bool,
+        create: bool,
+    ) -> Result<Self, Failure> {
         if name.starts_with("s3://") {
-            return Self::open_s3(name, S3Settings::from_env(instance_credentials)).await;
+            return Self::open_s3(name, key, S3Settings::from_env(instance_credentials)).await;
         }
         if name.is_empty() || name.contains("://") || name.starts_with("s3:") {
             return Err(Failure::Usage(format!("`{name}` is neither a directory nor s3://bucket/prefix.")));
@@ -85,16 +97,16 @@ impl Destination {
         }
         let store = LocalFileSystem::new_with_prefix(&dir).map_err(|error| unusable(&error))?;
         let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
-        Ok(Self { store, name: dir.display().to_string(), dir: Some(dir), s3: None })
+        Ok(Self { store, name: dir.display().to_string(), dir: Some(dir), s3: None, key })
     }
 
     /// Fails quickly if no S3 server answers. All later requests wait for the end of an outage.
-    async fn open_s3(name: &str, settings: S3Settings) -> Result<Self, Failure> {
+    async fn open_s3(name: &str, key: Option<Key>, settings: S3Settings) -> Result<Self, Failure> {
         let usage = |error: &dyn fmt::Display| Failure::Usage(format!("{error}."));
         let address = name.parse().map_err(|error| usage(&error))?;
         let first = settings.connect(&address).map_err(|error| usage(&error))?;
         let s3 = settings.for_backups().connect(&address).map_err(|error| usage(&error))?;
-        let destination = Self { store: Arc::clone(s3.objects()), dir: None, s3: Some(s3), name: name.to_owned() };
+        let destination = Self { store: Arc::clone(s3.objects()), dir: None, s3: Some(s3), key, name: name.to_owned() };
         match first.objects().get(&BACKUP_MARKER.into()).await.map_err(|error| first.explain(&error)) {
             // A code proves that the address is right, even if the server is busy.
             Err(cause) if cause.is_transient() && cause.code.is_empty() => Err(destination.failed("read", &cause)),
@@ -120,21 +132,55 @@ impl Destination {
     /// The installation to which the destination belongs.
     ///
     /// # Errors
-    /// Refuses the backups of a newer version.
+    /// Refuses the backups of a newer version, and a key that is missing, wrong or not needed.
     pub(super) async fn owner(&self) -> Result<Found<Owner>, Failure> {
-        match self.read_json::<Owner>(&BACKUP_MARKER.into()).await? {
-            Found::Good(owner) if owner.v > VERSION => Err(Failure::Failed(format!(
-                "A newer version of TritonTube wrote the backups in {self}: use that version."
-            ))),
-            found => Ok(found),
+        let found = self.read_sealed::<Owner>(&BACKUP_MARKER.into(), None).await?;
+        match &found {
+            Found::Good(owner) if owner.v > ENCRYPTED_VERSION => {
+                let refusal = format!("A newer version of TritonTube wrote the backups in {self}: use that version.");
+                return Err(Failure::Failed(refusal));
+            }
+            Found::Good(owner) => encryption::check_marker(self, owner.key_id)?,
+            Found::Damaged | Found::Missing => encryption::check_files(self).await?,
         }
+        Ok(found)
     }
 
+    /// The marker is never encrypted, so that every release can read its version.
     pub(super) async fn set_owner(&self, installation: Uuid) -> Result<(), Failure> {
-        self.write_json(&BACKUP_MARKER.into(), &Owner { v: VERSION, installation }).await
+        let v = if self.key.is_some() { ENCRYPTED_VERSION } else { PLAIN_VERSION };
+        let owner = Owner { v, installation, key_id: self.key.as_ref().map(Key::id) };
+        self.write_sealed(&BACKUP_MARKER.into(), &owner, None).await
     }
 
-    pub(super) async fn read_json<T: DeserializeOwned>(&self, path: &Path) -> Result<Found<T>, Failure> {
+    /// The name of a file of a video in this destination.
+    pub(super) fn name_of<'a>(&self, file: &'a BackupFile) -> &'a str {
+        if self.key.is_some() { encryption::anonymous_path(file) } else { &file.path }
+    }
+
+    /// The place of the file with this name.
+    pub(super) fn locate(&self, name: &str) -> Path {
+        format!("{name}{}", self.suffix()).into()
+    }
+
+    /// The reverse of [`Self::locate`].
+    pub(super) fn name_at<'a>(&self, path: &'a Path) -> Option<&'a str> {
+        path.as_ref().strip_suffix(self.suffix())
+    }
+
+    fn suffix(&self) -> &'static str {
+        if self.key.is_some() { AGE_SUFFIX } else { "" }
+    }
+
+    pub(super) async fn read_json<T: DeserializeOwned>(&self, name: &str) -> Result<Found<T>, Failure> {
+        self.read_sealed(&self.locate(name), self.key.as_ref()).await
+    }
+
+    pub(super) async fn write_json(&self, name: &str, content: &impl Serialize) -> Result<(), Failure> {
+        self.write_sealed(&self.locate(name), content, self.key.as_ref()).await
+    }
+
+    async fn read_sealed<T: DeserializeOwned>(&self, path: &Path, key: Option<&Key>) -> Result<Found<T>, Failure> {
         let file = match self.store.get(path).await {
             Err(object_store::Error::NotFound { .. }) => return Ok(Found::Missing),
             file => file.map_err(|error| self.failed("read", &error))?,
@@ -143,17 +189,25 @@ impl Destination {
             return Ok(Found::Damaged);
         }
         let bytes = file.bytes().await.map_err(|error| self.failed("read", &error))?;
-        Ok(unseal(&bytes).map_or(Found::Damaged, Found::Good))
+        let content = match key {
+            Some(key) => key.decrypt(&bytes).and_then(|bytes| unseal(&bytes)),
+            None => unseal(&bytes),
+        };
+        Ok(content.map_or(Found::Damaged, Found::Good))
     }
 
-    pub(super) async fn write_json(&self, path: &Path, content: &impl Serialize) -> Result<(), Failure> {
-        let bytes = seal(content).map_err(|error| self.failed("write to", &error))?;
+    async fn write_sealed(&self, path: &Path, content: &impl Serialize, key: Option<&Key>) -> Result<(), Failure> {
+        let mut bytes = seal(content).map_err(|error| self.failed("write to", &error))?;
+        if let Some(key) = key {
+            bytes = key.encrypt(&bytes).map_err(|error| self.failed("write to", &error))?;
+        }
         self.store.put(path, bytes.into()).await.map(drop).map_err(|error| self.failed("write to", &error))
     }
 
     /// Lets the kernel begin to write an unfinished file, and drop its written pages. Otherwise the disk would wait for
     /// the end of the file, and the backup would push the videos that people watch out of the page cache.
-    pub(super) async fn write_back(&self, path: &str) {
+    pub(super) async fn write_back(&self, name: &str) {
+        let path = self.locate(name);
         let Some(unfinished) = self.dir.as_ref().map(|dir| dir.join(format!("{path}#1"))) else { return };
         let advise = move || fadvise(fs::File::open(unfinished).ok()?, 0, None, Advice::DontNeed).ok();
         tokio::task::spawn_blocking(advise).await.ok();

@@ -1,7 +1,9 @@
 //! `tritonctl backup`. `docs/reference/files.md` describes the files in a destination.
 
+mod content;
 mod create;
 mod destination;
+mod encryption;
 mod lock;
 mod prune;
 mod record_file;
@@ -11,12 +13,12 @@ mod summary;
 mod verify;
 mod workload;
 
-use std::num::NonZeroUsize;
+use std::{num::NonZeroUsize, path::PathBuf};
 
 use clap::{Args, Subcommand, builder::BoolishValueParser};
 use rustix::{fs::Mode, process::umask};
 
-use self::destination::Destination;
+use self::{destination::Destination, encryption::Key};
 use crate::{connection::Session, failure::Failure};
 
 #[derive(Debug, Args)]
@@ -26,6 +28,9 @@ pub(crate) struct BackupArguments {
     /// Without keys in the `AWS_*` variables, ask the cloud for the credentials of this machine or container
     #[arg(long, global = true, env = "TRITON_S3_INSTANCE_CREDENTIALS", value_parser = BoolishValueParser::new())]
     instance_credentials: bool,
+    /// File with the key of encrypted backups: an age identity, as `backup keygen` makes it
+    #[arg(long, global = true, env = "TRITON_BACKUP_KEY_FILE", value_name = "FILE")]
+    key_file: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
@@ -74,14 +79,20 @@ enum BackupCommand {
         #[arg(long)]
         skip_damaged: bool,
     },
+    /// Make a key for encrypted backups. Keep a copy of it elsewhere
+    Keygen {
+        /// The new key file. An existing file is never overwritten
+        file: PathBuf,
+    },
 }
 
 pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result<(), Failure> {
     // A backup contains private videos and the hashes of passwords.
     umask(Mode::RWXG | Mode::RWXO);
-    let instance_credentials = arguments.instance_credentials;
+    let (instance_credentials, key_file) = (arguments.instance_credentials, arguments.key_file.as_deref());
     let open = |place: Place, create: bool| async move {
-        Box::pin(Destination::open(&place.destination, instance_credentials, create)).await
+        let key = key_file.map(Key::read).transpose()?;
+        Box::pin(Destination::open(&place.destination, key, instance_credentials, create)).await
     };
     match arguments.command {
         BackupCommand::Create { place, options } => create::run(session, &open(place, true).await?, options).await,
@@ -95,6 +106,7 @@ pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result
         BackupCommand::Restore { place, backup, skip_damaged } => {
             restore::run(session, &open(place, false).await?, backup, skip_damaged).await
         }
+        BackupCommand::Keygen { file } => encryption::generate(session.output, &file),
     }
 }
 

@@ -48,7 +48,7 @@ async fn prune(destination: &Destination, keep: NonZeroUsize, force: bool) -> Re
         let mut videos = HashSet::new();
         let is_whole = each_file(destination, summary.as_ref(), |file| {
             videos.insert(file.video_id);
-            needed.extend(is_kept.then(|| path_id(&file.path)));
+            needed.extend(is_kept.then(|| path_id(destination.name_of(file))));
         });
         if !is_whole.await? {
             // Nobody knows which files it needs, and they may be the last copies of some videos.
@@ -104,7 +104,7 @@ async fn each_file(
 async fn delete(destination: &Destination, report: &Report, needed: &HashSet<u128>) -> Result<u64, Failure> {
     let (_spinner, mut freed_bytes) = (workload::spinner("Deleting"), 0);
     for number in &report.deleted {
-        destination.delete(&Summary::path(*number)).await?;
+        destination.delete(&destination.locate(&Summary::name(*number))).await?;
     }
     for file in destination.list(&BACKUPS.into()).await? {
         if summary::number_of(&file.location).is_some_and(|number| !report.kept.contains(&number)) {
@@ -113,7 +113,8 @@ async fn delete(destination: &Destination, report: &Report, needed: &HashSet<u12
         }
     }
     let files = destination.store.list(Some(&VIDEOS.into())).map_err(|error| destination.failed("list", &error));
-    let unneeded = files.try_filter(|file| ready(is_unneeded(file.location.as_ref(), needed)));
+    let unneeded = files
+        .try_filter(|file| ready(destination.name_at(&file.location).is_some_and(|name| is_unneeded(name, needed))));
     let deletes = unneeded.map_ok(|file| async move { destination.delete(&file.location).await.map(|()| file.size) });
     deletes.try_buffer_unordered(VIDEOS_AT_ONCE).try_fold(freed_bytes, |sum, bytes| ready(Ok(sum + bytes))).await
 }

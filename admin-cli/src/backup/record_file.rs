@@ -1,16 +1,15 @@
 //! The records of a backup in a temporary file. They are checked as a whole first, and never held in memory.
+//!
+//! The file has no name, so it ends with the process. This matters for the private key in an encrypted backup.
 
-use std::{
-    io::{self, SeekFrom},
-    sync::Arc,
-};
+use std::io::{self, SeekFrom};
 
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, TryStreamExt as _, stream};
-use object_store::{ObjectStoreExt as _, buffered::BufWriter as ObjectWriter};
+use object_store::ObjectStoreExt as _;
 use tokio::{
     fs::File,
-    io::{AsyncRead, AsyncSeekExt as _, AsyncWriteExt as _, BufReader, BufWriter},
+    io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _, AsyncWriteExt as _, BufReader, BufWriter},
 };
 use tokio_util::io::StreamReader;
 use triton_api::{
@@ -19,7 +18,13 @@ use triton_api::{
     rest::backup::{BackupFile, BackupQuery},
 };
 
-use super::{destination::Destination, summary::Summary, workload};
+use super::{
+    content::{ContentReader, ContentWriter},
+    destination::Destination,
+    stored_file::FileError,
+    summary::Summary,
+    workload::{self, PIECE_BYTES},
+};
 use crate::{connection::Session, failure::Failure};
 
 /// The number of bytes that are read or written at a time.
@@ -47,15 +52,44 @@ impl RecordFile {
 
     /// Reads the records of a backup; `None` if they are damaged or missing.
     pub(super) async fn of_backup(destination: &Destination, summary: &Summary) -> Result<Option<Self>, Failure> {
-        let file = match destination.store.get(&Summary::records_path(summary.number)).await {
+        let name = Summary::records_name(summary.number);
+        let records = if destination.key.is_some() {
+            Self::of_encrypted_file(destination, &name).await?
+        } else {
+            Self::of_plain_file(destination, &name).await?
+        };
+        Ok(records.filter(|records| records.blake3 == summary.records_blake3))
+    }
+
+    async fn of_plain_file(destination: &Destination, name: &str) -> Result<Option<Self>, Failure> {
+        let file = match destination.store.get(&destination.locate(name)).await {
             Err(object_store::Error::NotFound { .. }) => return Ok(None),
             file => file.map_err(|error| destination.failed("read", &error))?,
         };
         match Self::receive(StreamReader::new(file.into_stream().map_err(io::Error::other))).await? {
-            Ok(records) => Ok(Some(records).filter(|records| records.blake3 == summary.records_blake3)),
+            Ok(records) => Ok(Some(records)),
             Err(MetadataFileError::Read(error)) => Err(destination.failed("read", &error)),
             Err(_) => Ok(None),
         }
+    }
+
+    async fn of_encrypted_file(destination: &Destination, name: &str) -> Result<Option<Self>, Failure> {
+        let content = match ContentReader::open(destination, name).await {
+            Ok(content) => content,
+            Err(FileError::Fault(_)) => return Ok(None),
+            Err(FileError::Fatal(failure)) => return Err(failure),
+        };
+        let mut fatal = None;
+        let pieces = stream::try_unfold((content, &mut fatal), |(mut content, fatal)| async move {
+            match content.read(PIECE_BYTES).await {
+                Ok(piece) => return Ok((!piece.is_empty()).then_some((piece, (content, fatal)))),
+                Err(FileError::Fatal(failure)) => *fatal = Some(failure),
+                Err(FileError::Fault(_)) => {}
+            }
+            Err(io::Error::from(io::ErrorKind::InvalidData))
+        });
+        let records = Self::receive(StreamReader::new(Box::pin(pieces))).await?;
+        fatal.map_or(Ok(records.ok()), Err)
     }
 
     /// The inner error is about the source, the outer one about this machine.
@@ -107,13 +141,14 @@ impl RecordFile {
     /// Writes the records into the destination.
     pub(super) async fn save(&mut self, destination: &Destination, number: u64) -> Result<(), Failure> {
         self.file.seek(SeekFrom::Start(0)).await.map_err(unwritable)?;
-        let mut writer =
-            ObjectWriter::new(Arc::clone(&destination.store), Summary::records_path(number)).with_max_concurrency(2);
-        let saved = async {
-            tokio::io::copy_buf(&mut BufReader::with_capacity(BUFFER_BYTES, &mut self.file), &mut writer).await?;
-            writer.shutdown().await
-        };
-        saved.await.map_err(|error| destination.failed("write to", &error))
+        let mut writer = ContentWriter::new(destination, &Summary::records_name(number), PIECE_BYTES)?;
+        loop {
+            let mut piece = BytesMut::with_capacity(BUFFER_BYTES);
+            if self.file.read_buf(&mut piece).await.map_err(unwritable)? == 0 {
+                return writer.finish().await.map(drop);
+            }
+            writer.write(vec![piece.freeze()]).await?;
+        }
     }
 
     /// The records without those of some files, with the hash of all their bytes.

@@ -114,7 +114,9 @@ fn render(report: &Report, destination: &Destination) -> String {
         let advice = "`web-svc recover` makes a private video of the intact beginning of each damaged original.";
         lines.push(advice.to_owned());
     }
-    lines.push(format!("To continue these backups, run `tritonctl backup create {destination} --take-over` once."));
+    let key = destination.key.as_ref().map(|key| format!(" --key-file {}", key.file.display())).unwrap_or_default();
+    lines
+        .push(format!("To continue these backups, run `tritonctl backup create {destination}{key} --take-over` once."));
     lines.join("\n")
 }
 
@@ -127,7 +129,8 @@ struct Sender<'a> {
 impl Sender<'_> {
     /// Returns the files that are damaged.
     async fn send_files(&self, records: &mut RecordFile) -> Result<Vec<Fault>, Failure> {
-        let (workload, damaged) = (Workload::new("Restoring", records.bytes_min), RefCell::new(Vec::new()));
+        let (workload, damaged) =
+            (Workload::new("Restoring", self.destination, records.bytes_min), RefCell::new(Vec::new()));
         let send_video = async |files: Vec<BackupFile>| {
             for file in &files {
                 match self.send_file(file, &workload).await {

@@ -1,16 +1,15 @@
 //! Reads a file of a video from the destination. A second file, `NAME.sums`, has the keys and hashes of its blobs.
 
-use std::{fs::File, os::unix::fs::FileExt as _};
-
 use bytes::Bytes;
-use object_store::{ObjectStoreExt as _, path::Path};
 use triton_api::{
     BlobHash,
     rest::backup::{BATCH_BLOBS_MAX, BackupFile, BlobSum},
 };
 
 use super::{
+    content::ContentReader,
     destination::{Destination, Found},
+    encryption::encrypted_bytes_min,
     workload::{FileWork, PIECE_BYTES},
 };
 use crate::failure::Failure;
@@ -33,8 +32,13 @@ impl From<Failure> for FileError {
     }
 }
 
-pub(super) fn sums_path(file: &BackupFile) -> Path {
-    format!("{}{SUMS_SUFFIX}", file.path).into()
+pub(super) fn sums_name(name: &str) -> String {
+    format!("{name}{SUMS_SUFFIX}")
+}
+
+/// The least length that a file with this much content has in the destination.
+pub(super) fn stored_bytes_min(destination: &Destination, content_bytes: u64) -> u64 {
+    if destination.key.is_some() { encrypted_bytes_min(content_bytes) } else { content_bytes }
 }
 
 /// Stands for a path in sets, which then need little memory even for a million files.
@@ -42,24 +46,18 @@ pub(super) fn path_id(path: &str) -> u128 {
     u128::from_le_bytes(*blake3::hash(path.as_bytes()).as_bytes().first_chunk().unwrap_or(&[0; 16]))
 }
 
-#[derive(Debug)]
 pub(super) struct StoredFile<'a> {
-    destination: &'a Destination,
-    path: Path,
+    content: ContentReader<'a>,
     pub(super) sums: Vec<BlobSum>,
-    /// The number of blobs and of bytes that were read.
-    read: (usize, u64),
+    read_blobs: usize,
 }
 
 impl<'a> StoredFile<'a> {
     /// Checks that the file has the blobs that its record names, and their length.
     pub(super) async fn open(destination: &'a Destination, file: &BackupFile) -> Result<Self, FileError> {
-        let path = Path::from(file.path.as_str());
-        let len_bytes = match destination.store.head(&path).await {
-            Err(object_store::Error::NotFound { .. }) => return Err(FileError::Fault("missing")),
-            found => found.map_err(|error| destination.failed("read", &error))?.size,
-        };
-        let sums: Vec<BlobSum> = match destination.read_json(&sums_path(file)).await? {
+        let name = destination.name_of(file);
+        let content = ContentReader::open(destination, name).await?;
+        let sums: Vec<BlobSum> = match destination.read_json(&sums_name(name)).await? {
             Found::Good(sums) => sums,
             Found::Damaged => return Err(FileError::Fault("its .sums file is damaged")),
             Found::Missing => return Err(FileError::Fault("its .sums file is missing")),
@@ -67,16 +65,18 @@ impl<'a> StoredFile<'a> {
         if !file.blobs().eq(sums.iter().map(|sum| sum.key.clone())) {
             return Err(FileError::Fault("its .sums file belongs to another file"));
         }
-        if sums.iter().try_fold(0_u64, |total, sum| total.checked_add(sum.len_bytes)) != Some(len_bytes) {
+        let len_bytes = sums.iter().try_fold(0_u64, |total, sum| total.checked_add(sum.len_bytes));
+        // The header of an age file has no fixed length, so only its decryption finds every wrong length.
+        let fits = |least| content.stored_bytes == least || (destination.key.is_some() && content.stored_bytes > least);
+        if !len_bytes.is_some_and(|len_bytes| fits(stored_bytes_min(destination, len_bytes))) {
             return Err(FileError::Fault("wrong length"));
         }
-        Ok(Self { destination, path, sums, read: (0, 0) })
+        Ok(Self { content, sums, read_blobs: 0 })
     }
 
     /// The next few blobs with their content, which is checked. `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<(&[BlobSum], Bytes)>, FileError> {
-        let (first, start) = self.read;
-        let rest = self.sums.get(first..).unwrap_or_default();
+        let rest = self.sums.get(self.read_blobs..).unwrap_or_default();
         let (mut count, mut len_bytes) = (0, 0);
         for sum in rest.iter().take(BATCH_BLOBS_MAX) {
             if count > 0 && len_bytes + sum.len_bytes > PIECE_BYTES {
@@ -85,7 +85,10 @@ impl<'a> StoredFile<'a> {
             (count, len_bytes) = (count + 1, len_bytes + sum.len_bytes);
         }
         let Some(sums) = rest.get(..count).filter(|_| count > 0) else { return Ok(None) };
-        let content = self.read_range(start, len_bytes).await?;
+        let content = self.content.read(len_bytes).await?;
+        if count == rest.len() && !self.content.read(1).await?.is_empty() {
+            return Err(FileError::Fault("wrong length"));
+        }
         let mut unchecked = &content[..];
         for sum in sums {
             let blob = usize::try_from(sum.len_bytes).ok().and_then(|len| unchecked.split_off(..len));
@@ -93,27 +96,12 @@ impl<'a> StoredFile<'a> {
                 return Err(FileError::Fault("damaged"));
             }
         }
-        self.read = (first + count, start + len_bytes);
+        self.read_blobs += count;
         Ok(Some((sums, content)))
-    }
-
-    async fn read_range(&self, start: u64, len_bytes: u64) -> Result<Bytes, FileError> {
-        let Some(dir) = &self.destination.dir else {
-            let content = self.destination.store.get_range(&self.path, start..start + len_bytes).await;
-            return Ok(content.map_err(|error| self.destination.failed("read", &error))?);
-        };
-        // The library would allocate the buffer in the reading thread, and each such thread would keep its own memory.
-        let (path, mut content) = (dir.join(self.path.as_ref()), vec![0; usize::try_from(len_bytes).unwrap_or(0)]);
-        let read = move || File::open(path)?.read_exact_at(&mut content, start).map(|()| content);
-        match tokio::task::spawn_blocking(read).await {
-            Ok(Ok(content)) => Ok(content.into()),
-            // A bad sector must not keep the other videos from being checked or restored.
-            _ => Err(FileError::Fault("cannot be read")),
-        }
     }
 }
 
-/// Reads every byte of a file, and returns their number.
+/// Reads every byte of a file, and returns its length in the destination.
 pub(super) async fn check(
     destination: &Destination,
     file: &BackupFile,
@@ -123,5 +111,5 @@ pub(super) async fn check(
     while let Some((_, content)) = stored.next().await? {
         work.advance(content.len() as u64);
     }
-    Ok(stored.read.1)
+    Ok(stored.content.stored_bytes)
 }

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{failure::Failure, output::Output, quantities, table};
 
-const SUMMARY_FILE: &str = "backup.json";
+pub(super) const SUMMARY_FILE: &str = "backup.json";
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Summary {
@@ -32,17 +32,17 @@ pub(super) struct Summary {
 }
 
 impl Summary {
-    pub(super) fn path(number: u64) -> Path {
-        format!("{BACKUPS}/{number:06}/{SUMMARY_FILE}").into()
+    pub(super) fn name(number: u64) -> String {
+        format!("{BACKUPS}/{number:06}/{SUMMARY_FILE}")
     }
 
-    pub(super) fn records_path(number: u64) -> Path {
-        format!("{BACKUPS}/{number:06}/records.jsonl").into()
+    pub(super) fn records_name(number: u64) -> String {
+        format!("{BACKUPS}/{number:06}/records.jsonl")
     }
 
     /// `None` if the summary is damaged.
     pub(super) async fn read(destination: &Destination, number: u64) -> Result<Option<Self>, Failure> {
-        match destination.read_json::<Self>(&Self::path(number)).await? {
+        match destination.read_json::<Self>(&Self::name(number)).await? {
             Found::Good(summary) => Ok(Some(summary).filter(|summary| summary.number == number)),
             Found::Damaged => Ok(None),
             Found::Missing => Err(Failure::NotFound(format!(
@@ -61,7 +61,8 @@ impl Summary {
 pub(super) async fn numbers(destination: &Destination) -> Result<Vec<u64>, Failure> {
     destination.owner().await?;
     let files = destination.list(&BACKUPS.into()).await?;
-    let summaries = files.iter().filter(|file| file.location.filename() == Some(SUMMARY_FILE));
+    let is_summary = |name: &str| name.rsplit('/').next() == Some(SUMMARY_FILE);
+    let summaries = files.iter().filter(|file| destination.name_at(&file.location).is_some_and(is_summary));
     let mut numbers: Vec<u64> = summaries.filter_map(|file| number_of(&file.location)).collect();
     numbers.sort_unstable();
     Ok(numbers)

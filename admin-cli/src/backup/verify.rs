@@ -42,7 +42,7 @@ pub(super) async fn run(output: Output, destination: &Destination, backup: Optio
             report.borrow_mut().damaged_backups.push(number);
             continue;
         };
-        let workload = Workload::new(&format!("Verifying backup {number}"), records.bytes_min);
+        let workload = Workload::new(&format!("Verifying backup {number}"), destination, records.bytes_min);
         let check = |files| check_video(destination, files, &workload, &report);
         records.videos().await?.try_for_each_concurrent(VIDEOS_AT_ONCE, check).await?;
     }

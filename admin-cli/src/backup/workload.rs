@@ -7,6 +7,7 @@ use serde::Serialize;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use triton_api::{VideoId, rest::backup::BackupFile};
 
+use super::destination::Destination;
 use crate::{progress_bar, table};
 
 /// The number of videos that are examined at once.
@@ -21,6 +22,8 @@ const MEMORY_MIB: u32 = 96;
 #[derive(Debug)]
 pub(super) struct Workload {
     memory_mib: Semaphore,
+    /// The number of pieces of one file that are in memory at once.
+    pieces: u64,
     bar: ProgressBar,
 }
 
@@ -33,15 +36,16 @@ pub(super) struct FileWork<'a> {
 
 impl Workload {
     /// The bar is drawn to standard error, and only if that is a terminal.
-    pub(super) fn new(activity: &str, bytes: u64) -> Self {
+    pub(super) fn new(activity: &str, destination: &Destination, bytes: u64) -> Self {
         let bar = progress_bar::transfer(bytes, activity);
-        Self { memory_mib: Semaphore::new(MEMORY_MIB as usize), bar: bar.with_finish(ProgressFinish::AndClear) }
+        let pieces = if destination.key.is_some() { 4 } else { 3 };
+        Self { memory_mib: Semaphore::new(MEMORY_MIB as usize), pieces, bar: bar.with_finish(ProgressFinish::AndClear) }
     }
 
     /// Waits until there is memory for a file: one piece arrives while another one is sent.
     pub(super) async fn begin(&self, file: &BackupFile) -> FileWork<'_> {
         let piece_bytes = file.len_bytes_min.min(PIECE_BYTES).max(file.blob_bytes_max);
-        let mib = u32::try_from(3 * piece_bytes.div_ceil(MIB)).unwrap_or(u32::MAX).clamp(1, MEMORY_MIB);
+        let mib = u32::try_from(self.pieces * piece_bytes.div_ceil(MIB)).unwrap_or(u32::MAX).clamp(1, MEMORY_MIB);
         let memory = self.memory_mib.acquire_many(mib).await.ok();
         FileWork { bar: &self.bar, bytes_left: file.len_bytes_min, _memory: memory }
     }

@@ -1,6 +1,7 @@
 //! Runs the real `tritonctl` against a server with scripted answers.
 #![allow(clippy::unwrap_used, reason = "test code")]
 
+mod backup_keys;
 mod captions_cli;
 mod connection_loss;
 mod doctor_cli;

@@ -2,6 +2,7 @@
 
 mod damage;
 mod edited_videos;
+mod encrypted_backups;
 mod interruptions;
 mod lost_catalog;
 mod packed_backups;
