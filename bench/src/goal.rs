@@ -170,6 +170,13 @@ const BACKUP: Topic = Topic {
             AtMost(200.0),
             "MiB",
         ),
+        ratio("backup-encrypted", "time of the first encrypted backup / a plain one", AtMost(1.3)),
+        figure(
+            "backup-encrypted-memory",
+            "peak resident memory of tritonctl in the encrypted backup and its restore",
+            AtMost(200.0),
+            "MiB",
+        ),
     ],
     remarks: &[],
 };

@@ -1,4 +1,4 @@
-//! Compares a backup with a plain copy of the same files.
+//! Compares a backup with a plain copy of the same files, and an encrypted backup with a plain one.
 
 use std::{
     fs,
@@ -28,16 +28,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 pub(super) fn two_gigabytes(bench: &Bench) -> anyhow::Result<Outcome> {
     let scratch = tempfile::tempdir_in(bench.scratch())?;
     let [originals, target] = ["originals", "target"].map(|name| scratch.path().join(name));
-    fs::create_dir(&originals)?;
-    let start = || bench.runtime.block_on(WebService::start(&["--transcode-slots", "0"]));
-    let web = start();
-    for megabytes in ORIGINALS_MB {
-        bench.runtime.block_on(web.upload(&clips::padded_clip(
-            &originals,
-            &format!("{megabytes}.mp4"),
-            megabytes * 1_000_000,
-        )));
-    }
+    let web = filled_service(bench, &originals)?;
     let (mut ratios, mut copied_again, mut memory_mib) = (Vec::new(), Vec::new(), Vec::new());
     for round in 0..bench.rounds.min(ROUNDS_MAX) {
         let mut seconds = [0.0; 2];
@@ -51,11 +42,11 @@ pub(super) fn two_gigabytes(bench: &Bench) -> anyhow::Result<Outcome> {
                 seconds[0] = began.elapsed().as_secs_f64();
                 continue;
             }
-            let (first, peak_mib) = tritonctl(&web, "create --take-over", &target)?;
+            let (first, peak_mib) = tritonctl(&web, "create --take-over", &target, None)?;
             seconds[1] = began.elapsed().as_secs_f64();
             ensure!(first["copied_bytes"].as_u64() > Some(2_000_000_000), "{first}");
-            copied_again.extend(tritonctl(&web, "create", &target)?.0["copied_bytes"].as_f64());
-            memory_mib.push(peak_mib.max(tritonctl(&start(), "restore", &target)?.1));
+            copied_again.extend(tritonctl(&web, "create", &target, None)?.0["copied_bytes"].as_f64());
+            memory_mib.push(peak_mib.max(tritonctl(&empty_service(bench), "restore", &target, None)?.1));
         }
         println!("round {round}: cp and sync {:.2} s, backup {:.2} s", seconds[0], seconds[1]);
         ratios.push(seconds[1] / seconds[0]);
@@ -65,11 +56,55 @@ pub(super) fn two_gigabytes(bench: &Bench) -> anyhow::Result<Outcome> {
     Ok(Outcome { findings: findings.into(), ..Outcome::default() })
 }
 
+/// Backs up 2 GB with and without a key, and restores the encrypted backup.
+pub(super) fn encrypted(bench: &Bench) -> anyhow::Result<Outcome> {
+    let scratch = tempfile::tempdir_in(bench.scratch())?;
+    let [originals, target, key] = ["originals", "target", "key"].map(|name| scratch.path().join(name));
+    let web = filled_service(bench, &originals)?;
+    tritonctl(&web, "keygen", &key, None)?;
+    let (mut ratios, mut memory_mib) = (Vec::new(), Vec::new());
+    for round in 0..bench.rounds.min(ROUNDS_MAX) {
+        let mut seconds = [0.0; 2];
+        for is_encrypted in [round % 2 == 1, round % 2 == 0] {
+            fs::remove_dir_all(&target).ok();
+            run(&mut Command::new("sync"))?;
+            let (key, began) = (is_encrypted.then_some(key.as_path()), Instant::now());
+            let (report, peak_mib) = tritonctl(&web, "create --take-over", &target, key)?;
+            seconds[usize::from(is_encrypted)] = began.elapsed().as_secs_f64();
+            ensure!(report["copied_bytes"].as_u64() > Some(2_000_000_000), "{report}");
+            if is_encrypted {
+                memory_mib.push(peak_mib.max(tritonctl(&empty_service(bench), "restore", &target, key)?.1));
+            }
+        }
+        println!("round {round}: plain {:.2} s, encrypted {:.2} s", seconds[0], seconds[1]);
+        ratios.push(seconds[1] / seconds[0]);
+    }
+    let findings = [("backup-encrypted", ratios), ("backup-encrypted-memory", memory_mib)];
+    let findings = findings.map(|(goal, values)| Finding { goal, value: Spread::of(values) });
+    Ok(Outcome { findings: findings.into(), ..Outcome::default() })
+}
+
+fn empty_service(bench: &Bench) -> WebService {
+    bench.runtime.block_on(WebService::start(&["--transcode-slots", "0"]))
+}
+
+/// Writes the originals into a new directory, and uploads them.
+fn filled_service(bench: &Bench, originals: &Path) -> anyhow::Result<WebService> {
+    fs::create_dir(originals)?;
+    let web = empty_service(bench);
+    for megabytes in ORIGINALS_MB {
+        let clip = clips::padded_clip(originals, &format!("{megabytes}.mp4"), megabytes * 1_000_000);
+        bench.runtime.block_on(web.upload(&clip));
+    }
+    Ok(web)
+}
+
 /// Runs `tritonctl backup`. Returns its report, and its peak memory in MiB.
-fn tritonctl(web: &WebService, command: &str, destination: &Path) -> anyhow::Result<(Value, f64)> {
+fn tritonctl(web: &WebService, command: &str, destination: &Path, key: Option<&Path>) -> anyhow::Result<(Value, f64)> {
     let log = tempfile::NamedTempFile::new()?;
     let program = Program::ours("tritonctl", log.path()).args(["--json", "--server", &web.origin, "backup"]);
     let program = program.args(command.split(' '));
+    let program = key.into_iter().fold(program, |program, key| program.arg("--key-file").arg(key));
     let (mut process, mut peak_bytes) = (program.arg(destination).start(), 0);
     while !process.has_ended() {
         peak_bytes = peak_resident_bytes(process.pid()).unwrap_or(peak_bytes);

@@ -37,6 +37,7 @@ pub(crate) const REPORTED: &[&str] = &[
     "web-hot-tls",
     "population",
     "put-200k",
+    "backup-encrypted",
     "first-play",
     "lecture",
     "slides",
@@ -118,5 +119,6 @@ pub(crate) const CASES: &[Case] = &[
     Case { name: "statistics", what: "commits for the reports of 2,000 viewers", run: viewer_reports::two_thousand },
     Case { name: "zip", what: "memory of the download of a collection of 10 GB", run: large_library::zip },
     Case { name: "backup", what: "a backup of 2 GB, and a plain copy", run: backup_speed::two_gigabytes },
+    Case { name: "backup-encrypted", what: "a backup of 2 GB with and without a key", run: backup_speed::encrypted },
     Case { name: "put-memory", what: "memory of a node under 16 PUTs of 64 MiB", run: durable_put::memory },
 ];
