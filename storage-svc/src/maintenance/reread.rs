@@ -71,10 +71,8 @@ async fn reread(node: &Node, key: &BlobKey) -> Result<(), StoreError> {
 async fn has_intact_replica(node: &Node, copy: &UnreadableCopy) -> bool {
     let Some(record) = node.store.layout() else { return false };
     let layouts = [Some(&record.current), record.next.as_ref()].into_iter().flatten();
-    let replicas: BTreeMap<_, _> = layouts
-        .flat_map(|layout| layout.replicas_of(copy.partition))
-        .map(|replica| (replica.id, replica))
-        .collect();
+    let replicas: BTreeMap<_, _> =
+        layouts.flat_map(|layout| layout.replicas_of(copy.partition)).map(|replica| (replica.id, replica)).collect();
     for (_, replica) in replicas.into_iter().filter(|(id, _)| *id != node.store.id()) {
         let client = node.client(replica);
         // `head` confirms that the copy is durable, and reading it confirms that it is intact.
