@@ -12,9 +12,14 @@ use std::{
     time::Duration,
 };
 
-use axum::{body::Body, extract::ConnectInfo, response::Response};
+use axum::{
+    body::Body,
+    extract::ConnectInfo,
+    response::{IntoResponse as _, Response},
+};
 use http::{HeaderValue, Request, Uri, header};
 use http_body::Body as _;
+use http_body_util::BodyExt as _;
 use hyper::{
     body::Incoming,
     server::conn::{http1, http2},
@@ -28,12 +33,14 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt as _;
+use triton_api::ProblemType;
 
 use super::{
     connection_limits::ConnectionPermit,
     service::Service,
     tls::{Encrypted, TlsStream},
 };
+use crate::ApiError;
 
 /// The maximum time between connecting and the complete head of the first request, including a handshake.
 const FIRST_HEAD_TIMEOUT: Duration = Duration::from_secs(10);
@@ -49,10 +56,12 @@ const HANDSHAKE_RECORD: u8 = 0x16;
 
 /// The maximum number of requests at a time on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 100;
-/// The unread bytes of one request. A connection may have those of four, so that a waiting upload blocks no other request.
-const STREAM_WINDOW_BYTES: u32 = 1024 * 1024;
-/// The description of a resumable upload is in a header.
-const HEADERS_BYTES_MAX: u32 = 256 * 1024;
+/// The unread bytes of one request. This allows 80 Mb/s at a round trip of 50 ms.
+const STREAM_WINDOW_BYTES: u32 = 512 * 1024;
+/// Uploads that wait for memory fill their windows, and must not block the other requests of their connection.
+const CONNECTION_WINDOW_BYTES: u32 = 8 * STREAM_WINDOW_BYTES;
+/// The description of a resumable upload is in a header of up to 64 KiB.
+const HEADERS_BYTES_MAX: u32 = 128 * 1024;
 
 type Broken = Box<dyn Error + Send + Sync>;
 
@@ -63,7 +72,7 @@ pub(super) struct Connection {
     pub(super) peer: SocketAddr,
     /// True after the first request has arrived.
     pub(super) has_request: Arc<AtomicBool>,
-    pub(super) _permit: ConnectionPermit,
+    pub(super) permit: ConnectionPermit,
 }
 
 impl Connection {
@@ -122,7 +131,12 @@ impl Connection {
         let is_active = AtomicBool::new(false);
         let service = service_fn(|request| {
             is_active.store(true, Ordering::Relaxed);
-            self.answer(in_form_of_http1(request), Some(Encrypted))
+            let admitted =
+                self.permit.another().map(|permit| (permit, self.answer(in_form_of_http1(request), Some(Encrypted))));
+            async {
+                let Some((permit, answer)) = admitted else { return Ok(too_many_requests()) };
+                answer.await.map(|response| response.map(|body| holding(permit, body)))
+            }
         });
         // Each request gets a task, which ends with its connection.
         let connection = http2::Builder::new(TokioExecutor::new())
@@ -133,7 +147,7 @@ impl Connection {
             .max_concurrent_streams(STREAMS_MAX)
             .max_header_list_size(HEADERS_BYTES_MAX)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
-            .initial_connection_window_size(4 * STREAM_WINDOW_BYTES)
+            .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .serve_connection(TokioIo::new(stream), service);
         let mut connection = pin!(connection);
         // Cancel safe: tokens and timers are, and the connection is polled further.
@@ -174,6 +188,19 @@ impl Connection {
             router.oneshot(request).await
         }
     }
+}
+
+fn too_many_requests() -> Response {
+    let detail = "Too many requests are open from your address. Try again in a moment.";
+    ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(1).into_response()
+}
+
+/// Keeps the permit until the body is sent. Unlike the other adapters, `map_err` passes on the length.
+fn holding(permit: ConnectionPermit, body: Body) -> Body {
+    Body::new(body.map_err(move |error| {
+        let _held = &permit;
+        error
+    }))
 }
 
 /// Gives an HTTP/2 request the target and the headers of HTTP/1.1, on which guards and signatures rely.

@@ -35,7 +35,10 @@ impl ClientConnections {
     pub(crate) fn acquire(&self, peer: SocketAddr, proxies: Option<&TrustedProxies>) -> Option<ConnectionPermit> {
         let client = ClientAddress::new(peer.ip());
         let is_limited = proxies.is_some_and(|proxies| !client.ip().is_loopback() && !proxies.contain(client));
-        let client = is_limited.then(|| client.network());
+        self.count(is_limited.then(|| client.network()))
+    }
+
+    fn count(&self, client: Option<ClientAddress>) -> Option<ConnectionPermit> {
         if let Some(client) = client {
             let mut counts = self.lock();
             let count = counts.entry(client).or_default();
@@ -50,6 +53,13 @@ impl ClientConnections {
     fn lock(&self) -> MutexGuard<'_, HashMap<ClientAddress, usize>> {
         // Every statement leaves the map consistent, so a panic while the lock is held does not matter.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl ConnectionPermit {
+    /// Counts a request in HTTP/2 like a further connection, because it can hold as much memory.
+    pub(crate) fn another(&self) -> Option<Self> {
+        self.connections.count(self.client)
     }
 }
 
@@ -109,7 +119,11 @@ mod tests {
         let take = |address| connections.acquire(peer(address), Some(&proxies));
         let mut permits: Vec<_> = (0..PER_CLIENT_MAX).map(|_| take("203.0.113.5").unwrap()).collect();
         assert!(take("203.0.113.5").is_none());
+        assert!(permits[0].another().is_none());
         permits.pop();
+        let request = permits[0].another().unwrap();
+        assert!(take("203.0.113.5").is_none());
+        drop(request);
         permits.push(take("203.0.113.5").unwrap());
         for free in ["203.0.113.6", "127.0.0.1", "10.1.2.3"] {
             permits.extend((0..=PER_CLIENT_MAX).filter_map(|_| take(free)).take(PER_CLIENT_MAX));

@@ -96,7 +96,7 @@ pub async fn serve(
                     };
                     let (service, stop, has_request) = (service.clone(), stop.clone(), Arc::default());
                     let connection =
-                        Connection { service, stop, peer, has_request: Arc::clone(&has_request), _permit: permit };
+                        Connection { service, stop, peer, has_request: Arc::clone(&has_request), permit };
                     let task = connections.spawn(connection.serve(stream));
                     unused_connections.add(task, has_request);
                 }
