@@ -62,6 +62,7 @@ x-storage: &storage
     args: *build-args
   environment:
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
+    TRITON_REQUIRE_TLS: ${TRITON_REQUIRE_TLS:-false}
     RUST_LOG: ${RUST_LOG:-info}
   depends_on:
     cluster-secret: {condition: service_completed_successfully}

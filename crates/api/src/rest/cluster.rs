@@ -137,7 +137,7 @@ pub struct NewNode {
     #[schema(minimum = 1, maximum = 1_000_000)]
     pub weight: Option<u32>,
     /// True encrypts all requests to the node, which needs a cluster secret. If it is missing, a known node or address
-    /// keeps its setting, and any other node gets TLS only if it refuses plain requests.
+    /// keeps its setting, and any other node gets TLS if all others have it, or if it refuses plain requests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<bool>,
 }

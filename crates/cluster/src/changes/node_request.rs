@@ -144,7 +144,10 @@ impl Cluster {
     async fn identify_node(&self, state: &State, new: NewNode) -> Result<LayoutNode, ClusterError> {
         let layout = state.layout.value.write_layout();
         let at_same_address = layout.nodes.iter().rfind(|node| node.url == new.url).cloned();
-        let tls = new.tls.unwrap_or(at_same_address.as_ref().is_some_and(|former| former.tls));
+        // Otherwise, a new node would get its share of an encrypted cluster in plain text.
+        let have_all_tls = layout.nodes.iter().all(|node| node.tls || node.state == NodeState::Down);
+        let is_encrypted_cluster = have_all_tls && state.layout.value.has_tls();
+        let tls = new.tls.unwrap_or(at_same_address.as_ref().map_or(is_encrypted_cluster, |former| former.tls));
         let (info, is_encrypted) = self.greet(&new.url, tls).await?;
         let known = state.staged().wanted(layout, info.id).or(at_same_address);
         let tls = new.tls.unwrap_or(is_encrypted || known.as_ref().is_some_and(|known| known.tls));

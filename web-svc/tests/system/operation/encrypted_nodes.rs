@@ -107,7 +107,7 @@ async fn network_shows_no_video_after_tls_is_turned_on_during_playback() {
     second.assert_encrypted(&clip);
 
     let third = TappedNode::start(Some(SECRET), &[]).await;
-    node_command(&fixture.web, &format!("add {} --tls on", third.url)).await.unwrap();
+    node_command(&fixture.web, &format!("add {}", third.url)).await.unwrap();
     let seen = [&first, &second, &third].map(|node| node.proxy.record()).concat();
     assert!(nodes(&fixture.web).await[2].partitions > 0);
     assert!(!shows(&seen, &clip) && !contains(&seen, b"HTTP/1.1"));
