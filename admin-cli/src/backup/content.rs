@@ -16,6 +16,9 @@ use crate::failure::Failure;
 /// The longest wait for the removal of an unfinished file, whose retries could take minutes.
 const ABORT_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The fault of a file that may be intact.
+pub(super) const UNREADABLE: &str = "cannot be read";
+
 /// The file appears only when it is finished.
 pub(super) struct ContentWriter<'a> {
     destination: &'a Destination,
@@ -115,7 +118,7 @@ impl<'a> ContentReader<'a> {
         match tokio::task::spawn_blocking(read).await {
             Ok(Ok(content)) => Ok(content.into()),
             // A bad sector must not keep the other videos from being checked or restored.
-            _ => Err(FileError::Fault("cannot be read")),
+            _ => Err(FileError::Fault(UNREADABLE)),
         }
     }
 }

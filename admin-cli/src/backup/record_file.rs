@@ -19,7 +19,7 @@ use triton_api::{
 };
 
 use super::{
-    content::{ContentReader, ContentWriter},
+    content::{ContentReader, ContentWriter, UNREADABLE},
     destination::Destination,
     stored_file::FileError,
     summary::Summary,
@@ -84,6 +84,10 @@ impl RecordFile {
             match content.read(PIECE_BYTES).await {
                 Ok(piece) => return Ok((!piece.is_empty()).then_some((piece, (content, fatal)))),
                 Err(FileError::Fatal(failure)) => *fatal = Some(failure),
+                // `prune --force` would delete a backup that counts as damaged.
+                Err(FileError::Fault(UNREADABLE)) => {
+                    *fatal = Some(Failure::Failed(format!("Cannot read {name} in {destination}. Check the disk.")));
+                }
                 Err(FileError::Fault(_)) => {}
             }
             Err(io::Error::from(io::ErrorKind::InvalidData))
