@@ -8,7 +8,7 @@ readonly NAME="${COMPOSE_PROJECT_NAME:-tritontube}-package"
 readonly IMAGE="tritontube/package-test:$TRITON_TAG"
 # systemd needs to mount file systems. A privileged container would also let it change the devices and the kernel of the host.
 readonly FOR_SYSTEMD=(--cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined
-  --cgroupns private --tmpfs /run --env container=docker)
+  --cgroupns private --tmpfs /run --env container=docker --sysctl net.ipv4.ip_unprivileged_port_start=1024)
 # Docker mounts the container's control groups read-only, and often in the version that systemd no longer supports.
 readonly BOOT='umount --recursive /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup && exec /usr/lib/systemd/systemd --unit basic.target'
 

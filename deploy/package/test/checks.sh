@@ -125,6 +125,21 @@ removal() {
   [ -z "$(find /etc -name 'tritontube*')" ] || fail "the purge has left $(find /etc -name 'tritontube*')"
 }
 
+# Follows docs/run/https.md. In a container, everybody may use low ports, unless package-test.sh forbids it.
+https() {
+  local site=(--noproxy '*' --resolve videos.test:443:127.0.0.1 --cacert /tmp/ca.pem https://videos.test)
+  step "HTTPS on the ports 80 and 443"
+  printf '%s\n' TRITON_PUBLIC_URL=https://videos.test TRITON_TLS=local >>"$SETTINGS/web.env"
+  systemctl restart tritontube-web
+  await_server
+  curl -sSf -o /tmp/ca.pem http://127.0.0.1/ca.pem
+  [ "$(curl -sSf -o /dev/null -w '%{http_version}' "${site[@]}")" = 2 ] || fail "the site has no HTTP/2"
+  [ "$(curl -s -o /dev/null -w '%{redirect_url}' --interface 127.0.0.2 http://127.0.0.1)" = https://videos.test/ ] ||
+    fail "other machines are not redirected"
+  runs_as_its_user "$(process_of tritontube-web)"
+  plays "$(upload)"
+}
+
 with_systemd() {
   local video
   trap '[ $? -eq 0 ] || journalctl --no-pager --lines 40 >&2' EXIT
@@ -150,6 +165,7 @@ with_systemd() {
   plays "$video"
   nightly_backup
   recovery "$video"
+  https
 }
 
 # The manual page must have every flag and variable of --help, and the completions every flag.
