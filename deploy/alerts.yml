@@ -77,6 +77,7 @@ groups:
           summary: The last complete backup is too old. Check why the backups fail.
 
       # Automatic renewal begins when a third of the lifetime is left, which is 15 days or more at Let's Encrypt.
+      # Lower the bound if your authority issues for less than 30 days.
       - alert: TritonTubeCertificateEnding
         expr: triton_certificate_expiry_timestamp_seconds - time() < 10 * 86400
         for: 15m
