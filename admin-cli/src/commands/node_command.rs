@@ -44,6 +44,7 @@ pub(crate) enum NodeCommand {
     },
     /// Change the weight, zone or TLS setting of a node, and move content accordingly
     #[command(group = clap::ArgGroup::new("change").required(true).multiple(true).args(["zone", "weight", "tls"]))]
+    #[command(override_usage = "tritonctl node set [OPTIONS] <--zone|--weight|--tls> <NODE>")]
     Set {
         /// Beginning of the node's id, or its URL
         node: String,
