@@ -72,6 +72,9 @@ packages() {
   [ "$1" != check ] || return 0
   need chromium chromium
   need jq jq
+  # The usual programs for one-time codes and for age files.
+  need oathtool oathtool
+  need age age
   need openssl openssl
   need_file /usr/share/fonts/truetype/dejavu fonts-dejavu-core
   [ "$1" = system ] || return 0
@@ -86,11 +89,9 @@ packages() {
   # The tests put these proxies in front of the service.
   need caddy caddy
   need nginx nginx-light
-  # A real ACME authority, the store of Chromium's authorities, and the usual programs for codes and for age files.
+  # A real ACME authority, and the store of Chromium's authorities.
   need pebble pebble
   need certutil libnss3-tools
-  need oathtool oathtool
-  need age age
   # The fault suite changes clocks with this program.
   need faketime faketime
 }
