@@ -5,11 +5,12 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate, without the prefix `triton-`, and the crates that it may use outside of its tests.
-const ALLOWED: [(&str, &[&str]); 18] = [
+const ALLOWED: [(&str, &[&str]); 19] = [
     ("api", &[]),
     ("version", &[]),
     ("speech", &[]),
     ("s3", &[]),
+    ("rtmp", &[]),
     ("placement", &["api"]),
     ("http", &["api"]),
     ("media", &["api"]),
@@ -19,7 +20,10 @@ const ALLOWED: [(&str, &[&str]); 18] = [
     ("metadata", &["api", "http", "media"]),
     ("accounts", &["api", "http", "metadata"]),
     ("cluster", &["api", "http", "placement", "ring", "s3", "metadata"]),
-    ("web-svc", &["api", "http", "media", "ring", "s3", "storage-svc", "metadata", "accounts", "cluster", "version"]),
+    (
+        "web-svc",
+        &["api", "http", "media", "ring", "rtmp", "s3", "storage-svc", "metadata", "accounts", "cluster", "version"],
+    ),
     ("testkit", &["api", "placement"]),
     ("faults", &["api", "http", "placement", "ring", "testkit"]),
     ("bench", &["api", "placement", "media", "ring", "s3", "storage-svc", "metadata", "testkit"]),

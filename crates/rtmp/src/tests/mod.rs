@@ -1,0 +1,4 @@
+mod conversations;
+mod properties;
+mod real_ffmpeg;
+mod sender;
