@@ -66,7 +66,7 @@ export function pendingEdit({ cuts, files }: Video): 'cuts' | 'file' | null {
 
 /** Includes videos that are still being processed, because the editor waits for them. */
 export function canBeCut(video: Video): boolean {
-  if (!video.files || video.files.replacement) return false;
+  if (!video.files || video.files.replacement || video.live) return false;
   return !['uploading', 'failed'].includes(video.state) || pendingEdit(video) === 'cuts';
 }
 

@@ -19,7 +19,7 @@
   const poster = $derived(large ? (video.playback?.poster ?? null) : thumbnailUrl(video.playback));
   let brokenPoster: string | null = $state(null);
   const isPortrait = $derived((video.height ?? 0) > (video.width ?? 0));
-  const duration_ms = $derived(video.duration_ms ?? null);
+  const duration_ms = $derived(video.live ? null : (video.duration_ms ?? null));
   const watched = $derived(position_ms && duration_ms ? Math.min(1, position_ms / duration_ms) : null);
   /** Credits and goodbyes are nothing to return for. */
   const isFinished = $derived(watched !== null && watched > 0.95);
@@ -31,7 +31,7 @@
     <img src={poster} alt="" loading={urgent ? 'eager' : 'lazy'} fetchpriority={urgent ? 'high' : 'low'} decoding="async" onerror={() => (brokenPoster = poster)} />
   {:else if video.state === 'failed' && !isPlayable(video)}
     <span class="soon"><Icon icon={CircleAlert} size_px={28} />{m.home_failed()}</span>
-  {:else if isPlayable(video)}
+  {:else if isPlayable(video) || video.live}
     <span class="soon"><Icon icon={Film} size_px={28} /></span>
   {:else}
     <span class="soon">
@@ -39,8 +39,10 @@
       {video.state === 'uploading' ? m.home_arriving() : m.home_plays_soon()}
     </span>
   {/if}
-  <!-- Everybody else just watches it. -->
-  {#if video.can_manage && isGrowing(video) && !video.deleted_at}
+  {#if video.live}
+    <span class="on-picture duration live">{m.live_badge()}</span>
+  {:else if video.can_manage && isGrowing(video) && !video.deleted_at}
+    <!-- Everybody else just watches it. -->
     <span class="on-picture state" title={m.watch_more_soon()}><span class="ring" style:--value={video.progress}></span>{m.home_more_soon()}</span>
   {/if}
   {#if duration_ms !== null && isPlayable(video)}

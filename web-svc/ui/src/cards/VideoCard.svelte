@@ -41,7 +41,7 @@
       {#if hovered && video.playback?.storyboard}<StoryboardPreview storyboard={video.playback.storyboard} />{/if}
     </span>
     <svelte:element this={`h${level}`} class="card-title" title={video.title}>{title}</svelte:element>
-    <span class="visually-hidden">{speakDuration(video.duration_ms)}</span>
+    <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>
   </a>
   <p class="card-meta">
     {#if collection && !collection.is_saved && !isAtHome}

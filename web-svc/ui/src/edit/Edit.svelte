@@ -61,7 +61,7 @@
     </div>
     {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice) => watched.choosePoster(choice)} />{/if}
     <EditForm {start} latest={watched.video} onDone={leave} />
-    {#if watched.video.files && watched.video.state !== 'uploading'}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
+    {#if watched.video.files && watched.video.state !== 'uploading' && !watched.video.live}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
     <!-- Owners can hide slides before they are read. -->
     {#if watched.video.width !== 0}

@@ -58,26 +58,36 @@
   let flashTimer: ReturnType<typeof setTimeout> | undefined;
 
   // svelte-ignore state_referenced_locally
-  const muted = autoplay && !navigator.userActivation?.hasBeenActive;
+  const wasLive = Boolean(video.live);
+  // The sender's microphone would pick up the sound of the preview.
+  // svelte-ignore state_referenced_locally
+  const muted = (autoplay && !navigator.userActivation?.hasBeenActive) || (wasLive && video.can_manage);
   // svelte-ignore state_referenced_locally
   const loader = new Loader({
     start_s,
     autoplay,
     prepared,
-    source: () => ({ dash: playback.dash, hls: playback.hls, duration_s: total_s, complete: video.state === 'ready' }),
+    source: () => ({ dash: playback.dash, hls: playback.hls, duration_s: total_s, complete: video.state === 'ready', live: isLive }),
     onMissing,
   });
   loader.silenced = muted;
   const captions = $derived(video.captions);
-  const total_s = $derived(video.duration_ms == null ? player.duration_s : video.duration_ms / 1000);
+  const isLive: boolean = $derived(Boolean(video.live) && !loader.edge.hasEnded);
+  const total_s = $derived(video.duration_ms == null || video.live ? player.duration_s : video.duration_ms / 1000);
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
+  const waitingFor = $derived.by(() => {
+    if (!isLive) return loader.isAhead ? m.player_ahead() : null;
+    const { interruption } = loader.edge;
+    return interruption && (interruption === 'signal' ? m.live_interrupted() : m.live_reconnecting());
+  });
 
   $effect(() => (media ? loader.attach(media) : undefined));
   $effect(() => {
-    const edition = editionOf(video);
+    const edition = editionOf(video, wasLive);
     untrack(() => loader.followEdition(edition));
   });
   $effect(() => (media ? loader.followWaiting(media) : undefined));
+  $effect(() => (media && isLive ? loader.edge.attach(media) : undefined));
   $effect(() => (media ? captionChoice.attach(media) : undefined));
   $effect(() => (media ? player.attach(media) : undefined));
   // The last report is sent when the props are already gone.
@@ -199,6 +209,7 @@
   <Controls
     {player}
     {total_s}
+    edge={isLive ? loader.edge : null}
     hasStoryboard={Boolean(playback.storyboard)}
     {chapter}
     {captions}
@@ -215,7 +226,7 @@
   {#if loader.silenced && player.muted}
     <button class="button unmute" type="button" {...ALWAYS_SHOWN} onclick={() => act({ do: 'toggle-mute' })}><Icon icon={VolumeX} />{m.player_unmute()}</button>
   {/if}
-  {#if loader.isAhead}<div class="ahead" role="status" {...ALWAYS_SHOWN}>{m.player_ahead()}</div>{/if}
+  {#if waitingFor}<div class="ahead" role="status" {...ALWAYS_SHOWN}>{waitingFor}</div>{/if}
   {#if flash}<div class="flash" role="status">{flash}</div>{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>

@@ -1,7 +1,7 @@
 /** Notices that a video has been cut or replaced while it plays, and finds the same moment in the new version. */
 
 import type { TimeRange } from '../api/editing';
-import { isGrowing, type Video } from '../api/video';
+import { isActive, isGrowing, pendingEdit, type Video } from '../api/video';
 
 export interface Edition {
   /** Null while the video grows, because its length is then an estimate. */
@@ -14,9 +14,11 @@ const EVERYTHING = [{ start_ms: 0, end_ms: Number.MAX_SAFE_INTEGER }];
 /** Players do not start at the very end. */
 const LAST_MS = 1_000;
 
-export function editionOf(video: Video): Edition {
+/** The final encoding of a broadcast has a slightly different length, which is no reason to interrupt the live one. */
+export function editionOf(video: Video, wasLive = false): Edition {
   const keep = video.cuts?.pending ? null : (video.cuts?.keep ?? EVERYTHING);
-  return { duration_ms: isGrowing(video) ? null : (video.duration_ms ?? null), keep };
+  const isEstimate = isGrowing(video) || (wasLive && isActive(video) && !pendingEdit(video));
+  return { duration_ms: isEstimate ? null : (video.duration_ms ?? null), keep };
 }
 
 /** Returns true if the player has to load the video again. */

@@ -6,6 +6,8 @@ import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, type Quality } from './controls/quality';
 import { listed_s, openWholeLength } from './growing-manifest';
+import { START_LEAD_S } from './live/delay';
+import { configureLive, LIVE_TYPE } from './live/live-manifest';
 
 export interface EngineEvents {
   /** The tracks, or the one being played, have changed. */
@@ -14,6 +16,8 @@ export interface EngineEvents {
   onFailure(failure: Failure): void;
   /** The browser allows playback only without sound. */
   onSilenced(): void;
+  /** The length of a broadcast so far. It is infinite after the end. */
+  onListed(listed_s: number): void;
 }
 
 export interface Failure {
@@ -29,6 +33,8 @@ export interface Source extends Pick<Playback, 'dash' | 'hls'> {
   duration_s: number;
   /** False while the transcode still adds segments: playback then starts at the beginning, not at the edge. */
   complete: boolean;
+  /** True for a broadcast that has not ended. Playback then starts at the edge. */
+  live?: boolean;
   /** 0 leaves the choice to the player. */
   start_s: number;
 }
@@ -80,7 +86,9 @@ function qualitiesNow(player: shaka.Player): Quality[] {
   return qualitiesOf(variants.filter((variant) => !playing || variant.audioId === playing.audioId));
 }
 
-function startOf(source: Pick<Source, 'start_s' | 'complete'>): number | null {
+function startOf(source: Pick<Source, 'start_s' | 'complete' | 'live'>): number | null {
+  // Shaka counts negative times from the edge.
+  if (source.live) return source.start_s || -START_LEAD_S;
   return source.start_s || (source.complete ? null : 0);
 }
 
@@ -126,6 +134,7 @@ export class Engine {
         openWholeLength(mpd, source.duration_s);
       },
     });
+    if (source.live) configureLive(player, this.#events.onListed);
     const report = (): void => this.#events.onTracks(qualitiesNow(player), player.getAudioTracks());
     for (const name of ['trackschanged', 'adaptation', 'variantchanged']) player.addEventListener(name, report);
     try {
@@ -166,7 +175,7 @@ export class Engine {
     const beginning = this.#beginningOf(source);
     if (play) void this.#play();
     try {
-      await player.load(beginning ?? source.dash, startOf(source));
+      await player.load(beginning ?? source.dash, startOf(source), source.live ? LIVE_TYPE : undefined);
     } catch (error) {
       if (!beginning || isInterrupted(error)) throw error;
       // It may have failed long before somebody opened the video.
@@ -197,13 +206,16 @@ export class Engine {
     }
   }
 
-  #loadNative({ hls, start_s, complete }: Source, play: boolean): void {
+  #loadNative({ hls, start_s, complete, live }: Source, play: boolean): void {
     const media = this.#media;
     // The browser does not say how much exists. While a video grows, a missing part is the likeliest reason to wait.
     this.#made_s = complete ? Infinity : 0;
     media.onerror = () => this.#fail(media.error);
     media.onloadedmetadata = () => {
       if (start_s > 0) media.currentTime = start_s;
+    };
+    media.ontimeupdate = media.onprogress = () => {
+      if (live && media.seekable.length > 0) this.#events.onListed(media.seekable.end(media.seekable.length - 1));
     };
     media.src = hls;
     if (play) void this.#play();

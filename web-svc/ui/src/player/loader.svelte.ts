@@ -5,11 +5,14 @@ import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
 import { Engine, type Failure, type PreparedPlayer, type Source } from './engine';
+import { LiveEdge } from './live/live-edge.svelte';
 
 /** If the same address goes missing again this soon, another request does not help. */
 const RENEWAL_PAUSE_MS = 60_000;
 /** After this time without a picture, people want to know why. */
 const PATIENCE_MS = 2_000;
+/** The pause before a broadcast that did not load is tried again. */
+const REJOIN_MS = 2_000;
 
 interface Options {
   start_s: number;
@@ -32,6 +35,7 @@ export class Loader {
   hasOwnTracks: boolean = $state(false);
   /** Playback waits for a part of the video that is still being made. */
   isAhead: boolean = $state(false);
+  readonly edge: LiveEdge = new LiveEdge();
 
   readonly #options: Options;
   /** The position at which the next attempt starts. */
@@ -42,6 +46,7 @@ export class Loader {
   #engine: Engine | null = null;
   /** One media element has one player at a time: the next waits until the last has let go. */
   #released: Promise<void> = Promise.resolve();
+  #rejoin: ReturnType<typeof setTimeout> | undefined;
   #renewing = false;
   #renewed_ms = -Infinity;
   /** The address that was loaded last. */
@@ -53,6 +58,7 @@ export class Loader {
     this.#options = options;
     this.#from = { time_s: options.start_s, playing: options.autoplay };
     this.#prepared = options.prepared;
+    this.edge.isFollowing = options.start_s === 0;
   }
 
   /** Loads the video, until the returned function is called. For an effect, which each new attempt runs again. */
@@ -62,6 +68,7 @@ export class Loader {
     const { time_s, playing } = this.#from;
     // Neither the end of a transcode nor new addresses may restart what is being watched.
     const source = { ...untrack(() => this.#options.source()), start_s: time_s };
+    if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = 0;
     if (source.dash !== this.#address) this.#renewed_ms = -Infinity;
     this.#address = source.dash;
     const loaded = Promise.all([this.#prepared, this.#released]).then(async ([first]) => {
@@ -73,6 +80,7 @@ export class Loader {
         },
         onFailure: (failure) => void (this.#engine === engine && this.#fail(failure, media)),
         onSilenced: () => (this.silenced = true),
+        onListed: (listed_s) => this.edge.update(listed_s),
       });
       this.#engine = engine;
       this.hasOwnTracks = engine.player !== null;
@@ -83,6 +91,7 @@ export class Loader {
     this.#media = media;
     return () => {
       isOver = true;
+      clearTimeout(this.#rejoin);
       const last = this.#engine;
       this.#released = (last ? last.close() : loaded).then(() => undefined);
       this.#engine = null;
@@ -160,6 +169,12 @@ export class Loader {
       this.#renewing = false;
       this.#renewed_ms = Date.now();
       if (isRenewed) return this.#reload();
+    }
+    if (this.#engine && this.#options.source().live && (failure.kind === 'network' || failure.isMissing)) {
+      // A player that has begun keeps trying by itself.
+      clearTimeout(this.#rejoin);
+      if (media.readyState === 0 || media.error) this.#rejoin = setTimeout(() => this.#reload(), REJOIN_MS);
+      return;
     }
     // Nobody notices a lost connection while there is enough to play.
     const isPlayable = failure.kind === 'network' && media.readyState > media.HAVE_CURRENT_DATA;

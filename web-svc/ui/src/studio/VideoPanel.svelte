@@ -120,7 +120,7 @@
     </dd>
     <dt>{m.studio_original()}</dt>
     <dd>{formatBytes(video.original_bytes)}{size}</dd>
-    {#if video.files}
+    {#if video.files && !video.live}
       <dt>{m.replace_title()}</dt>
       <dd>
         {#if canBeCut(video)}<a class="link-button" href={cutPath(video.id)}>{m.cut_title()}</a><br />{/if}

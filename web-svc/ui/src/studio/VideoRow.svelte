@@ -107,7 +107,7 @@
               <button class="link-button" type="button" onclick={() => changes.retry([video])}>{m.shell_try_again()}</button>
             </span>
           </p>
-        {:else if isActive(video)}
+        {:else if isActive(video) && !video.live}
           <p class="state">
             <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>
             {#if video.state === 'uploading'}{m.home_arriving()}

@@ -2,6 +2,7 @@
   import { Info, MapPin } from 'lucide';
   import { changeVideo } from '../api/client';
   import { noticesOf, pendingEdit, type Video } from '../api/video';
+  import StopReason from '../broadcast/StopReason.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -48,9 +49,11 @@
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, message] (kind)}
-      <li class={['notice', { warning: kind === 'location' || kind === 'recovered' }]}>
+      <li class={['notice', { warning: ['location', 'recovered', 'stopped'].includes(kind) }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
-        <div>{TEXTS[kind]?.() ?? message}</div>
+        <div>
+          {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.() ?? message}{/if}
+        </div>
         {#if kind === 'location'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
             {m.watch_downloads_off()}

@@ -14,7 +14,7 @@
   const { video, onRetry }: Props = $props();
   const retrying = new Attempt();
   const reason = $derived(explainFailure(video));
-  const text = $derived(video.state === 'uploading' ? m.watch_arriving() : video.state === 'queued' ? m.watch_queued() : m.watch_soon());
+  const text = $derived(video.live ? m.live_starting() : video.state === 'uploading' ? m.watch_arriving() : video.state === 'queued' ? m.watch_queued() : m.watch_soon());
 </script>
 
 <!-- As large as the player that replaces it. -->

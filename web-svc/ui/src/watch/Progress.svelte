@@ -20,8 +20,10 @@
   });
 </script>
 
-<!-- While a video is processed, it plays already, but not to its end. -->
-{#if video.state === 'processing' && video.playable}
+{#if video.live}
+  <span class="badge live">{m.live_badge()}</span>
+{:else if video.state === 'processing' && video.playable}
+  <!-- While a video is processed, it plays already, but not to its end. -->
   <span class="badge good" role="status">
     <span class="ring" style:--value={video.progress}></span>
     {left_ms === null ? m.watch_more_soon() : m.watch_more_in({ time: formatAbout(left_ms) })}

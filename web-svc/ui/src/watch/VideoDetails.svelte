@@ -3,6 +3,7 @@
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
   import { canBeCut, dateOf, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
+  import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
   import Icon from '../components/Icon.svelte';
@@ -62,7 +63,7 @@
       'line',
       { label: m.watch_edit_details(), icon: Pencil, href: editPath(video.id) },
       ...(canBeCut(video) ? [{ label: m.cut_title(), icon: Scissors, href: cutPath(video.id) }] : []),
-      { label: m.replace_choose(), icon: Replace, href: `${editPath(video.id)}#file` },
+      ...(video.live ? [] : [{ label: m.replace_choose(), icon: Replace, href: `${editPath(video.id)}#file` }]),
       { label: m.watch_captions(), icon: Captions, href: `${editPath(video.id)}#captions` },
       ...(video.cuts && video.files ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
       { label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', video.id) },
@@ -114,7 +115,7 @@
         {video.recorded_at ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
       </time>
       {#if video.can_manage && !hasReasons}{@render badge()}{/if}
-      {#if isGrowing(video)}<Progress {video} />{/if}
+      {#if video.live || isGrowing(video)}<Progress {video} />{/if}
       <CaptionProgress {video} />
     </div>
     <div class="actions">
@@ -131,6 +132,7 @@
     </div>
   </div>
   {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
+  {#if video.live && video.can_manage}<div class="pending"><BroadcastPanel id={video.id} onEnded={() => void watched.renew()} /></div>{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
   {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
   {#if video.hand_in || video.audience?.withheld === 'draft'}<Release {video} onChange={(changed) => watched.replace(changed)} />{/if}

@@ -88,6 +88,8 @@ export function takeLastWatched(): SeenVideo | null {
 
 /** People without an account continue in this browser only. */
 export function storePosition(video: Video, isSignedIn: boolean, position_s: number): void {
+  // A broadcast starts at its edge, and each of its many viewers would add commits.
+  if (video.live) return;
   lastWatched = { video, position_ms: position_s * 1000, watched_at: new Date().toISOString() };
   // A lost position is no reason to disturb somebody who watches.
   if (isSignedIn) void savePosition(video.id, position_s * 1000).catch(() => undefined);

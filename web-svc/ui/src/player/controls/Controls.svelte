@@ -24,6 +24,8 @@
   import { chooseAirPlayDevice, followAirPlay } from '../airplay';
   import type { CaptionChoice } from '../captions.svelte';
   import type { Chapter } from '../chapters';
+  import type { LiveEdge } from '../live/live-edge.svelte';
+  import LiveButton from '../live/LiveButton.svelte';
   import type { PlayerState } from '../player-state.svelte';
   import { audioTrackName, type AudioTrack } from './audio-tracks';
   import BarButton from './BarButton.svelte';
@@ -36,6 +38,8 @@
     player: PlayerState;
     /** The whole length, also while only the beginning can be played. */
     total_s: number;
+    /** Null unless the video is live. */
+    edge: LiveEdge | null;
     hasStoryboard: boolean;
     chapter: Chapter | undefined;
     captions: Caption[];
@@ -54,6 +58,7 @@
   const {
     player,
     total_s,
+    edge,
     hasStoryboard,
     chapter,
     captions,
@@ -80,11 +85,14 @@
   let hasAirPlay = $state(false);
   const playing = $derived(qualities.find((quality) => quality.active)?.label);
 
+  // A live player changes its rate to catch up, which is nobody's choice.
+  const rate = $derived(edge?.isFollowing ? 1 : player.rate);
+
   const speed: Setting = $derived({
     name: m.player_speed(),
     icon: Gauge,
-    value: String(player.rate),
-    shown: formatRate(player.rate),
+    value: String(rate),
+    shown: formatRate(rate),
     choices: RATES.map((rate) => ({ value: String(rate), label: formatRate(rate) })),
     onChoose: (value) => {
       // Browsers return to the default speed when a video is loaded again.
@@ -166,7 +174,11 @@
       />
       <media-volume-range></media-volume-range>
     </div>
-    <span class="time number">{formatDuration(player.time_s * 1000) || '0:00'} <span>/ {formatDuration(total_s * 1000)}</span></span>
+    {#if edge}<LiveButton {edge} paused={player.paused} />{/if}
+    <span class="time number">
+      {formatDuration(player.time_s * 1000) || '0:00'}
+      {#if !edge?.isFollowing}<span>/ {formatDuration((edge?.listed_s ?? total_s) * 1000)}</span>{/if}
+    </span>
     {#if chapter && onChapters}
       <button class="now-chapter wide" type="button" aria-label={m.player_show_chapters({ title: chapter.title })} onclick={onChapters}>
         <span>{chapter.title}</span><Icon icon={ChevronRight} small />

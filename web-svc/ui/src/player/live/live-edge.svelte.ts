@@ -1,0 +1,120 @@
+/** Keeps a player at the live edge of a broadcast, unless the person has paused or gone back. */
+
+import { CATCH_UP_RATE, Delay } from './delay';
+
+/** After this time without a new segment, a player at the edge has nothing left to play. */
+const SILENCE_MS = 4_000;
+const CHECK_MS = 1_000;
+/** A position that is closer to the end would stall at once. */
+const TOO_CLOSE_S = 0.5;
+
+export class LiveEdge {
+  /** The length of the broadcast so far. */
+  listed_s: number = $state(0);
+  /** The manifest has ended. The page may learn it seconds later. */
+  hasEnded: boolean = $state(false);
+  isFollowing: boolean = $state(true);
+  /** The reason why playback waits: nothing reaches the server, or the server does not answer. */
+  interruption: 'signal' | 'connection' | null = $state(null);
+
+  readonly #delay = new Delay();
+  #media: HTMLVideoElement | null = null;
+  /** The position before a seek. */
+  #position_s = 0;
+  /** The beginning of a stall at the edge. */
+  #stalled_ms: number | null = null;
+  #answered_ms = performance.now();
+  #grown_ms = performance.now();
+
+  /** Follows a media element until the returned function is called. */
+  attach(media: HTMLVideoElement): () => void {
+    const stop = new AbortController();
+    const on = (name: string, listener: () => void): void => media.addEventListener(name, listener, stop);
+    on('timeupdate', () => void (media.seeking || (this.#position_s = media.currentTime)));
+    on('seeking', () => this.#onSeeking(media));
+    // A player that loads the video again pauses an element without a picture.
+    on('pause', () => media.readyState > 0 && this.#leave(media));
+    // The first click on Play may come long after the page has loaded.
+    on('play', () => this.isFollowing && !this.#isNear(media) && this.join());
+    on('waiting', () => (this.#stalled_ms = this.isFollowing && !media.seeking && media.readyState > 0 ? performance.now() : null));
+    on('playing', () => this.#onPlaying());
+    // Shaka restores the rate from before a stall, also after the person has left the edge or the broadcast has ended.
+    media.onratechange = () =>
+      !this.isFollowing && media.playbackRate === CATCH_UP_RATE && (media.playbackRate = media.defaultPlaybackRate);
+    const timer = setInterval(() => this.#checkSilence(media), CHECK_MS);
+    this.#media = media;
+    return () => {
+      stop.abort();
+      clearInterval(timer);
+      this.#leave(media);
+      this.#media = null;
+    };
+  }
+
+  /** Call it with each manifest. `listed_s` is infinite after the end. */
+  update(listed_s: number): void {
+    this.#answered_ms = performance.now();
+    this.hasEnded = listed_s === Infinity;
+    if (this.hasEnded || listed_s <= this.listed_s) return;
+    this.listed_s = listed_s;
+    this.#grown_ms = this.#answered_ms;
+    const media = this.#media;
+    // Media Chrome then reads the range of its seek bar again.
+    media?.dispatchEvent(new Event('seekablechange'));
+    if (media && !media.paused && media.readyState > 0) this.#keepUp(media);
+  }
+
+  /** Goes to the edge and plays from there. */
+  join(): void {
+    const media = this.#media;
+    if (!media || media.readyState === 0) return;
+    if (!this.isFollowing || !this.#isNear(media)) media.currentTime = this.#delay.joinAt_s(this.listed_s);
+    media.defaultPlaybackRate = media.playbackRate = 1;
+    this.isFollowing = true;
+    void media.play().catch(() => undefined);
+  }
+
+  #keepUp(media: HTMLVideoElement): void {
+    // The default rate is the person's choice.
+    if (media.defaultPlaybackRate < 1) return this.#leave(media);
+    if (!this.isFollowing && !this.#isNear(media)) return;
+    this.isFollowing = true;
+    const correction = this.#delay.correct(this.listed_s - media.currentTime);
+    if (correction === 'jump') media.currentTime = this.#delay.joinAt_s(this.listed_s);
+    media.defaultPlaybackRate = 1;
+    media.playbackRate = correction === 'jump' ? 1 : correction;
+  }
+
+  #onPlaying(): void {
+    if (this.#stalled_ms !== null) this.#delay.noteStall(this.#stalled_ms, performance.now());
+    this.#stalled_ms = this.interruption = null;
+  }
+
+  #onSeeking(media: HTMLVideoElement): void {
+    this.#stalled_ms = null;
+    const joinAt_s = this.#delay.joinAt_s(this.listed_s);
+    const isBeyond = media.currentTime > Math.max(joinAt_s, this.listed_s - TOO_CLOSE_S);
+    // The player itself skips small gaps, and only forwards.
+    const hasGoneBack = media.currentTime < this.#position_s && !this.#isNear(media);
+    if (hasGoneBack) this.#leave(media);
+    else if (isBeyond && this.listed_s > 0) media.currentTime = joinAt_s;
+    this.#position_s = media.currentTime;
+  }
+
+  #leave(media: HTMLVideoElement): void {
+    if (this.isFollowing) media.playbackRate = media.defaultPlaybackRate;
+    this.isFollowing = false;
+  }
+
+  #isNear(media: HTMLVideoElement): boolean {
+    return this.#delay.isNear(this.listed_s - media.currentTime);
+  }
+
+  #checkSilence(media: HTMLVideoElement): void {
+    const now_ms = performance.now();
+    const isWaiting = media.readyState === 0 || (!media.paused && media.readyState < media.HAVE_FUTURE_DATA);
+    if (!isWaiting || now_ms - this.#grown_ms < SILENCE_MS) this.interruption = null;
+    else if (now_ms - this.#answered_ms > SILENCE_MS - CHECK_MS) this.interruption = 'connection';
+    else this.interruption = this.#isNear(media) ? 'signal' : null;
+  }
+}

@@ -1,0 +1,164 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Video } from '../../src/api/video';
+import { endText, problemText } from '../../src/broadcast/reasons';
+import { differs, editionOf } from '../../src/player/edition';
+import { Delay } from '../../src/player/live/delay';
+import { LiveEdge } from '../../src/player/live/live-edge.svelte';
+
+const SEGMENT_S = 32 / 30;
+
+/** A media element whose events arrive at once. */
+class Media extends EventTarget {
+  readonly HAVE_FUTURE_DATA = 3;
+  paused = false;
+  readyState = 4;
+  playbackRate = 1;
+  defaultPlaybackRate = 1;
+  time_s = 0;
+
+  get currentTime(): number {
+    return this.time_s;
+  }
+
+  set currentTime(time_s: number) {
+    this.time_s = time_s;
+    this.emit('seeking');
+  }
+
+  emit(name: string): void {
+    this.dispatchEvent(new Event(name));
+  }
+
+  pause(): void {
+    this.paused = true;
+    this.emit('pause');
+  }
+
+  play(): Promise<void> {
+    const wasPaused = this.paused;
+    this.paused = false;
+    if (wasPaused) this.emit('play');
+    return Promise.resolve();
+  }
+}
+
+describe('a live player', () => {
+  let media: Media;
+  let edge: LiveEdge;
+  let detach: () => void;
+  const lead_s = (): number => edge.listed_s - media.time_s;
+
+  /** Lets the time of some segments pass. */
+  function pass(segments: number, isStalled = false): void {
+    for (let i = 0; i < segments; i += 1) {
+      if (!media.paused && !isStalled) media.time_s += SEGMENT_S * media.playbackRate;
+      media.emit('timeupdate');
+      vi.advanceTimersByTime(SEGMENT_S * 1000);
+      edge.update(edge.listed_s + SEGMENT_S);
+    }
+  }
+
+  beforeEach(() => {
+    vi.useFakeTimers();
+    [media, edge] = [new Media(), new LiveEdge()];
+    edge.update(100);
+    media.time_s = 98;
+    detach = edge.attach(media as unknown as HTMLVideoElement);
+    pass(1);
+  });
+
+  afterEach(() => vi.useRealTimers());
+
+  it('makes up for a short stall by playing faster, and then plays normally', () => {
+    pass(2, true);
+    expect(media.playbackRate).toBeGreaterThan(1);
+    pass(20);
+    expect([media.playbackRate, edge.isFollowing]).toEqual([1, true]);
+    expect(lead_s()).toBeCloseTo(2.45, 0.9);
+  });
+
+  it('jumps to the edge after a long stall', () => {
+    edge.update(160);
+    expect(lead_s()).toBeLessThan(2.5);
+    expect(edge.isFollowing).toBe(true);
+  });
+
+  it('stays behind after a pause, until the person returns', async () => {
+    media.pause();
+    pass(10);
+    await media.play();
+    pass(10);
+    expect([edge.isFollowing, media.playbackRate]).toEqual([false, 1]);
+    expect(lead_s()).toBeGreaterThan(12);
+    edge.join();
+    expect(edge.isFollowing).toBe(true);
+    expect(lead_s()).toBeLessThan(2.5);
+  });
+
+  it('stays behind after five seconds back, and stops playing faster', () => {
+    pass(1, true);
+    media.currentTime -= 5;
+    pass(10);
+    expect([edge.isFollowing, media.playbackRate]).toEqual([false, 1]);
+  });
+
+  it('keeps the speed that the person chose until the edge is reached', () => {
+    media.currentTime = 80;
+    media.playbackRate = media.defaultPlaybackRate = 2;
+    pass(5);
+    expect(media.playbackRate).toBe(2);
+    pass(40);
+    expect([edge.isFollowing, media.playbackRate]).toEqual([true, 1]);
+  });
+
+  it('starts at the edge if Play is clicked long after the page has loaded', async () => {
+    media.paused = true;
+    pass(60);
+    await media.play();
+    expect(lead_s()).toBeLessThan(2.5);
+  });
+
+  it('tells a missing signal from a missing server', () => {
+    media.readyState = 2;
+    for (let i = 0; i < 6; i += 1) {
+      vi.advanceTimersByTime(1000);
+      edge.update(edge.listed_s);
+    }
+    expect(edge.interruption).toBe('signal');
+    vi.advanceTimersByTime(5000);
+    expect(edge.interruption).toBe('connection');
+    media.emit('playing');
+    expect(edge.interruption).toBeNull();
+  });
+
+  it('plays the rest at normal speed after the end', () => {
+    pass(2, true);
+    edge.update(Infinity);
+    detach();
+    expect([edge.hasEnded, media.playbackRate]).toEqual([true, 1]);
+  });
+});
+
+it('repeated short stalls add distance, and a calm time removes it again', () => {
+  const delay = new Delay();
+  const first_s = delay.joinAt_s(100);
+  for (const time_ms of [0, 60_000]) delay.noteStall(time_ms, time_ms + 300);
+  delay.noteStall(61_000, 64_000);
+  expect(delay.joinAt_s(100)).toBe(first_s);
+  delay.noteStall(65_000, 65_300);
+  expect(delay.joinAt_s(100)).toBeLessThan(first_s);
+  for (let i = 0; i < 60; i += 1) delay.correct(2);
+  expect(delay.joinAt_s(100)).toBe(first_s);
+});
+
+it('the final encoding of a broadcast is no new edition, but a cut is', () => {
+  const edition = (video: object) => editionOf({ playable: true, cuts: null, playback: {}, ...video } as Video, true);
+  const ready = edition({ state: 'ready', duration_ms: 60_400 });
+  for (const state of ['processing', 'queued']) expect(differs(edition({ state, duration_ms: 60_000 }), ready)).toBe(false);
+  expect(differs(ready, edition({ state: 'ready', duration_ms: 50_000 }))).toBe(true);
+});
+
+it('unknown problems and ends keep the text of the server', () => {
+  for (const text of [problemText, endText]) expect(text({ kind: 'new', message: 'Something new.' })).toBe('Something new.');
+  expect(problemText({ kind: 'slow-line', message: '' })).toContain('bit rate');
+});
