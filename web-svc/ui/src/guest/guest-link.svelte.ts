@@ -17,6 +17,8 @@ export abstract class GuestLink<Content> {
   ended: boolean = $state(false);
   error: Explanation | null = $state.raw(null);
 
+  /** True if the page also asks while its tab is hidden. */
+  protected readonly pollsHidden: boolean = false;
   readonly #abort = new AbortController();
   #password: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -24,6 +26,13 @@ export abstract class GuestLink<Content> {
   protected abstract request(password: string | null, signal: AbortSignal): Promise<Content>;
 
   protected abstract videosOf(content: Content): Video[];
+
+  /** The time until the next request, or null if the content stays as it is. */
+  protected pause_ms(content: Content, _hasPassword: boolean): number | null {
+    const videos = this.videosOf(content);
+    if (videos.some(isActive)) return POLL_MS;
+    return videos.some(isTranscribing) ? CAPTIONS_POLL_MS : null;
+  }
 
   async load(): Promise<void> {
     this.error = null;
@@ -70,14 +79,13 @@ export abstract class GuestLink<Content> {
   #pollLater(): void {
     clearTimeout(this.#timer);
     if (this.#abort.signal.aborted || !this.content) return;
-    const videos = this.videosOf(this.content);
-    if (videos.some(isActive)) this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
-    else if (videos.some(isTranscribing)) this.#timer = setTimeout(() => void this.#poll(), CAPTIONS_POLL_MS);
+    const pause_ms = this.pause_ms(this.content, this.#password !== null);
+    if (pause_ms !== null) this.#timer = setTimeout(() => void this.#poll(), pause_ms);
   }
 
   async #poll(): Promise<void> {
     // After a success, `#open` has planned the next round. Without an answer, the content stays and the page asks again.
-    if (document.hidden || !(await this.renew())) this.#pollLater();
+    if ((document.hidden && !this.pollsHidden) || !(await this.renew())) this.#pollLater();
   }
 
   /** Returns true if the error says something about the link. */

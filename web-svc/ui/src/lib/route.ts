@@ -10,7 +10,11 @@ export type Route =
   | { page: 'saved'; q?: string }
   | ({ page: 'studio' } & StudioFilters)
   | { page: 'upload'; collection?: string }
-  | { page: 'record'; collection?: string }
+  | { page: 'record'; collection?: string; stream?: string }
+  | { page: 'streams' }
+  | { page: 'stream'; id: string }
+  | { page: 'live'; id: string }
+  | { page: 'guest-stream'; token: string }
   | { page: 'hand-in'; token: string }
   | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string }
   | { page: 'edit'; id: string }
@@ -78,7 +82,7 @@ export interface SearchFilters {
 }
 
 /** Pages whose address is their name. */
-type SimplePage = 'history' | 'collections' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
+type SimplePage = 'history' | 'collections' | 'streams' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
 
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
@@ -116,7 +120,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/upload':
       return { page: 'upload', collection: query.get('collection') || undefined };
     case '/record':
-      return { page: 'record', collection: query.get('collection') || undefined };
+      return { page: 'record', collection: query.get('collection') || undefined, stream: query.get('stream') || undefined };
     case '/activity':
       return { page: 'activity', person: query.get('person') ?? undefined };
     case '/login':
@@ -128,6 +132,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
       };
     case '/history':
     case '/collections':
+    case '/streams':
     case '/trash':
     case '/machines':
     case '/people':
@@ -142,7 +147,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
 
 /** Addresses that end with an id or a token. */
 function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchParams): Route {
-  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/cut|\/edit|\/statistics)?$/.exec(path) ?? [];
+  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/streams|\/live|\/l|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/cut|\/edit|\/statistics)?$/.exec(path) ?? [];
   const name = decodeId(encoded);
   if (name && action === '/statistics' && (folder === '/v' || folder === '/c')) return { page: 'statistics', id: name, of: folder === '/v' ? 'video' : 'collection' };
   if (!name || (action && folder !== '/v')) return { page: 'unknown' };
@@ -158,6 +163,12 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
       return { page: 'collection', id: name, q, share: query.has('share') || undefined };
     case '/cs':
       return { page: 'guest-collection', token: name, video: query.get('v') || undefined };
+    case '/streams':
+      return { page: 'stream', id: name };
+    case '/live':
+      return { page: 'live', id: name };
+    case '/l':
+      return { page: 'guest-stream', token: name };
     case '/hand-in':
       return { page: 'hand-in', token: name };
     case '/embed/c':
@@ -227,6 +238,21 @@ export function uploadPath(collection?: string): string {
 /** The page for recording. With `collection`, the video goes into it. */
 export function recordPath(collection?: string): string {
   return withQuery('/record', { collection });
+}
+
+/** The page for recording, which then sends on this stream. */
+export function goLivePath(stream: string): string {
+  return withQuery('/record', { stream });
+}
+
+/** The page on which the owner sets up a stream. */
+export function streamPath(id: string): string {
+  return `/streams/${encodeURIComponent(id)}`;
+}
+
+/** The page of a stream for its audience. */
+export function livePath(id: string): string {
+  return `/live/${encodeURIComponent(id)}`;
 }
 
 /** The page behind a guest link of a collection. It begins with `video`, or else with the first one. */

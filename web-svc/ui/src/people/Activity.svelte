@@ -11,7 +11,7 @@
   import EmptyState from '../components/EmptyState.svelte';
   import { formatAgo, regionalLocale } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
-  import { activityPath, collectionPath, watchPath } from '../lib/route';
+  import { activityPath, collectionPath, streamPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
@@ -58,7 +58,8 @@
     return new PagedList((cursor, signal) => listActivity({ cursor, person }, signal), ({ id }) => id);
   }
 
-  function subjectPath({ kind, video_id, collection_id, person_id }: Activity): string {
+  function subjectPath({ kind, video_id, collection_id, stream_id, person_id }: Activity): string {
+    if (stream_id && !video_id) return streamPath(stream_id);
     if (collection_id && !video_id) return collectionPath(collection_id);
     if (kind === 'video-deleted') return '/trash';
     return video_id ? watchPath(video_id) : activityPath(person_id ?? undefined);

@@ -24,6 +24,8 @@
   let heirName = $state('');
   let keepsLinks = $state(false);
 
+  // During an upgrade, an older web service may answer, which knows no streams.
+  const streams = $derived(belongings?.streams ?? 0);
   const heirs = $derived(people.filter(({ id, role, disabled }) => id !== person.id && role !== 'viewer' && !disabled));
   const heir = $derived(heirs.find(({ name }) => name === heirName));
   const links = $derived(
@@ -50,13 +52,14 @@
   {removes ? m.people_remove_hint() : m.people_disable_hint()}
   {#if removes && !person.disabled}{m.people_remove_or_disable()}{/if}
 </p>
-{#if belongings && belongings.videos + belongings.collections > 0}
+{#if belongings && belongings.videos + belongings.collections + streams > 0}
   <label class="field">
     {m.people_heir({ videos: belongings.videos, collections: belongings.collections })}
     <select class="input" bind:value={heirName}>
       <option value="">{m.people_no_heir()}</option>
       {#each heirs as { name, display_name } (name)}<option value={name}>{display_name} ({name})</option>{/each}
     </select>
+    {#if streams > 0}<span class="hint">{m.people_heir_streams({ streams })}</span>{/if}
     {#if removes && !heir}<span class="hint">{m.people_remove_videos()}</span>{/if}
   </label>
 {/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { Plus } from 'lucide';
+  import type { Snippet } from 'svelte';
   import { NAME_CHARS_MAX } from '../api/accounts';
   import { endsInDays, type ShareLink } from '../api/share-urls';
   import Icon from '../components/Icon.svelte';
@@ -10,12 +11,14 @@
   import type { ShareLinks } from './share-links.svelte';
 
   interface Props {
-    links: ShareLinks;
+    links: Pick<ShareLinks, 'add'>;
     /** False if the video's downloads are off. */
     allowsDownload: boolean;
-    onAdd(link: ShareLink): void;
+    onAdd?(link: ShareLink): void;
+    /** A further field. */
+    children?: Snippet;
   }
-  const { links, allowsDownload, onAdd }: Props = $props();
+  const { links, allowsDownload, onAdd, children }: Props = $props();
 
   const attempt = new Attempt();
   let name = $state('');
@@ -32,7 +35,8 @@
       const expires_at = endsInDays(days, Date.now());
       const added = links.add({ name: name.trim() || undefined, password: password || undefined, expires_at, download: download && allowsDownload });
       const copying = copyText(added.then((link) => link.url));
-      onAdd(await added);
+      const link = await added;
+      onAdd?.(link);
       name = '';
       password = '';
       copied = await copying;
@@ -58,6 +62,7 @@
     {m.sharing_link_password()}
     <input class="input" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={password} />
   </label>
+  {@render children?.()}
   {#if allowsDownload}
     <label class="check-row"><input class="check" type="checkbox" bind:checked={download} />{m.sharing_link_download()}</label>
     {#if download}<div class="notice warning" role="status"><div>{m.sharing_link_location()}</div></div>{/if}
@@ -73,6 +78,7 @@
   form {
     display: grid;
     grid-template-columns: 1fr 1fr;
+    align-items: end;
     gap: var(--space-4);
     padding: var(--space-4);
     border: 1px solid var(--line);

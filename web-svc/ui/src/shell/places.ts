@@ -1,6 +1,6 @@
 /** The links of the sidebar, the tab bar and the account menu. */
 
-import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
+import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, Radio, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
 import type { Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { m } from '../paraglide/messages';
@@ -31,6 +31,7 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
   if (session.mayUpload) {
     main.push(
       { page: 'studio', path: '/studio', name: m.shell_studio(), icon: Clapperboard, hasTab: true },
+      { page: 'streams', path: '/streams', name: m.live_streams_short(), icon: Radio, hasTab: false },
       { page: 'trash', path: '/trash', name: m.shell_trash(), icon: Trash2, hasTab: false },
     );
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { activityPath, collectionPath, cutPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
+import { activityPath, goLivePath, livePath, streamPath, collectionPath, cutPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/route';
 
 describe('an address', () => {
   it('names its page', () => {
@@ -40,6 +40,14 @@ describe('an address', () => {
     const q = 'a&b=c #1';
     expect(parseRoute('/search', searchPath(q).slice('/search'.length))).toEqual({ page: 'search', q });
   });
+});
+
+it('the addresses of a stream survive a round trip', () => {
+  expect(parseRoute('/streams', '')).toEqual({ page: 'streams' });
+  expect(parseRoute(streamPath('a b'), '')).toEqual({ page: 'stream', id: 'a b' });
+  expect(parseRoute(livePath('a b'), '')).toEqual({ page: 'live', id: 'a b' });
+  expect(parseRoute('/l/token', '')).toEqual({ page: 'guest-stream', token: 'token' });
+  expect(parseRoute('/record', goLivePath('a b').slice('/record'.length))).toEqual({ page: 'record', stream: 'a b' });
 });
 
 it('the addresses of a collection survive a round trip', () => {

@@ -1,0 +1,25 @@
+<!-- In the recorder: the stream that decides the title and the audience of a broadcast. -->
+<script lang="ts">
+  import { audienceName } from '../api/audiences';
+  import { explain } from '../api/problem';
+  import { getStream } from '../api/streams';
+  import CopyField from '../components/CopyField.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { streamPath } from '../lib/route';
+  import { m } from '../paraglide/messages';
+
+  interface Props {
+    id: string;
+  }
+  const { id }: Props = $props();
+</script>
+
+{#await getStream(id) then stream}
+  <div>
+    <h2><a href={streamPath(id)}>{stream.title}</a></h2>
+    <p class="muted">{m.sharing_who()}: {audienceName(stream.visibility)}{stream.collection ? ` ${m.live_in_collection()}` : ''}</p>
+  </div>
+  <CopyField label={m.live_page_link()} value={stream.url} />
+{:catch error}
+  <Notice error={explain(error)} />
+{/await}
