@@ -2,11 +2,13 @@
 <script lang="ts">
   import { VideoOff } from 'lucide';
   import { untrack } from 'svelte';
+  import BroadcastFigures from '../broadcast/BroadcastFigures.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
+  import StreamSummary from '../streams/StreamSummary.svelte';
   import Destination from '../upload/collect/Destination.svelte';
   import { destinations, loadDestination } from '../upload/collect/destinations.svelte';
   import DeviceChoice from './capture/DeviceChoice.svelte';
@@ -21,22 +23,27 @@
   interface Props {
     /** The collection into which a new recording goes. */
     collection?: string;
+    /** The stream on which the person goes live. */
+    stream?: string;
   }
-  const { collection }: Props = $props();
+  const { collection, stream }: Props = $props();
 
   const obstacle = findObstacle();
   /** The session loads again whenever the tab is shown, which must not clear the title. */
   const mayUpload = $derived(session.mayUpload);
   const home = $derived(recorder.collection ? destinations.get(recorder.collection) : undefined);
-  const title = $derived(recordingStatus.label ? `${recordingStatus.label} · ${m.record_recording()}` : m.shell_record());
+  const { recording, liveStream } = $derived(recorder);
+  const heading = $derived(liveStream || recording?.isBroadcast ? m.live_go() : m.shell_record());
+  const activity = $derived(recording?.isBroadcast ? m.live_badge() : m.record_recording());
+  const title = $derived(recordingStatus.label ? `${recordingStatus.label} · ${activity}` : heading);
 
   // The video opens after Stop, also if the server was updated meanwhile.
   void import('../watch/Watch.svelte').catch(() => undefined);
 
   $effect(() => {
     if (!mayUpload) return;
-    const into = collection;
-    untrack(() => recorder.prepare(into));
+    const [into, on] = [collection, stream];
+    untrack(() => recorder.prepare(into, on));
     // If the collection is gone, the server says so at the start.
     if (into) void loadDestination(into).catch(() => undefined);
   });
@@ -54,17 +61,18 @@
       <a class="button primary" href="/upload">{m.shell_upload_files()}</a>
     </EmptyState>
   {:else}
-    <h1>{m.shell_record()}</h1>
+    <h1>{heading}</h1>
     {#if home}<Destination collection={home} hasUploads={false} />{/if}
     <div class="record-page">
       <div class="column">
         <Preview capture={recorder.capture} recording={recorder.recording} />
         <RecordButtons />
+        {#if recording?.isBroadcast && recording.isRunning && recording.upload.id}<BroadcastFigures id={recording.upload.id} />{/if}
         <RecordNotices />
       </div>
       <div class="column panel">
         {#if !recorder.recording}<DeviceChoice capture={recorder.capture} disabled={recorder.isStarting} />{/if}
-        <RecordDetails {home} />
+        {#if liveStream}<StreamSummary id={liveStream} />{:else}<RecordDetails {home} />{/if}
       </div>
     </div>
   {/if}

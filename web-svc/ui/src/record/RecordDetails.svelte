@@ -22,7 +22,7 @@
 {#if id}
   <div>
     <CopyField label={m.upload_link()} value={location.origin + watchPath(id)} />
-    <p class="hint">{m.record_link_hint()}</p>
+    <p class="hint">{recording?.isBroadcast ? m.live_link_hint() : m.record_link_hint()}</p>
   </div>
 {/if}
 <label class="field">
@@ -35,7 +35,8 @@
     oninput={(event) => draft.change({ title: event.currentTarget.value })}
   />
 </label>
-<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>
+{#if !recording?.isBroadcast}<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>{/if}
+{#if !recording}<p class="hint">{m.live_go_hint()}</p>{/if}
 {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
 <Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
 

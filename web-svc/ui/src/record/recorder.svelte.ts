@@ -19,6 +19,8 @@ class Recorder {
   draft: VideoDraft = $state.raw(new VideoDraft(''));
   recording: Recording | null = $state.raw(null);
   collection: string | undefined = $state();
+  /** The stream on which the next broadcast is sent. */
+  liveStream: string | undefined = $state();
   isStarting: boolean = $state(false);
   /** The reason why the last recording did not start. */
   error: Explanation | null = $state.raw(null);
@@ -26,9 +28,10 @@ class Recorder {
   lost: Device[] = $state.raw([]);
 
   /** Begins with new details, unless a recording is under way. */
-  prepare(collection: string | undefined): void {
+  prepare(collection: string | undefined, liveStream: string | undefined): void {
     if (this.recording || this.isStarting) return;
     this.collection = collection;
+    this.liveStream = liveStream;
     this.error = null;
     this.draft = new VideoDraft('');
     if (collection) this.draft.becomePrivate();
@@ -39,21 +42,23 @@ class Recorder {
     if (!this.recording && !this.isStarting) this.capture.close();
   }
 
-  async start(): Promise<void> {
+  async start(kind: 'recording' | 'broadcast'): Promise<void> {
     const { capture, draft, collection } = this;
-    const { stream } = capture;
-    if (!stream || this.recording || this.isStarting) return;
+    const broadcast = kind === 'broadcast' ? { stream: this.liveStream } : null;
+    if (!capture.stream || this.recording || this.isStarting) return;
     capture.sound?.wake();
     this.isStarting = true;
     this.error = null;
     this.lost = [];
     const time = new Intl.DateTimeFormat(regionalLocale(), { dateStyle: 'medium', timeStyle: 'short' }).format();
-    const title = m.record_default_title({ time });
+    const title = broadcast ? m.live_default_title({ time }) : m.record_default_title({ time });
     try {
       const events = { onStopped: () => capture.close(), onEnded: (id: string | null) => void this.#end(draft, id) };
-      this.recording = await Recording.start({ stream, draft, title, collection, ...events });
+      if (broadcast) await capture.repeatFrames();
+      const { stream } = capture;
+      if (stream) this.recording = await Recording.start({ stream, draft, title, collection, broadcast, ...events });
       // A device has gone while the server was asked.
-      if (capture.stream !== stream) this.recording.discard();
+      if (capture.stream !== stream) this.recording?.discard();
     } catch (error) {
       this.error = hasStatus(error, [507]) ? explanation(m.record_no_space(), m.upload_quota_hint()) : explain(error);
     }
@@ -72,10 +77,11 @@ class Recorder {
     if (id) await draft.save();
     else draft.detach();
     const hasNewLink = Boolean(this.recording?.upload.earlierIds.length);
+    const saved = this.recording?.isBroadcast ? m.live_saved() : m.record_saved();
     this.recording = null;
     if (!id) return;
     if (navigation.route.page !== 'record') {
-      return toaster.offer(hasNewLink ? m.record_new_link() : m.record_saved(), m.upload_watch(), () => navigation.go(watchPath(id)));
+      return toaster.offer(hasNewLink ? m.record_new_link() : saved, m.upload_watch(), () => navigation.go(watchPath(id)));
     }
     navigation.replace(watchPath(id));
     if (hasNewLink) toaster.show(m.record_new_link());

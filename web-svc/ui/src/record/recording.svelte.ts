@@ -1,15 +1,18 @@
 /** One recording, from the click on Start until it has become a video. */
 
 import { deleteUpload, getVideo } from '../api/client';
+import { getBroadcastStatus } from '../api/broadcasts';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Visibility } from '../api/video';
+import { endText } from '../broadcast/reasons';
+import { SliceUpload } from '../broadcast/slice-upload.svelte';
 import { formatDuration } from '../lib/format';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 import type { VideoDraft } from '../upload/video-draft.svelte';
 import { startClock } from './capture/clock';
 import { explanation } from './capture/devices';
-import { hasStatus, LiveUpload } from './live-upload.svelte';
+import { hasStatus, LiveUpload, type UploadEvents } from './live-upload.svelte';
 
 /** `finishing` sends the rest. A `refused` recording has ended early, and stays until the person has read why. */
 export type Stage = 'recording' | 'paused' | 'finishing' | 'discarding' | 'refused';
@@ -22,6 +25,8 @@ const PIECE_MS = 3_000;
 const TICK_MS = 250;
 /** A still screen has few frames, and the server can begin to decode only at keyframes. */
 const KEYFRAME_MS = 4_000;
+/** The pieces of a broadcast add to its delay, and another server can take it over only at a keyframe. */
+const LIVE = { piece_ms: 500, keyframe_ms: 2_000 };
 const VIDEO_BITS_PER_S = 3_000_000;
 const AUDIO_BITS_PER_S = 128_000;
 export const BYTES_PER_MS_MAX = (VIDEO_BITS_PER_S + AUDIO_BITS_PER_S) / 8_000;
@@ -42,6 +47,8 @@ interface Setup {
   /** The title if the person has typed none. */
   title: string;
   collection: string | undefined;
+  /** Null unless people watch while it is recorded. A stream decides the title and the audience. */
+  broadcast: { stream: string | undefined } | null;
   /** The devices are no longer needed. */
   onStopped(): void;
   /** `id` is null if the recording was discarded. */
@@ -54,7 +61,8 @@ export class Recording {
   refusal: Explanation | null = $state.raw(null);
   /** The video with the part that arrived before the refusal. */
   partId: string | null = $state(null);
-  readonly upload: LiveUpload;
+  readonly upload: LiveUpload | SliceUpload;
+  readonly isBroadcast: boolean;
 
   readonly #recorder: MediaRecorder;
   readonly #setup: Setup;
@@ -63,13 +71,15 @@ export class Recording {
   #stopClock = (): void => undefined;
 
   private constructor(setup: Setup) {
-    const { stream, draft } = setup;
+    const { stream, draft, broadcast } = setup;
     const mimeType = chooseType(stream);
     const options = { mimeType, videoBitsPerSecond: VIDEO_BITS_PER_S, audioBitsPerSecond: AUDIO_BITS_PER_S };
-    this.#recorder = new MediaRecorder(stream, Object.assign(options, { videoKeyFrameIntervalDuration: KEYFRAME_MS }));
+    const videoKeyFrameIntervalDuration = broadcast ? LIVE.keyframe_ms : KEYFRAME_MS;
+    this.#recorder = new MediaRecorder(stream, Object.assign(options, { videoKeyFrameIntervalDuration }));
+    this.isBroadcast = broadcast !== null;
     this.#setup = setup;
     this.#extension = mimeType?.includes('mp4') ? 'mp4' : 'webm';
-    this.upload = new LiveUpload({
+    const events: UploadEvents = {
       metadata: () => ({
         filename: `recording.${this.#extension}`,
         title: this.#title,
@@ -80,7 +90,7 @@ export class Recording {
       check: requireDraft,
       onCreated: (id, { title, visibility }) => {
         draft.detach();
-        draft.attach(id, { title, visibility: visibility as Visibility });
+        if (!broadcast?.stream) draft.attach(id, { title, visibility: visibility as Visibility });
       },
       onUnreadable: () => {
         this.refusal ??= explanation(m.record_no_memory(), m.record_no_memory_hint());
@@ -92,8 +102,10 @@ export class Recording {
         // If the first piece was unreadable, the server can only say that the file is empty.
         const cause = this.upload.recorded_bytes === 0 ? this.refusal : null;
         this.#refuse(cause ?? explainRefusal(error), id);
+        if (broadcast && id && hasStatus(error, [409])) void this.#explainEnd(id);
       },
-    });
+    };
+    this.upload = broadcast ? new SliceUpload(events, broadcast.stream) : new LiveUpload(events);
   }
 
   /** Records only after the server has agreed, so that nobody talks in vain. */
@@ -110,7 +122,8 @@ export class Recording {
   }
 
   get stageName(): string {
-    return STAGE_NAMES[this.stage]();
+    if (this.isBroadcast && this.stage === 'recording') return m.live_badge();
+    return this.isBroadcast && this.stage === 'refused' ? m.live_ended_short() : STAGE_NAMES[this.stage]();
   }
 
   /** The length so far, in whole seconds. */
@@ -119,7 +132,7 @@ export class Recording {
   }
 
   pause(): void {
-    if (this.stage !== 'recording') return;
+    if (this.stage !== 'recording' || this.isBroadcast) return;
     this.#recorder.requestData();
     this.#recorder.pause();
     this.#enter('paused');
@@ -175,7 +188,7 @@ export class Recording {
     };
     this.#counted_ms = performance.now();
     try {
-      this.#recorder.start(PIECE_MS);
+      this.#recorder.start(this.isBroadcast ? LIVE.piece_ms : PIECE_MS);
     } catch (error) {
       this.upload.discard();
       throw error;
@@ -205,6 +218,12 @@ export class Recording {
     this.#halt('refused');
     this.refusal = refusal;
     this.partId = id;
+  }
+
+  async #explainEnd(id: string): Promise<void> {
+    this.refusal = explanation(m.live_ended(), m.live_unsent_hint());
+    const end = (await getBroadcastStatus(id).catch(() => null))?.end;
+    if (end) this.refusal = { ...this.refusal, why: endText(end) };
   }
 
   #end(id: string | null): void {

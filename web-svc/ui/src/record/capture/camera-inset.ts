@@ -12,9 +12,9 @@ export interface Combined {
   close(): void;
 }
 
-/** The result keeps the size that the screen has now, also if somebody resizes the shared window. */
-export async function withCameraInset(screen: MediaStreamTrack, camera: MediaStreamTrack): Promise<Combined> {
-  const [back, front] = [play(screen), play(camera)];
+/** The result has a constant frame rate. It keeps the size that the screen has now, also if somebody resizes the shared window. */
+export async function withCameraInset(screen: MediaStreamTrack, camera: MediaStreamTrack | null): Promise<Combined> {
+  const [back, front] = [play(screen), camera && play(camera)];
   const canvas = document.createElement('canvas');
   const context = canvas.getContext('2d', { alpha: false });
   const [track] = canvas.captureStream().getVideoTracks();
@@ -27,14 +27,15 @@ export async function withCameraInset(screen: MediaStreamTrack, camera: MediaStr
   track.contentHint = 'detail';
   const stop = startClock(1000 / FRAMES_PER_S, () => {
     drawScreen(context, back.video);
-    if (camera.readyState === 'live') drawCamera(context, front.video);
+    if (front && camera?.readyState === 'live') drawCamera(context, front.video);
   });
   return {
     track,
     close: () => {
       stop();
       track.stop();
-      back.video.srcObject = front.video.srcObject = null;
+      back.video.srcObject = null;
+      if (front) front.video.srcObject = null;
     },
   };
 }

@@ -67,6 +67,16 @@ export class Capture {
     await this.listDevices();
   }
 
+  /** A still screen sends few frames, but a broadcast must not wait for them. This replaces the stream with one that repeats them. */
+  async repeatFrames(): Promise<void> {
+    const [attempt, screen] = [this.#attempt, this.#opened.screen?.getVideoTracks()[0]];
+    if (!screen || !this.stream || this.#combined) return;
+    const combined = await withCameraInset(screen, null);
+    if (attempt !== this.#attempt) return combined.close();
+    this.#combined = combined;
+    this.stream = new MediaStream([combined.track, ...this.stream.getAudioTracks()]);
+  }
+
   async listDevices(): Promise<void> {
     const devices = await navigator.mediaDevices.enumerateDevices().catch(() => []);
     this.known = devices.filter((device) => device.deviceId && device.label);
