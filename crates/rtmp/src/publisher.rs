@@ -2,7 +2,10 @@
 
 use std::{fmt, io, time::Duration};
 
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::{
+    io::{AsyncReadExt as _, AsyncWriteExt as _},
+    time::{Instant, timeout, timeout_at},
+};
 
 use crate::{
     Message, RtmpError, Socket,
@@ -14,11 +17,13 @@ pub(crate) const HANDSHAKE_BYTES: usize = 1536;
 pub(crate) const READ_BYTES: usize = 16 * 1024;
 /// The time that a refused client has to read the reason.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The time that a sender has to close the connection after its goodbye.
+const GOODBYE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Talks to a client until it asks to publish. The caller limits the time.
 pub async fn accept(mut socket: Box<dyn Socket>) -> Result<Publisher, RtmpError> {
     shake_hands(&mut socket).await?;
-    let mut publisher = Publisher { socket, session: Session::new(), key: String::new(), has_left: false };
+    let mut publisher = Publisher { socket, session: Session::new(), key: String::new(), goodbye_at: None };
     loop {
         match publisher.next_event().await? {
             Event::Publish { key } => return Ok(Publisher { key, ..publisher }),
@@ -52,7 +57,7 @@ pub struct Publisher {
     socket: Box<dyn Socket>,
     session: Session,
     key: String,
-    has_left: bool,
+    goodbye_at: Option<Instant>,
 }
 
 impl Publisher {
@@ -75,14 +80,18 @@ impl Publisher {
 
     /// Returns the next message, or `None` if the sender has ended its broadcast on purpose. It is cancel safe.
     pub async fn next(&mut self) -> Result<Option<Message>, RtmpError> {
-        while !self.has_left {
+        loop {
+            if let Some(goodbye_at) = self.goodbye_at {
+                // GStreamer reports an error if the server closes first.
+                drop(timeout_at(goodbye_at + GOODBYE_TIMEOUT, self.discard_input()).await);
+                return Ok(None);
+            }
             match self.next_event().await? {
                 Event::Media(message) => return Ok(Some(message)),
-                Event::Goodbye => self.has_left = true,
+                Event::Goodbye => self.goodbye_at = Some(Instant::now()),
                 Event::Publish { .. } | Event::Play => {}
             }
         }
-        Ok(None)
     }
 
     async fn next_event(&mut self) -> Result<Event, RtmpError> {
@@ -108,15 +117,20 @@ impl Publisher {
         self.socket.flush().await
     }
 
+    /// Returns when the client has closed the connection.
+    async fn discard_input(&mut self) -> io::Result<u64> {
+        tokio::io::copy(&mut self.socket, &mut tokio::io::sink()).await
+    }
+
     async fn close(mut self, code: &str, text: &str) {
         self.session.send_status("error", code, text);
         let closing = async {
             self.send().await?;
             // Closing a socket with unread data resets the connection, and the client would lose the reason.
-            tokio::io::copy(&mut self.socket, &mut tokio::io::sink()).await
+            self.discard_input().await
         };
         // The connection ends in any case.
-        drop(tokio::time::timeout(CLOSE_TIMEOUT, closing).await);
+        drop(timeout(CLOSE_TIMEOUT, closing).await);
     }
 }
 
