@@ -1,7 +1,8 @@
 # A cluster of TritonTube on one machine. The machine is its only single point of failure. Start it with
 # `make compose-up`, or with the commands in docs/run/cluster.md. They build each image only once, because some versions of
-# Docker fail if several services build the same image at the same time. Only the proxy is published, by default on
-# 127.0.0.1:8080 (TRITON_PUBLISH). The Dockerfiles in deploy/ build all images from one Debian image, BASE_IMAGE.
+# Docker fail if several services build the same image at the same time. The proxy is published, by default on
+# 127.0.0.1:8080 (TRITON_PUBLISH). It speaks only HTTP, so encoders send to web-1 on 127.0.0.1:1935 (TRITON_RTMP_PUBLISH).
+# The Dockerfiles in deploy/ build all images from one Debian image, BASE_IMAGE.
 
 x-build-args: &build-args
   BASE_IMAGE: ${BASE_IMAGE:-debian:trixie-slim}
@@ -102,6 +103,8 @@ x-web: &web
     TRITON_SLIDES: ${TRITON_SLIDES:-on}
     HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
+    TRITON_RTMP_LISTEN: 0.0.0.0:1935
+    TRITON_RTMP_HOST: ${TRITON_RTMP_HOST:-}
     TRITON_EMBED_ORIGINS: ${TRITON_EMBED_ORIGINS:-}
     TRITON_OIDC_ISSUER: ${TRITON_OIDC_ISSUER:-}
     TRITON_OIDC_CLIENT_ID: ${TRITON_OIDC_CLIENT_ID:-}
@@ -198,6 +201,7 @@ services:
 
   web-1:
     <<: *web
+    ports: ["${TRITON_RTMP_PUBLISH:-127.0.0.1:1935}:1935"]
     volumes: ["web-1:/var/lib/tritontube", "secret:/run/tritontube:ro"]
   web-2:
     <<: *web

@@ -48,7 +48,8 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 ENV TRITON_LISTEN=0.0.0.0:8080 TRITON_DATA_DIR=/var/lib/tritontube
 USER tritontube
-EXPOSE 8080
+# The last two are open only with TRITON_RTMP_LISTEN.
+EXPOSE 8080 1935 1936
 VOLUME /var/lib/tritontube
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
   CMD ["curl", "-fsS", "-o", "/dev/null", "http://127.0.0.1:8080/healthz"]

@@ -368,8 +368,8 @@ test_all() {
   say "compose-test passed"
 }
 
-# No test may download a speech model.
-case "${1:-}" in test | smoke | upgrade) export TRITON_SPEECH_MODEL=off TRITON_SLIDES=off ;; esac
+# No test may download a speech model, or take the port of a real installation.
+case "${1:-}" in test | smoke | upgrade) export TRITON_SPEECH_MODEL=off TRITON_SLIDES=off TRITON_RTMP_PUBLISH=127.0.0.1:0 ;; esac
 
 case "${1:-}" in
   up)

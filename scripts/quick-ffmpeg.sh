@@ -24,8 +24,8 @@ write_script() {
   unused=$("$UNUSED_LIBRARIES")
   {
     printf '#!/bin/sh\n%s\n' "$stamp"
-    # The few clips with text need the libraries for fonts.
-    printf 'case "$*" in *drawtext=*) exec %q "$@" ;; esac\n' "$program"
+    # The few clips with text need the libraries for fonts, and RTMPS needs that for TLS.
+    printf 'case "$*" in *drawtext=* | *rtmps://*) exec %q "$@" ;; esac\n' "$program"
     printf 'case "$*" in %s) ;; *) LD_LIBRARY_PATH=%q LD_PRELOAD=%q exec %q "$@" ;; esac\n' \
       "$(printf '%q\n' "${@:2}" | paste -s -d '|')" "$unused" "$(most_used_libraries "$program")" "$program"
     for query in "${@:2}"; do

@@ -24,4 +24,5 @@ if is_loopback; then
 fi
 # The subshell ends at once, so that the server does not inherit a child.
 [ "${TRITON_SPEECH_MODEL:-}" = off ] || (scripts/speech.sh quick "$listen" $$ &)
+export TRITON_RTMP_LISTEN="${TRITON_RTMP_LISTEN-${listen%:*}:1935}"
 exec "$TARGET/quick/web-svc" --listen "$listen" --data-dir "${TRITON_DATA_DIR:-data}"

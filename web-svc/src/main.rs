@@ -59,10 +59,15 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     }
     let running = service::start(config).await?;
     let name = if config.role == Some(Role::Worker) { "web-svc worker" } else { "web-svc" };
-    let encrypted = running.tls_address().map(|address| format!("{name} listens on https://{address}\n"));
+    let addresses = [
+        ("http", Some(running.address())),
+        ("https", running.tls_address()),
+        ("rtmp", running.rtmp_address()),
+        ("rtmps", running.rtmps_address()),
+    ];
+    let lines = addresses.map(|(scheme, address)| address.map(|at| format!("{name} listens on {scheme}://{at}\n")));
     // One write, because a script may close the pipe after the first line.
-    let announcement = format!("{name} listens on http://{}\n{}", running.address(), encrypted.unwrap_or_default());
-    std::io::stdout().write_all(announcement.as_bytes())?;
+    std::io::stdout().write_all(lines.into_iter().flatten().collect::<String>().as_bytes())?;
     // The branch that loses is not resumed.
     let signal = tokio::select! {
         signal = shutdown::signal() => signal.context("cannot wait for signals")?,

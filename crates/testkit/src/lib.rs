@@ -32,7 +32,7 @@ pub use gateway::{EtcdGateway, EtcdStatus};
 pub use node_group::Cluster;
 pub use old_signature::sign_as_version_1;
 pub use pausable_ffprobe::PausableFfprobe;
-pub use port::free_port;
+pub use port::{free_port, rtmp_argument};
 pub use proxy::{Cut, Fault, Proxy};
 pub use record_patch::patched;
 pub use running_site::Site;

@@ -26,3 +26,8 @@ pub fn free_port() -> u16 {
     }
     panic!("no port between {FIRST} and {} is free", FIRST + COUNT);
 }
+
+/// The argument that makes a web service receive RTMP. Unlike port 0, the port stays the same after a restart.
+pub fn rtmp_argument() -> String {
+    format!("--rtmp-listen=127.0.0.1:{}", free_port())
+}

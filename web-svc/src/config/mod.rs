@@ -3,6 +3,7 @@
 mod embed_origins;
 mod etcd;
 mod ladder;
+mod live_flags;
 mod s3_flags;
 mod stores;
 mod tls_flags;
@@ -31,6 +32,7 @@ use self::embed_origins::EmbedOrigins;
 use crate::speech::ModelChoice;
 
 pub use etcd::EtcdArgsError;
+pub(crate) use live_flags::RtmpAddresses;
 pub use s3_flags::MoveArgs;
 pub use stores::{ConfigError, Metadata, Storage};
 pub use tls_flags::TlsArgsError;
@@ -68,6 +70,8 @@ pub struct Config {
     pub public_url: IfSet<PublicUrl>,
     #[command(flatten)]
     tls: tls_flags::TlsArgs,
+    #[command(flatten)]
+    pub(crate) live: live_flags::LiveArgs,
     /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site [default: all sites]
     #[arg(long, env = "TRITON_EMBED_ORIGINS", value_name = "URL,...", default_value = "", hide_default_value = true,
           value_parser = EmbedOrigins::from_str)]
@@ -248,6 +252,11 @@ impl Config {
     /// The settings for HTTPS, if this process offers it.
     pub(crate) fn tls(&self) -> Result<Option<TlsSettings>, TlsArgsError> {
         if self.role.is_some() { Ok(None) } else { self.tls.settings(self.public_url.as_ref(), self.listen()) }
+    }
+
+    /// The addresses on which this process receives live streams.
+    pub(crate) fn rtmp(&self) -> Result<RtmpAddresses, TlsArgsError> {
+        if self.role.is_some() { Ok(RtmpAddresses::default()) } else { self.live.addresses(self.tls()?.is_some()) }
     }
 
     /// The time for which packing waits for older processes.

@@ -44,6 +44,9 @@ pub enum TlsArgsError {
     /// There is none.
     #[error("--tls-listen (TRITON_TLS_LISTEN) needs a certificate: add --tls acme, --tls local or --tls-cert")]
     NoSource,
+    /// There is none for RTMPS.
+    #[error("--rtmps-listen (TRITON_RTMPS_LISTEN) needs a certificate: add --tls acme, --tls local or --tls-cert")]
+    RtmpsWithoutSource,
     /// The name is unknown.
     #[error(
         "HTTPS needs the address that people open: set --public-url (TRITON_PUBLIC_URL) to one that begins with https://"

@@ -2,12 +2,13 @@
 
 use std::{net::SocketAddr, time::Duration};
 
-use futures_util::future::join_all;
+use futures_util::future::{OptionFuture, join_all};
 use tokio::net::TcpListener;
-use tokio_util::sync::CancellationToken;
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::secret::ClusterSecret;
 use triton_http::{
     Service,
+    request::client_address::TrustedProxies,
     server::{
         listener::{self, Drained},
         tls::Tls,
@@ -16,7 +17,11 @@ use triton_http::{
 };
 
 use super::StartError;
-use crate::config::TlsSettings;
+use crate::{
+    app::App,
+    config::{RtmpAddresses, TlsSettings},
+    live,
+};
 
 /// The time for which running requests may continue after a stop.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -64,12 +69,41 @@ impl Listeners {
     }
 }
 
+/// The ports for encoders. They need no cluster secret, because every sender has to name a stream's key.
+pub(super) struct RtmpListeners {
+    pub(super) addresses: RtmpAddresses,
+    plain: Option<TcpListener>,
+    encrypted: Option<TcpListener>,
+}
+
+impl RtmpListeners {
+    pub(super) async fn bind(wanted: RtmpAddresses) -> Result<Self, StartError> {
+        let open = |flag, address: Option<_>| OptionFuture::from(address.map(|address| listen(flag, address)));
+        let (plain, plain_address) = open("--rtmp-listen", wanted.plain).await.transpose()?.unzip();
+        let (encrypted, encrypted_address) = open("--rtmps-listen", wanted.encrypted).await.transpose()?.unzip();
+        Ok(Self { addresses: RtmpAddresses { plain: plain_address, encrypted: encrypted_address }, plain, encrypted })
+    }
+
+    pub(super) fn spawn(self, tasks: &TaskTracker, app: &App, proxies: &TrustedProxies) {
+        if let Some(listener) = self.plain {
+            tasks.spawn(live::listener::serve(app.clone(), listener, None, proxies.clone()));
+        }
+        if let Some((listener, https)) = self.encrypted.zip(app.https.clone()) {
+            tasks.spawn(live::listener::serve(app.clone(), listener, Some(https.tls), proxies.clone()));
+        }
+    }
+}
+
 async fn bind(
     flag: &'static str,
     address: SocketAddr,
     secret: Option<&ClusterSecret>,
 ) -> Result<(TcpListener, SocketAddr), StartError> {
     signature::check_listen(flag, address, secret)?;
+    listen(flag, address).await
+}
+
+async fn listen(flag: &'static str, address: SocketAddr) -> Result<(TcpListener, SocketAddr), StartError> {
     let listener = listener::bind(flag, address).await?;
     let address = listener.local_addr().map_err(StartError::Address)?;
     Ok((listener, address))

@@ -35,14 +35,19 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 use uuid::Uuid;
 
-use self::{listeners::Listeners, open_metadata::Metadata, open_storage::Node};
+use self::{
+    listeners::{Listeners, RtmpListeners},
+    open_metadata::Metadata,
+    open_storage::Node,
+};
 use crate::{
     app::App,
-    config::{Config, Role},
+    config::{Config, Role, RtmpAddresses},
     http::{self, HttpsSite},
     https::Renewer,
     jobs::Worker,
     leader_tasks,
+    live::{self, Live},
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::{ModelChoice, Preparer, Speech},
     statistics::{self, Reports},
@@ -59,6 +64,7 @@ const WORK_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Running {
     address: SocketAddr,
     tls_address: Option<SocketAddr>,
+    rtmp_addresses: RtmpAddresses,
     stop: CancellationToken,
     sources_stop: CancellationToken,
     serving: tokio::task::JoinHandle<Drained>,
@@ -74,7 +80,8 @@ pub struct Running {
 pub async fn start(config: &Config) -> Result<Running, StartError> {
     let (secret, tls) = (config.secret.load()?, config.tls()?);
     let listeners = Listeners::bind(config.listen(), tls.as_ref(), secret.as_ref()).await?;
-    let (address, tls_address) = (listeners.address, listeners.tls_address);
+    let rtmp = RtmpListeners::bind(config.rtmp()?).await?;
+    let (address, tls_address, rtmp_addresses) = (listeners.address, listeners.tls_address, rtmp.addresses);
     dirs::make_dir(&config.data_dir)?;
     let lock = dirs::lock(&config.data_dir)?;
     dirs::keep_private(&config.data_dir);
@@ -98,7 +105,8 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone())?;
-    let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), &tasks, stop.clone()).await?;
+    let live = Live::new(config.live.settings(rtmp_addresses));
+    let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), live, &tasks, stop.clone()).await?;
     if let Some(renewer) = renewer {
         app.https = Some(renewer.https.clone());
         tasks.spawn(background::run(renewer, stop.clone()));
@@ -113,6 +121,7 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
     let (captions, tls) = (app.captions.clone(), app.https.clone().map(|https| https.tls));
+    rtmp.spawn(&tasks, &app, &config.proxies.trusted());
     spawn_tasks(&tasks, config, app, cluster);
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
@@ -121,6 +130,7 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     Ok(Running {
         address,
         tls_address,
+        rtmp_addresses,
         stop,
         sources_stop,
         serving,
@@ -146,12 +156,14 @@ fn accounts(
     Ok(Accounts::new(store, journal, metadata.membership.clone(), accounts_config))
 }
 
+#[expect(clippy::too_many_arguments, reason = "the parts that open before the application")]
 async fn build_app(
     config: &Config,
     metadata: &Metadata,
     accounts: Accounts,
     ring: Ring,
     sources: Sources,
+    live: Live,
     tasks: &TaskTracker,
     stop: CancellationToken,
 ) -> Result<App, StartError> {
@@ -182,6 +194,7 @@ async fn build_app(
         tesseract,
         speech: Speech::default(),
         sources,
+        live,
         uploads: Uploads::new(config.upload_expiry_hours),
         tasks: TaskTracker::new(),
         quota_checks: Arc::new(Semaphore::new(1)),
@@ -235,6 +248,7 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
         let (accounts, stop) = (app.accounts.clone(), app.shutdown.clone());
         tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }));
         tasks.spawn(leader_tasks::run(app.clone(), cluster));
+        tasks.spawn(live::report(app.clone()));
         tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
         let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
         let stop = app.shutdown.clone();
@@ -325,6 +339,16 @@ impl Running {
     /// The address on which the service offers HTTPS.
     pub fn tls_address(&self) -> Option<SocketAddr> {
         self.tls_address
+    }
+
+    /// The address on which the service receives RTMP.
+    pub fn rtmp_address(&self) -> Option<SocketAddr> {
+        self.rtmp_addresses.plain
+    }
+
+    /// The address on which the service receives RTMPS.
+    pub fn rtmps_address(&self) -> Option<SocketAddr> {
+        self.rtmp_addresses.encrypted
     }
 
     /// The records of the service.

@@ -18,21 +18,29 @@ use crate::request::client_address::{ClientAddress, TrustedProxies};
 pub(crate) const PER_CLIENT_MAX: usize = 2048;
 
 /// The number of connections of each client. Cloning is cheap.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct ClientConnections(Arc<Mutex<HashMap<ClientAddress, usize>>>);
+#[derive(Debug, Clone)]
+pub struct ClientConnections {
+    counts: Arc<Mutex<HashMap<ClientAddress, usize>>>,
+    per_client_max: usize,
+}
 
 /// Counts as one connection of a client until it is dropped.
 #[derive(Debug)]
-pub(crate) struct ConnectionPermit {
+pub struct ConnectionPermit {
     connections: ClientConnections,
     /// `None` for a client without a limit.
     client: Option<ClientAddress>,
 }
 
 impl ClientConnections {
+    /// Allows each client this many connections.
+    pub fn new(per_client_max: usize) -> Self {
+        Self { counts: Arc::default(), per_client_max }
+    }
+
     /// Counts a connection. Returns `None` if the client has reached its limit. Trusted proxies have no limit, because
     /// they serve many clients. Loopback addresses have none either, because a proxy on the same machine uses them.
-    pub(crate) fn acquire(&self, peer: SocketAddr, proxies: Option<&TrustedProxies>) -> Option<ConnectionPermit> {
+    pub fn acquire(&self, peer: SocketAddr, proxies: Option<&TrustedProxies>) -> Option<ConnectionPermit> {
         let client = ClientAddress::new(peer.ip());
         let is_limited = proxies.is_some_and(|proxies| !client.ip().is_loopback() && !proxies.contain(client));
         self.count(is_limited.then(|| client.network()))
@@ -42,7 +50,7 @@ impl ClientConnections {
         if let Some(client) = client {
             let mut counts = self.lock();
             let count = counts.entry(client).or_default();
-            if *count >= PER_CLIENT_MAX {
+            if *count >= self.per_client_max {
                 return None;
             }
             *count += 1;
@@ -52,7 +60,7 @@ impl ClientConnections {
 
     fn lock(&self) -> MutexGuard<'_, HashMap<ClientAddress, usize>> {
         // Every statement leaves the map consistent, so a panic while the lock is held does not matter.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -115,7 +123,7 @@ mod tests {
 
     #[test]
     fn clients_are_limited_and_proxies_are_not() {
-        let (connections, proxies) = (ClientConnections::default(), "10.0.0.0/8".parse().unwrap());
+        let (connections, proxies) = (ClientConnections::new(PER_CLIENT_MAX), "10.0.0.0/8".parse().unwrap());
         let take = |address| connections.acquire(peer(address), Some(&proxies));
         let mut permits: Vec<_> = (0..PER_CLIENT_MAX).map(|_| take("203.0.113.5").unwrap()).collect();
         assert!(take("203.0.113.5").is_none());

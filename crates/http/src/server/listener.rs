@@ -11,7 +11,7 @@ use crate::{
     monitoring::metrics,
     server::{
         connection::Connection,
-        connection_limits::{ClientConnections, UnusedConnections},
+        connection_limits::{ClientConnections, PER_CLIENT_MAX, UnusedConnections},
         service::Service,
     },
 };
@@ -76,7 +76,8 @@ pub async fn serve(
     raise_open_files();
     let service = service.into();
     let mut connections = JoinSet::new();
-    let (client_connections, mut unused_connections) = (ClientConnections::default(), UnusedConnections::default());
+    let client_connections = ClientConnections::new(PER_CLIENT_MAX);
+    let mut unused_connections = UnusedConnections::default();
     let mut upkeep = time::interval(UPKEEP_EVERY);
     loop {
         if connections.len() >= CONNECTIONS_MAX {

@@ -1,7 +1,7 @@
 //! Serves a router: connections, the layers around every route, and the end of the process.
 
 mod connection;
-mod connection_limits;
+pub mod connection_limits;
 pub mod health_routes;
 pub mod layers;
 pub mod listener;

@@ -29,7 +29,8 @@ const PROTOCOLS: &[u8] = b"\x02h2\x08http/1.1";
 /// OpenSSL writes each record of 16 KiB by itself. With this buffer, several records share a system call.
 const WRITE_BUFFER_BYTES: usize = 68 * 1024;
 
-pub(super) type TlsStream = SslStream<BufWriter<TcpStream>>;
+/// An encrypted connection. It sends nothing before a flush.
+pub type TlsStream = SslStream<BufWriter<TcpStream>>;
 
 /// The extension of a request that arrived over TLS.
 #[derive(Debug, Clone, Copy)]
@@ -142,8 +143,8 @@ impl Tls {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = certificate;
     }
 
-    /// Performs the handshake. The caller limits its time.
-    pub(super) async fn accept(&self, stream: TcpStream) -> Result<TlsStream, ssl::Error> {
+    /// Performs the handshake. The caller limits its time. Clients may name any protocol in ALPN, or none.
+    pub async fn accept(&self, stream: TcpStream) -> Result<TlsStream, ssl::Error> {
         let session = Ssl::new(self.0.read().unwrap_or_else(PoisonError::into_inner).acceptor.context())?;
         let mut stream = SslStream::new(session, BufWriter::with_capacity(WRITE_BUFFER_BYTES, stream))?;
         Pin::new(&mut stream).accept().await?;
