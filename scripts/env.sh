@@ -14,7 +14,7 @@ readonly LINTERS_PYTHON="$PWD/.run/linters"
 # scripts/install.sh downloads the speech model of the tests into this folder.
 # shellcheck disable=SC2034 # the scripts that source this use it
 readonly TEST_SPEECH_MODEL="$PWD/.run/whisper-tiny"
-# scripts/install.sh puts single programs here: promtool and weed.
+# scripts/install.sh puts single programs here: promtool, weed and mediamtx.
 readonly TOOLS="$PWD/.run/bin"
 # The directories may not exist yet: a script can call scripts/install.sh first, and these programs afterwards.
 PATH="$NODE_PREFIX/node_modules/.bin:$PATH:$TOOLS"

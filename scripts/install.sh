@@ -7,6 +7,7 @@
 #   install.sh system   also for `make test-system`
 #   install.sh bench    also for the benchmarks
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
+#   install.sh bench-live    only the browser, the player and the other servers, for the benchmark of live streams
 #   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -92,6 +93,10 @@ packages() {
   # A real ACME authority, and the store of Chromium's authorities.
   need pebble pebble
   need certutil libnss3-tools
+  # GStreamer sends a live stream.
+  need gst-launch-1.0 gstreamer1.0-tools
+  compgen -G '/usr/lib/*/gstreamer-1.0/libgstflv.so' >/dev/null || missing+=(gstreamer1.0-plugins-good)
+  compgen -G '/usr/lib/*/gstreamer-1.0/libgstrtmp2.so' >/dev/null || missing+=(gstreamer1.0-plugins-bad)
   # The fault suite changes clocks with this program.
   need faketime faketime
 }
@@ -194,6 +199,17 @@ install_seaweedfs() {
   ln -sf ../seaweedfs/bin/weed "$TOOLS/weed"
 }
 
+# Another version may have further protocols, whose ports the benchmark would not close.
+install_mediamtx() {
+  if command -v mediamtx >/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "please install MediaMTX or micromamba, and run this again"
+  say "Installing MediaMTX into .run/mediamtx"
+  rm -rf .run/mediamtx
+  micromamba create --yes --quiet --prefix "$PWD/.run/mediamtx" --override-channels --channel conda-forge mediamtx=1.17.1
+  mkdir -p "$TOOLS"
+  ln -sf ../mediamtx/bin/mediamtx "$TOOLS/mediamtx"
+}
+
 # The containers have this version, and Debian 12 has 5.1.
 install_ffmpeg7() {
   if [ -x .run/ffmpeg7/bin/ffmpeg ] || ! command -v micromamba >/dev/null; then return 0; fi
@@ -244,6 +260,14 @@ if [ "${1:-}" = bench-speech ]; then
   install_packages
   install_python bench/faster-whisper/requirements.txt "$PWD/.run/faster-whisper"
   .run/faster-whisper/bin/python bench/faster-whisper/reference.py prepare .run/whisper-base
+  exit
+fi
+if [ "${1:-}" = bench-live ]; then
+  need chromium chromium
+  need_file /usr/lib/nginx/modules/ngx_rtmp_module.so libnginx-mod-rtmp
+  install_packages
+  install_mediamtx
+  if [ checkers/package-lock.json -nt checkers/node_modules/.package-lock.json ]; then npm --prefix checkers ci; fi
   exit
 fi
 command -v cargo >/dev/null || fail "please install Rust first: https://rustup.rs, or your system's rustup package"

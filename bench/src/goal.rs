@@ -5,6 +5,8 @@
 pub(crate) enum Bound {
     AtLeast(f64),
     AtMost(f64),
+    /// The figure only serves for comparison.
+    Unbounded,
 }
 
 /// The target for a figure.
@@ -37,12 +39,13 @@ const fn ratio(id: &'static str, what: &'static str, bound: Bound) -> Goal {
     figure(id, what, bound, "x")
 }
 
-use Bound::{AtLeast, AtMost};
+use Bound::{AtLeast, AtMost, Unbounded};
 
 /// All topics in the order of the report.
 pub(crate) const TOPICS: &[Topic] = &[
     TRANSCODING,
     WORKERS,
+    LIVE,
     LECTURES,
     SLIDES,
     CUTS,
@@ -87,6 +90,34 @@ const WORKERS: Topic = Topic {
         ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
     ],
     remarks: &[],
+};
+
+const LIVE: Topic = Topic {
+    title: "Live streams",
+    method: "ffmpeg sends numbered frames in real time: 720p30 at 2.5 Mb/s, with a keyframe every 2 s. Chromium runs on \
+             the same machine, and its picture is read five times a second for 30 s. It shows our watch page, or hls.js \
+             with its defaults for the other servers. They do not encode or record, and MediaMTX serves Low-Latency HLS. \
+             The other figures use a tiny picture and small caches. Viewers load HLS delta updates and new segments, \
+             and send no reports for the statistics. *Late* is after two hours of a broadcast, and *early* after a \
+             tenth of that. Processor time includes ffmpeg.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("live-p50", "time from the sender to the picture, median", Unbounded, "s"),
+        figure("live-p95", "its 95th percentile", AtMost(4.0), "s"),
+        figure("live-busy-p50", "the median while an upload waits for the same cores", Unbounded, "s"),
+        figure("live-busy-p95", "its 95th percentile", AtMost(4.0), "s"),
+        figure("live-mediamtx-p50", "the median of MediaMTX", Unbounded, "s"),
+        figure("live-mediamtx-p95", "its 95th percentile", Unbounded, "s"),
+        figure("live-nginx-p50", "the median of nginx-rtmp", Unbounded, "s"),
+        figure("live-nginx-p95", "its 95th percentile", Unbounded, "s"),
+        figure("live-commits", "commits in 30 s of a broadcast without viewers", Unbounded, "commits"),
+        figure("live-commits-added", "further commits with 500 viewers", AtMost(0.0), "commits"),
+        ratio("live-segment", "processor time per segment with one viewer: late / early", AtMost(1.2)),
+        ratio("live-playlist", "processor time per delta update of a playlist: late / early", AtMost(1.2)),
+        ratio("live-memory", "resident memory of web-svc with its storage node: late / early", AtMost(1.2)),
+        ratio("live-ffmpeg-memory", "resident memory of its ffmpeg: late / early", AtMost(1.2)),
+    ],
+    remarks: &["A goal of 1.2 means no growth, and allows for noise."],
 };
 
 const LECTURES: Topic = Topic {
@@ -387,6 +418,7 @@ impl Goal {
         match self.bound {
             AtLeast(bound) => value >= bound,
             AtMost(bound) => value <= bound,
+            Unbounded => true,
         }
     }
 
@@ -395,6 +427,7 @@ impl Goal {
         match self.bound {
             AtLeast(bound) => format!("≥ {bound} {}", self.unit),
             AtMost(bound) => format!("≤ {bound} {}", self.unit),
+            Unbounded => format!("none ({})", self.unit),
         }
     }
 }

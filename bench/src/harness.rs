@@ -5,7 +5,11 @@ use std::{path::Path, time::Duration};
 use anyhow::{Context as _, ensure};
 use tokio::runtime::Runtime;
 
-use crate::{cases::SpeechOptions, process_usage, spread::Spread};
+use crate::{
+    cases::{LiveOptions, SpeechOptions},
+    process_usage,
+    spread::Spread,
+};
 
 /// Duration of the warm-up of each side.
 const WARM_UP: Duration = Duration::from_secs(1);
@@ -16,15 +20,16 @@ pub(crate) struct Bench {
     pub(crate) rounds: u32,
     pub(crate) seconds: u64,
     pub(crate) speech: SpeechOptions,
+    pub(crate) live: LiveOptions,
     /// Runs asynchronous code: starting and filling services, and our own load generators.
     pub(crate) runtime: Runtime,
     scratch: tempfile::TempDir,
 }
 
 impl Bench {
-    pub(crate) fn new(rounds: u32, seconds: u64, speech: SpeechOptions) -> anyhow::Result<Self> {
+    pub(crate) fn new(rounds: u32, seconds: u64, speech: SpeechOptions, live: LiveOptions) -> anyhow::Result<Self> {
         let scratch = tempfile::tempdir().context("cannot make a directory for the data")?;
-        Ok(Self { rounds, seconds, speech, runtime: Runtime::new()?, scratch })
+        Ok(Self { rounds, seconds, speech, live, runtime: Runtime::new()?, scratch })
     }
 
     /// A temporary directory on the disk that all measurements use.

@@ -21,7 +21,7 @@ use anyhow::{Context as _, ensure};
 use clap::Parser;
 
 use crate::{
-    cases::{CASES, Case, REPORTED, SpeechOptions},
+    cases::{CASES, Case, LiveOptions, REPORTED, SpeechOptions},
     harness::Bench,
     library::Library,
     result_tables::Outcome,
@@ -50,6 +50,8 @@ struct Cli {
     fill: Option<String>,
     #[command(flatten)]
     speech: SpeechOptions,
+    #[command(flatten)]
+    live: LiveOptions,
 }
 
 impl Cli {
@@ -78,7 +80,7 @@ fn main() -> anyhow::Result<()> {
         }
         return Ok(());
     }
-    let bench = Bench::new(cli.rounds, cli.seconds, cli.speech)?;
+    let bench = Bench::new(cli.rounds, cli.seconds, cli.speech, cli.live)?;
     if let Some(origin) = cli.fill {
         return bench.runtime.block_on(Library::LARGE.fill(&origin)).map(drop);
     }

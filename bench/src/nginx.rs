@@ -61,11 +61,28 @@ impl Nginx {
         Self::start(bench, &http, &location)
     }
 
+    /// Receives RTMP at this address, and serves HLS with a segment for each keyframe.
+    pub(crate) fn with_rtmp(bench: &Bench, address: &str) -> anyhow::Result<Self> {
+        let root = bench.scratch().join("nginx-hls");
+        let root = root.display();
+        let rtmp = format!(
+            "load_module /usr/lib/nginx/modules/ngx_rtmp_module.so;\n\
+             rtmp {{ access_log off; server {{ listen {address}; \
+             application live {{ live on; hls on; hls_path {root}; hls_fragment 1s; }} }} }}"
+        );
+        let headers = "open_file_cache off; add_header Cache-Control no-cache;";
+        Self::start_with(bench, &rtmp, "", &format!("location / {{ root {root}; {headers} }}"))
+    }
+
     fn start(bench: &Bench, http: &str, location: &str) -> anyhow::Result<Self> {
+        Self::start_with(bench, "", http, location)
+    }
+
+    fn start_with(bench: &Bench, modules: &str, http: &str, location: &str) -> anyhow::Result<Self> {
         let port = free_port();
         let dir: PathBuf = bench.scratch().join(format!("nginx-{port}"));
         fs::create_dir_all(&dir)?;
-        fs::write(dir.join("nginx.conf"), config(&dir, port, http, location))?;
+        fs::write(dir.join("nginx.conf"), format!("{modules}\n{}", config(&dir, port, http, location)))?;
         let program = Program::at("nginx", dir.join("log")).arg("-p").arg(&dir).arg("-c").arg(dir.join("nginx.conf"));
         let mut process = program.start();
         let url = format!("http://127.0.0.1:{port}/ready");

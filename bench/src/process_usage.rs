@@ -25,6 +25,11 @@ pub(crate) fn resident_bytes(pid: u32) -> anyhow::Result<u64> {
     Ok(process_tree(pid)?.iter().filter_map(|stat| status_bytes(stat.pid, "VmRSS:")).sum())
 }
 
+/// Current resident memory of a process without its children, in bytes.
+pub(crate) fn own_resident_bytes(pid: u32) -> anyhow::Result<u64> {
+    status_bytes(pid, "VmRSS:").with_context(|| format!("the memory of process {pid}"))
+}
+
 /// Peak resident memory of a process without its children, in bytes.
 pub(crate) fn peak_resident_bytes(pid: u32) -> anyhow::Result<u64> {
     status_bytes(pid, "VmHWM:").with_context(|| format!("the memory of process {pid}"))

@@ -7,6 +7,7 @@ mod ladder_cost;
 mod large_library;
 mod layout_time;
 mod lecture;
+mod live;
 mod node_get;
 mod population;
 mod question_speed;
@@ -21,7 +22,7 @@ mod university;
 mod viewer_reports;
 mod web_serving;
 
-pub(crate) use self::speech::SpeechOptions;
+pub(crate) use self::{live::LiveOptions, speech::SpeechOptions};
 use crate::{harness::Bench, result_tables::Outcome};
 
 /// A case that compares several sides.
@@ -39,6 +40,9 @@ pub(crate) const REPORTED: &[&str] = &[
     "put-200k",
     "backup-encrypted",
     "first-play",
+    "live-latency",
+    "live-viewers",
+    "live-length",
     "lecture",
     "slides",
     "speech",
@@ -97,6 +101,9 @@ pub(crate) const CASES: &[Case] = &[
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
     },
+    Case { name: "live-latency", what: "a broadcast in Chromium, beside MediaMTX and nginx-rtmp", run: live::latency },
+    Case { name: "live-viewers", what: "commits of a broadcast without and with 500 viewers", run: live::viewers },
+    Case { name: "live-length", what: "costs early and late in a long broadcast", run: live::length },
     Case { name: "slides", what: "reading the slides of a lecture", run: lecture::slide_text::thirty_slides },
     Case { name: "trim", what: "trimming ten minutes, beside their first transcode", run: trimming::both_ends },
     Case { name: "followed", what: "a video of ten hours with 30 event streams", run: followed_video::ten_hours },
