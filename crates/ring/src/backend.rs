@@ -154,6 +154,16 @@ impl Ring {
         }
     }
 
+    /// The length of a blob that was written recently. `None` if no write of it can have been acknowledged. Unlike
+    /// [`Self::head`], this also answers while a minority of the replicas is away.
+    pub async fn written_bytes(&self, key: &BlobKey) -> Result<Option<u64>, RingError> {
+        let head = match &self.0 {
+            Backend::Nodes(nodes) => nodes.head_of_acknowledged(key).await,
+            Backend::Bucket(bucket) => Box::pin(bucket.head_blob(key)).await,
+        };
+        head.map(|head| Some(head.total_bytes)).or_else(|error| if error.is_absent() { Ok(None) } else { Err(error) })
+    }
+
     /// Deletes a blob permanently: its key is never used again. Deleting an absent blob is not an error.
     ///
     /// # Errors

@@ -65,6 +65,12 @@ pub(crate) struct ReadTargets {
 }
 
 impl ReadTargets {
+    /// The fewest copies that an acknowledged write in either epoch has.
+    pub(crate) fn quorum(&self) -> usize {
+        let replicas = |own| self.nodes.iter().filter(|(_, role)| [own, Role::EveryEpoch].contains(role)).count();
+        replicas(Role::CurrentEpoch).min(replicas(Role::NextEpoch)) / 2 + 1
+    }
+
     pub(crate) fn of(record: &LayoutRecord, partition: PartitionId, fallbacks_max: usize) -> Self {
         let ids =
             |layout: &triton_api::rest::layout::Layout| layout.replicas_of(partition).map(|n| n.id).collect::<Vec<_>>();

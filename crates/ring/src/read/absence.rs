@@ -50,6 +50,11 @@ impl Tally {
         }
     }
 
+    /// The number of nodes that gave no clear answer.
+    pub(crate) fn unknown_count(&self) -> usize {
+        self.replicas_unknown + self.fallbacks_unknown
+    }
+
     /// Returns the error after all nodes were asked.
     ///
     /// Every acknowledged write has a copy on a replica, so the blob is absent if all replicas answer 404. If the

@@ -68,15 +68,11 @@ impl NodeRing {
     }
 
     pub(crate) async fn head(&self, key: &BlobKey) -> Result<BlobHead, RingError> {
-        let requested = key.clone();
-        let ask: Ask<BlobHead> = Arc::new(move |client: NodeClient| -> BoxFuture<'static, _> {
-            let key = requested.clone();
-            Box::pin(async move {
-                let (hash, total_bytes) = client.head(&key).await?;
-                Ok(BlobHead { hash, total_bytes })
-            })
-        });
-        self.ask(key, PreviousSource::None, ask).await.map(|found| found.answer)
+        self.ask(key, PreviousSource::None, ask_head(key)).await.map(|found| found.answer)
+    }
+
+    pub(crate) async fn head_of_acknowledged(&self, key: &BlobKey) -> Result<BlobHead, RingError> {
+        self.ask_for_acknowledged(key, ask_head(key)).await.map(|found| found.answer)
     }
 
     /// Opens a part of a blob. If `hash` is given, only a copy with this hash is accepted.
@@ -104,4 +100,15 @@ impl NodeRing {
         });
         self.ask(key, previous, ask).await
     }
+}
+
+fn ask_head(key: &BlobKey) -> Ask<BlobHead> {
+    let requested = key.clone();
+    Arc::new(move |client: NodeClient| -> BoxFuture<'static, _> {
+        let key = requested.clone();
+        Box::pin(async move {
+            let (hash, total_bytes) = client.head(&key).await?;
+            Ok(BlobHead { hash, total_bytes })
+        })
+    })
 }

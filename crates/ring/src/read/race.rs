@@ -76,6 +76,8 @@ struct Race<'a, T> {
     partition: PartitionId,
     ask: Ask<T>,
     marked_down_count: usize,
+    /// The blob is absent if fewer nodes than this may have it.
+    copies_min: usize,
     queue: VecDeque<(Arc<Peer>, Role)>,
     pending: FuturesUnordered<BoxFuture<'static, Attempt<T>>>,
     waiting: Waiting,
@@ -97,6 +99,25 @@ impl NodeRing {
         previous: PreviousSource,
         ask: Ask<T>,
     ) -> Result<Found<T>, RingError> {
+        self.race(key, previous, ask, false).await
+    }
+
+    /// Like [`Self::ask`], but the blob counts as absent as soon as too few nodes remain for an acknowledged write.
+    pub(crate) async fn ask_for_acknowledged<T: Send + 'static>(
+        &self,
+        key: &BlobKey,
+        ask: Ask<T>,
+    ) -> Result<Found<T>, RingError> {
+        self.race(key, PreviousSource::None, ask, true).await
+    }
+
+    async fn race<T: Send + 'static>(
+        &self,
+        key: &BlobKey,
+        previous: PreviousSource,
+        ask: Ask<T>,
+        needs_quorum: bool,
+    ) -> Result<Found<T>, RingError> {
         let partition = partition_of(key);
         let view = self.view();
         let targets = ReadTargets::of(&view.record, partition, self.shared.limits.fallbacks_max);
@@ -114,6 +135,7 @@ impl NodeRing {
             partition,
             ask,
             marked_down_count: targets.marked_down.len(),
+            copies_min: if needs_quorum { targets.quorum() } else { 0 },
             queue,
             pending: FuturesUnordered::new(),
             waiting: BTreeMap::new(),
@@ -182,6 +204,10 @@ impl<T: Send + 'static> Race<'_, T> {
                     if let Some(found) = self.handle_attempt(attempt)? {
                         self.finish();
                         return Ok(found);
+                    }
+                    let unanswered = self.queue.len() + self.waiting.len() + self.marked_down_count;
+                    if unanswered + self.tally.unknown_count() < self.copies_min {
+                        return Err(RingError::NotFound { key: self.key.clone() });
                     }
                     if self.pending.is_empty() || self.next_is_replica() {
                         self.launch(Reason::Failover);
