@@ -13,7 +13,8 @@
 //!
 //! Only ffmpeg and ffprobe decode uploaded media. This crate parses the beginning of a file, the index of an MP4, the
 //! chunks and the orientation of a picture, and captions. All of these are bounded. It reads whole files only for the
-//! timestamps in MPEG streams and Ogg files, and for the lengths of the units that passthrough copies.
+//! timestamps in MPEG streams and Ogg files, and for the lengths of the units that passthrough copies. Of a broadcast, it
+//! reads the heads of FLV tags and the list of parameter sets, and searches for the start of a cluster or a fragment.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -31,6 +32,7 @@ mod encode;
 mod error;
 mod extract;
 mod ffmpeg;
+pub mod live;
 mod package;
 mod plan;
 pub mod probe;
@@ -53,6 +55,7 @@ pub use extract::storyboard::Storyboard;
 pub use extract::text_tracks::ExtractedText;
 pub use ffmpeg::command::READ_TIME_MAX;
 pub use ffmpeg::toolchain::Toolchain;
+pub use package::live_manifests::LiveEdge;
 pub use package::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition};
 pub use package::text_rendition::TextRendition;
 pub use plan::frame_rate::{FrameRate, UnknownFrameRate};

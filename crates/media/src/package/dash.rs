@@ -9,6 +9,7 @@ use super::{
     presentation::{AudioRendition, Growth, Presentation, SegmentInfo, Track, VideoRendition},
     text_rendition::TextRendition,
 };
+use crate::live::LiveFormat;
 
 /// The id of the set of AV1 renditions. It lies above the ids of all audio tracks and below those of the captions.
 const EXTRA_SET_ID: usize = 50;
@@ -36,6 +37,10 @@ struct Mpd {
     update_period: Option<String>,
     #[serde(rename = "@minBufferTime")]
     min_buffer_time: String,
+    #[serde(rename = "@suggestedPresentationDelay", skip_serializing_if = "Option::is_none")]
+    delay: Option<String>,
+    #[serde(rename = "Location", skip_serializing_if = "Option::is_none")]
+    location: Option<String>,
     #[serde(rename = "Period")]
     period: Period,
     #[serde(rename = "UTCTiming", skip_serializing_if = "Option::is_none")]
@@ -175,16 +180,38 @@ fn is_zero(number: &u32) -> bool {
     *number == 0
 }
 
-impl Presentation {
-    /// The MPEG-DASH manifest, for `/media/{id}/manifest.mpd`.
-    pub fn dash_manifest(&self) -> String {
-        let mpd = self.mpd();
+impl Mpd {
+    fn text(&self) -> String {
         let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
         let mut serializer = Serializer::new(&mut text);
         serializer.indent(' ', 2);
-        mpd.serialize(serializer).expect("plain structs of strings and numbers always serialize");
+        self.serialize(serializer).expect("plain structs of strings and numbers always serialize");
         text.push('\n');
         text
+    }
+}
+
+impl Presentation {
+    /// The MPEG-DASH manifest, for `/media/{id}/manifest.mpd`.
+    pub fn dash_manifest(&self) -> String {
+        self.mpd().text()
+    }
+
+    /// The manifest of a broadcast: every track has `count` segments like its only one.
+    pub(super) fn repeated_dash_manifest(&self, count: u32) -> String {
+        let (mut mpd, seconds) = (self.mpd(), self.tracks().map(Track::seconds).fold(0.0, f64::max));
+        let representations = mpd.period.adaptation_sets.iter_mut().flat_map(|set| &mut set.representations);
+        for entry in representations.flat_map(|one| &mut one.template).flat_map(|one| &mut one.timeline.entries) {
+            entry.repeats = count.saturating_sub(1);
+        }
+        mpd.duration = mpd.duration.map(|_| iso_duration(seconds * f64::from(count)));
+        if let Growth::Growing { now, .. } = self.growth {
+            (mpd.update_period, mpd.delay) = (Some(iso_duration(1.0)), Some(iso_duration(3.0)));
+            // Some players ignore an update that seems no newer than their manifest.
+            mpd.published = Some(format!("{now:.3}"));
+            mpd.location = Some(format!("manifest.mpd?{}", LiveFormat::DASH_QUERY));
+        }
+        mpd.text()
     }
 
     fn mpd(&self) -> Mpd {
@@ -209,6 +236,8 @@ impl Presentation {
             published: times.map(|(_, now)| instant(now)),
             update_period: times.map(|_| iso_duration(UPDATE_SECONDS)),
             min_buffer_time: iso_duration(longest.fold(1.0, f64::max)),
+            delay: None,
+            location: None,
             period: Period {
                 id: "0",
                 start: "PT0S",

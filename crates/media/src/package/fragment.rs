@@ -280,7 +280,7 @@ pub(crate) fn append_samples(
 }
 
 /// Returns the track id, timescale and codec string of the only track.
-fn describe(movie: &Moov) -> Result<(u32, u32, String), FragmentError> {
+pub(crate) fn describe(movie: &Moov) -> Result<(u32, u32, String), FragmentError> {
     let [trak] = movie.trak.as_slice() else { return Err(unexpected("not exactly one track")) };
     let codecs = match trak.mdia.minf.stbl.stsd.codecs.as_slice() {
         [Codec::Avc1(avc1)] => codec_string(&avc1.avcc),

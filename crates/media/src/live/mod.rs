@@ -1,0 +1,93 @@
+//! Media that is still being sent.
+//!
+//! The original of a broadcast arrives in *slices* of about a second. Together they are one file with one clock.
+//!
+//! - [`FlvWriter`] makes slices of what RTMP senders send. Browsers send pieces of a `WebM` or MP4 file.
+//! - [`Feed`] prepares slices for an encoder that begins at any of them.
+//! - [`Pipeline::encode_live`] makes segments on the fixed grid of a [`LiveFormat`].
+//! - [`Joiner`] makes an ordinary file of all slices.
+
+mod encoder;
+mod feed;
+mod flv;
+mod flv_writer;
+mod joiner;
+mod segments;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{FrameRate, Pipeline, RenditionName, Rung, encode::video_encoder::Encoder, ladder};
+
+pub use encoder::{Glimpse, LiveTask};
+pub use feed::{Container, Feed, Sound};
+pub use flv::{Tag, end_ms};
+pub use flv_writer::{FlvWriter, UnsupportedCodec};
+pub use joiner::Joiner;
+pub use segments::{LiveSegment, TrackInit};
+
+pub(crate) const SAMPLE_RATE: u32 = 48_000;
+/// The number of samples in a block of AAC.
+pub(crate) const BLOCK_SAMPLES: u32 = 1024;
+pub(crate) const AUDIO_BPS: u32 = 128_000;
+/// The longer side of the best quality during a broadcast.
+const LONG_SIDE_MAX: u32 = 1920;
+
+/// The renditions of a broadcast. They stay the same whatever its senders send later.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LiveFormat {
+    /// The best one first.
+    pub rungs: Vec<Rung>,
+    /// 25 or 30 frames per second.
+    pub frame_rate: FrameRate,
+    /// The codec of each rung and of the audio. Empty until an encoder has run.
+    pub codecs: Vec<String>,
+}
+
+impl Pipeline {
+    /// Chooses the source's size, 720p and 360p, as far as the memory of this machine allows.
+    pub fn live_format(&self, glimpse: &Glimpse) -> LiveFormat {
+        let is_european = glimpse.fps.is_some_and(|fps| (23.0..27.0).contains(&fps) || (49.0..51.0).contains(&fps));
+        let frame_rate = FrameRate::ALL[if is_european { 2 } else { 4 }];
+        let mut rungs = ladder(glimpse.width, glimpse.height, frame_rate);
+        let fits = |rung: &Rung| {
+            let mib = 2 * Encoder::X264.memory_mib(std::slice::from_ref(rung));
+            rung.width.max(rung.height) <= LONG_SIDE_MAX && self.encoding_memory.has_room_for(mib)
+        };
+        rungs.drain(..rungs.iter().position(fits).unwrap_or(rungs.len() - 1));
+        let lower = rungs.split_off(1).into_iter();
+        rungs.extend(lower.filter(|rung| matches!(rung.name.as_str(), "720p" | "360p")));
+        LiveFormat { rungs, frame_rate, codecs: Vec::new() }
+    }
+}
+
+impl LiveFormat {
+    /// The names of the rungs, and then that of the audio.
+    pub fn names(&self) -> Vec<RenditionName> {
+        self.rungs.iter().map(|rung| rung.name.clone()).chain([Self::audio()]).collect()
+    }
+
+    /// The name of the audio rendition. A broadcast without sound has silence.
+    pub fn audio() -> RenditionName {
+        RenditionName::audio(0)
+    }
+
+    /// The length of this many segments.
+    pub fn duration_ms(&self, segments: u32) -> u64 {
+        u64::from(segments) * u64::from(self.segment_blocks() * BLOCK_SAMPLES) * 1000 / u64::from(SAMPLE_RATE)
+    }
+
+    /// The frames of each segment. They last exactly as long as its blocks of audio, so all segments are equally long.
+    pub(crate) fn segment_frames(&self) -> u32 {
+        if self.frame_rate == FrameRate::ALL[2] { 24 } else { 32 }
+    }
+
+    pub(crate) fn segment_blocks(&self) -> u32 {
+        if self.frame_rate == FrameRate::ALL[2] { 45 } else { 50 }
+    }
+
+    pub(crate) fn seconds(&self, segments: u32) -> f64 {
+        self.frame_rate.seconds(u64::from(segments) * u64::from(self.segment_frames()))
+    }
+}

@@ -1,0 +1,77 @@
+//! Writes the manifests of a broadcast. All its segments are equally long, so their number describes them. Pure.
+
+use std::fmt::Write as _;
+
+use jiff::Timestamp;
+use triton_api::Generation;
+
+use super::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition};
+use crate::{
+    INIT_FILE, Rung,
+    live::{AUDIO_BPS, BLOCK_SAMPLES, LiveFormat, SAMPLE_RATE},
+    segment_file,
+};
+
+/// A delta update lists this many segments. RFC 8216bis demands at least six target durations.
+const DELTA_SEGMENTS: u32 = 16;
+
+/// The extent of a broadcast.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LiveEdge {
+    /// The number of complete segments.
+    pub segments: u32,
+    /// The time at which it would have begun without its interruptions. `None` after its end.
+    pub since: Option<Timestamp>,
+}
+
+impl LiveFormat {
+    /// The query that keeps DASH players with the broadcast after the finished video has replaced it.
+    pub const DASH_QUERY: &str = "broadcast";
+
+    /// The renditions, each with its first segment.
+    pub fn presentation(&self, generation: Generation) -> Presentation {
+        let track = |position: usize, name, timescale, ticks: u32, bps: u32| Track {
+            name,
+            codecs: self.codecs.get(position).cloned().unwrap_or_default(),
+            timescale,
+            segments: vec![SegmentInfo { number: 1, duration_ticks: ticks.into(), bytes_len: 0 }],
+            bandwidth: Some(Bandwidth { average_bps: bps.into(), peak_bps: bps.into() }),
+        };
+        let (frame_rate, ticks) = (self.frame_rate, self.segment_frames() * self.frame_rate.frame_ticks());
+        let video = |(position, rung): (usize, &Rung)| VideoRendition {
+            track: track(position, rung.name.clone(), frame_rate.timescale(), ticks, rung.maxrate_bps),
+            width: rung.width,
+            height: rung.height,
+            frame_rate,
+            has_captions: false,
+        };
+        let audio =
+            track(self.rungs.len(), Self::audio(), SAMPLE_RATE, self.segment_blocks() * BLOCK_SAMPLES, AUDIO_BPS);
+        let audio = AudioRendition { track: audio, language: None, title: None, describes_video: false };
+        Presentation::new(generation, Growth::Complete, self.rungs.iter().enumerate().map(video).collect(), vec![audio])
+    }
+
+    /// The MPEG-DASH manifest.
+    pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, now: Timestamp) -> String {
+        let growth = edge.since.map_or(Growth::Complete, |since| Growth::Growing { since, now });
+        Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments)
+    }
+
+    /// The HLS media playlist, which is the same for all renditions. A delta update skips the older segments.
+    pub fn hls_media(&self, edge: LiveEdge, is_delta: bool) -> String {
+        let skipped = if is_delta && edge.since.is_some() { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
+        let mut text = format!(
+            "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-SKIP-UNTIL=12\n\
+             #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n#EXT-X-MAP:URI=\"{INIT_FILE}\"\n",
+            if skipped > 0 { 9 } else { super::hls::VERSION }
+        );
+        if skipped > 0 {
+            writeln!(text, "#EXT-X-SKIP:SKIPPED-SEGMENTS={skipped}").ok();
+        }
+        let duration = format!("#EXTINF:{:.6},\n", self.seconds(1));
+        for number in skipped + 1..=edge.segments {
+            writeln!(text, "{duration}{}", segment_file(number)).ok();
+        }
+        text + if edge.since.is_some() { "" } else { "#EXT-X-ENDLIST\n" }
+    }
+}
