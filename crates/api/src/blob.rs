@@ -23,10 +23,10 @@ impl BlobKey {
         &self.0
     }
 
-    /// Returns true if the blob is a part of an uploaded file.
+    /// Returns true if the blob is a part of an uploaded file, or a slice of a broadcast.
     pub fn is_of_upload(&self) -> bool {
         let file = self.0.rsplit('/').next().unwrap_or_default();
-        file.starts_with("original-") || file.starts_with("tail-")
+        file.starts_with("original-") || file.starts_with("tail-") || file.starts_with("live-")
     }
 }
 

@@ -33,11 +33,13 @@ pub enum Feature {
     SecondFactor,
     /// Storage nodes that have to be reached with TLS.
     NodeTls,
+    /// Streams, and videos that are still being sent.
+    Live,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -53,6 +55,7 @@ impl Feature {
         Self::Slides,
         Self::SecondFactor,
         Self::NodeTls,
+        Self::Live,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -73,6 +76,7 @@ impl Feature {
             Self::Slides => "slides",
             Self::SecondFactor => "second-factor",
             Self::NodeTls => "node-tls",
+            Self::Live => "live",
         }
     }
 
@@ -94,6 +98,7 @@ impl Feature {
             Self::Slides => "keep the slides of deleted videos",
             Self::SecondFactor => "let people sign in without their second factor",
             Self::NodeTls => "send videos to the nodes without encryption",
+            Self::Live => "fail to play broadcasts, and delete them",
         }
     }
 
@@ -115,6 +120,7 @@ impl Feature {
             Self::Slides => "Reading slides",
             Self::SecondFactor => "Using a second factor",
             Self::NodeTls => "Encrypting the traffic to storage nodes",
+            Self::Live => "Live streaming",
         }
     }
 }

@@ -17,13 +17,15 @@ pub mod kind {
     pub const SPHERICAL: &str = "spherical";
     /// A recovery had to guess the file or the cuts. The video is withheld until somebody sets `released`.
     pub const RECOVERED: &str = "recovered";
+    /// A limit or a fault has ended the broadcast.
+    pub const STOPPED: &str = "stopped";
 }
 
 /// A fact about the uploaded file that its owner should know, such as a part that viewers do not get.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FileNotice {
-    /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical` or `recovered`. Later
-    /// versions may add more.
+    /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered` or `stopped`.
+    /// Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

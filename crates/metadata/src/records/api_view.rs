@@ -5,6 +5,7 @@ use triton_api::{
     rest::{
         editing::{FormerFile, VideoFiles},
         job::{Job, JobState},
+        live::Live,
         statistics,
         video::{Playback, Video, VideoState, route},
     },
@@ -23,6 +24,10 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         description: record.description.clone(),
         state: record.state,
         playable: published.is_some(),
+        live: record
+            .arriving()
+            .filter(|one| !one.is_over())
+            .map(|one| Live { started_at: one.started_at, stream: None }),
         progress: match record.state {
             VideoState::Ready => 1.0,
             VideoState::Uploading | VideoState::Failed | VideoState::Unknown => 0.0,
@@ -42,7 +47,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
             storyboard: p.storyboard.then(|| at(route::STORYBOARD)),
             played: Some(at(statistics::route::PLAYED)),
         }),
-        download: (record.state != VideoState::Uploading).then(|| format!("{prefix}{}", download_path(record))),
+        download: record.check_has_original().is_ok().then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
         notices: Vec::new(),
         captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
@@ -108,14 +113,16 @@ pub fn progress(jobs: &[JobRecord]) -> f32 {
             JobState::Waiting | JobState::Failed | JobState::Unknown => 0.0,
         })
         .sum();
-    // The last percent is the publication.
-    (done / total.max(1) as f32).min(0.99)
+    // The last percent is the publication. The sum of no jobs is a negative zero.
+    (done / total.max(1) as f32).abs().min(0.99)
 }
 
 /// Describes what the processing of a video is waiting for; `None` if it is not waiting.
 pub fn waiting_for(record: &VideoRecord, jobs: &[JobRecord]) -> Option<String> {
     match record.state {
         VideoState::Uploading => Some("the rest of the upload".to_owned()),
+        _ if record.is_on_air() => Some("the end of the broadcast".to_owned()),
+        _ if record.arriving().is_some() => Some("the file of the broadcast".to_owned()),
         VideoState::Queued => Some("a free transcode slot".to_owned()),
         VideoState::Processing => {
             let required = || jobs.iter().filter(|job| job.kind.rules().is_needed);

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use triton_api::{BlobKey, Generation, UnknownFields, VideoId};
 use triton_media::{Plan, download};
 
-use super::{BlobSet, CaptionRecord, SourceNote, VideoRecord};
+use super::{BlobSet, BroadcastRecord, CaptionRecord, SourceNote, VideoRecord};
 
 /// The blobs of one generation of a video, or of its original (generation 0), that nothing refers to any more.
 ///
@@ -37,6 +37,9 @@ pub struct TrashRecord {
     /// The name of a blob of slides.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slides: Option<String>,
+    /// The broadcast whose slices (generation 0) or live generation are deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub broadcast: Option<BroadcastRecord>,
     /// True if the generation may have the files of an edited video.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_edited: bool,
@@ -80,6 +83,7 @@ impl TrashRecord {
             chosen_poster: None,
             note: None,
             slides: None,
+            broadcast: None,
             is_edited: false,
             not_before,
             rest: UnknownFields::new(),
@@ -93,6 +97,7 @@ impl TrashRecord {
         let (poster, note) = (self.chosen_poster.clone().map(BlobSet::Poster), self.note.clone().map(BlobSet::Note));
         captions
             .chain((self.parts > 0).then_some(BlobSet::Original(self.video_id)))
+            .chain(self.broadcast.as_ref().filter(|_| self.generation.get() == 0).map(|_| BlobSet::Slices))
             .chain(generation)
             .chain(poster)
             .chain(note)
@@ -117,6 +122,10 @@ impl TrashRecord {
         });
         let embedded = self.captions.iter().filter(|_| self.generation.get() > 0);
         let embedded = embedded.filter_map(|file| CaptionRecord::blob(self.video_id, self.generation, file));
-        parts.chain(stills).chain(segments).chain(embedded).chain(self.sets().filter_map(|set| set.key(self.video_id)))
+        let live = |has_slices| self.broadcast.iter().filter(move |_| has_slices == (self.generation.get() == 0));
+        let slices = live(true).flat_map(|broadcast| broadcast.all_slices(self.video_id));
+        let live = slices.chain(live(false).flat_map(|broadcast| broadcast.all_segments(self.video_id)));
+        let named = self.sets().filter_map(|set| set.key(self.video_id));
+        parts.chain(stills).chain(segments).chain(embedded).chain(live).chain(named)
     }
 }

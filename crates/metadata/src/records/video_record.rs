@@ -115,7 +115,7 @@ pub struct HandIn {
     pub is_released: bool,
 }
 
-/// A link with which people without an account can watch a video or a collection, or hand in videos.
+/// A link with which people without an account can watch a video, a collection or a stream, or hand in videos.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkRecord {
     pub id: LinkId,
@@ -147,9 +147,20 @@ pub struct LinkRecord {
     /// For a hand-in link, true if its videos begin with downloads off.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub downloads_off: bool,
+    /// For a link of a stream, true if it covers more than one broadcast.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_broadcasts: bool,
+    /// For a link of a stream, the last broadcast that got a copy of it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub broadcast: Option<VideoId>,
 }
 
 impl LinkRecord {
+    /// Returns true if this link of a stream covers the next broadcast.
+    pub fn awaits_broadcast(&self) -> bool {
+        self.all_broadcasts || self.broadcast.is_none()
+    }
+
     /// Returns true if the link works at this time.
     pub fn is_live(&self, now: Timestamp) -> bool {
         self.ended_at.is_none() && self.expires_at.is_none_or(|expires_at| expires_at > now)
@@ -307,7 +318,7 @@ impl VideoRecord {
     }
 }
 
-fn key(text: &str) -> BlobKey {
+pub(super) fn key(text: &str) -> BlobKey {
     text.parse().expect("made of an id, numbers and plain names, which fit the grammar of keys")
 }
 

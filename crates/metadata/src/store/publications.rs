@@ -14,7 +14,7 @@ use triton_api::{CollectionId, Generation, LinkId, VideoId, clock, rest::video::
 use super::{During, Store, StoreError};
 use crate::{
     journal::RecordKey,
-    records::{CollectionRecord, VideoRecord},
+    records::{BroadcastRecord, CollectionRecord, VideoRecord},
 };
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
@@ -66,6 +66,8 @@ pub struct MediaState {
     pub chosen_poster: Option<Arc<str>>,
     /// True if generations other than the playing one may show removed parts or a replaced file.
     pub hides_other_generations: bool,
+    /// The broadcast, if viewers get its live generation.
+    pub broadcast: Option<Arc<BroadcastRecord>>,
 }
 
 impl MediaState {
@@ -91,6 +93,7 @@ impl MediaState {
             links: None,
             chosen_poster: None,
             hides_other_generations: false,
+            broadcast: None,
         }
     }
 
@@ -115,6 +118,7 @@ impl MediaState {
             links: (!links.is_empty()).then_some(links),
             chosen_poster: video.shown_poster().map(Arc::from),
             hides_other_generations: video.hides_other_generations(),
+            broadcast: video.shown_broadcast().cloned().map(Arc::new),
         }
     }
 }

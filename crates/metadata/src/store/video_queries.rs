@@ -284,6 +284,22 @@ impl Store {
         Ok(rows.iter().filter_map(decode_row).map(|(_, video)| video).collect())
     }
 
+    /// The broadcasts whose slices are not joined yet, also those in the trash.
+    pub async fn arriving_broadcasts(&self) -> Result<Vec<VideoRecord>, StoreError> {
+        let query = sqlx::query(
+            "SELECT r.key, r.revision, r.value FROM videos v JOIN records r ON r.key = v.record_key
+             WHERE v.original_bytes = 0 AND +v.state <> 'uploading'",
+        );
+        let rows = query.fetch_all(&self.readers).await.during("listing broadcasts")?;
+        let videos = rows.iter().filter_map(decode_row::<VideoRecord>).map(|(_, video)| video.value);
+        Ok(videos.filter(|video| video.arriving().is_some()).collect())
+    }
+
+    /// The videos that may still have a live generation. This reads all records of videos.
+    pub async fn videos_with_live_generation(&self) -> Result<Vec<VideoId>, StoreError> {
+        self.videos_containing(&[r#""runs":"#]).await
+    }
+
     /// The videos that were edited. This reads all records of videos, so it suits only rare questions.
     pub async fn edited_videos(&self) -> Result<Vec<VideoId>, StoreError> {
         self.videos_containing(&Media::SIGNS_OF_EDITS).await

@@ -18,6 +18,7 @@ use super::{
     editing::{Cuts, VideoFiles},
     file_notice::FileNotice,
     hand_in::HandedIn,
+    live::Live,
     schema::Name,
     transcription::Transcription,
 };
@@ -175,6 +176,10 @@ pub struct Video {
     pub state: VideoState,
     /// True if the video can be played now.
     pub playable: bool,
+    /// Null unless the video is a broadcast that has not ended. It becomes playable a few seconds after its start.
+    #[serde(default)]
+    #[schema(required)]
+    pub live: Option<Live>,
     /// The progress of the processing, from 0 to 1.
     pub progress: f32,
     /// The reason for a failure, written for the uploader.

@@ -7,7 +7,6 @@ use triton_api::{
     rest::{
         backup::{BackupFile, NumberedBlobs},
         transcription::TranscriptionState,
-        video::VideoState,
     },
 };
 use triton_media::{
@@ -24,14 +23,14 @@ impl VideoRecord {
     /// Returns true if a backup has these blobs of the video.
     pub fn backs_up(&self, set: &BlobSet, with_renditions: bool) -> bool {
         match set {
-            BlobSet::Original(_) | BlobSet::Poster(_) => self.state != VideoState::Uploading,
+            BlobSet::Original(_) | BlobSet::Poster(_) => self.check_has_original().is_ok(),
             // Growing captions are replaced every few seconds, so a backup might never reach them. A restore writes them again.
             BlobSet::Caption(name) => {
                 let is_growing =
                     self.transcription.as_ref().is_some_and(|one| one.state == TranscriptionState::Running);
                 set.is_irreplaceable() || !is_growing || self.captions.iter().all(|shown| shown.file != *name)
             }
-            BlobSet::Note(_) => false,
+            BlobSet::Note(_) | BlobSet::Slices => false,
             // A restore finishes a pending edit first, which ends these slides.
             BlobSet::Slides(_) => {
                 with_renditions
@@ -52,6 +51,7 @@ impl VideoRecord {
             BlobSet::Original(id) => {
                 self.file(*id).filter(|file| file.len_bytes > 0).map(|file| original(self, file)).into_iter().collect()
             }
+            BlobSet::Slices => Vec::new(),
             BlobSet::Caption(name) => named(format!("captions/{name}")),
             BlobSet::Poster(name) => named(format!("posters/{name}.jpg")),
             BlobSet::Note(name) => named(format!("notes/{name}")),

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use triton_api::{BlobKey, Generation, VideoId, rest::video::VideoState};
 
 use crate::records::{
-    CaptionRecord, CutsRecord, DeckRecord, Media, Original, Published, SlidesRecord, VideoRecord, poster::frame_ms,
+    BroadcastRecord, CaptionRecord, CutsRecord, DeckRecord, Media, Original, Published, SlidesRecord, VideoRecord,
+    poster::frame_ms,
 };
 
 /// Blobs that are kept or deleted together.
@@ -13,6 +14,8 @@ use crate::records::{
 pub enum BlobSet {
     /// The parts of the uploaded file with this id.
     Original(VideoId),
+    /// The slices of a broadcast, until they are joined.
+    Slices,
     /// The uploaded or automatic captions with this name.
     Caption(String),
     /// The chosen poster with this name.
@@ -35,6 +38,7 @@ impl BlobSet {
             (0, Some(("posters", name))) => Self::Poster(name.to_owned()),
             (0, Some(("notes", name))) => Self::Note(name.to_owned()),
             (0, Some((DeckRecord::FOLDER, name))) => Self::Slides(name.to_owned()),
+            (0, _) if BroadcastRecord::slice_number(key).is_some() => Self::Slices,
             (0, _) => key.is_of_upload().then_some(Self::Original(id))?,
             (number, _) => Self::Generation(Generation::new(number)),
         };
@@ -48,7 +52,7 @@ impl BlobSet {
             Self::Poster(name) => ("posters", name),
             Self::Note(name) => ("notes", name),
             Self::Slides(name) => (DeckRecord::FOLDER, name),
-            Self::Original(_) | Self::Generation(_) => return None,
+            Self::Original(_) | Self::Slices | Self::Generation(_) => return None,
         };
         VideoRecord::media_file(video, Generation::new(0), folder, name)
     }
@@ -61,7 +65,7 @@ impl BlobSet {
     /// Returns true if the service cannot make the blobs again.
     pub fn is_irreplaceable(&self) -> bool {
         match self {
-            Self::Original(_) => true,
+            Self::Original(_) | Self::Slices => true,
             Self::Caption(name) => !CaptionRecord::is_automatic_file(name),
             Self::Poster(name) => frame_ms(name).is_none(),
             Self::Note(_) | Self::Slides(_) | Self::Generation(_) => false,
@@ -79,6 +83,8 @@ impl Media {
         let in_work = (self.generation.get() > 0 && self.state != VideoState::Failed).then_some(self.generation);
         let mut all: BTreeSet<_> = self.files().map(|file| BlobSet::Original(file.id(self.id))).collect();
         all.extend(captions.map(|caption| BlobSet::Caption(caption.file.clone())));
+        all.extend(self.arriving().map(|_| BlobSet::Slices));
+        all.extend(self.shown_broadcast().map(|_| BlobSet::Generation(BroadcastRecord::GENERATION)));
         all.extend(posters.cloned().map(BlobSet::Poster));
         all.extend(self.note.clone().map(BlobSet::Note));
         all.extend(self.slides.iter().flat_map(SlidesRecord::blobs));
@@ -118,6 +124,9 @@ impl Media {
 
     /// Forgets everything whose blobs are missing, except the original.
     pub(super) fn retain_blobs(&mut self, exists: impl Fn(&BlobSet) -> bool) {
+        if !exists(&BlobSet::Generation(BroadcastRecord::GENERATION)) {
+            self.drop_live_generation();
+        }
         let has_caption = |caption: &CaptionRecord| exists(&BlobSet::Caption(caption.file.clone()));
         let is_lost = |published: &mut Published| !exists(&BlobSet::Generation(published.generation));
         self.replacement.take_if(|file| !exists(&BlobSet::Original(file.id(self.id))));

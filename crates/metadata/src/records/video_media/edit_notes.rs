@@ -77,6 +77,7 @@ impl Media {
             last_generation,
             deleted_at,
             transcription,
+            broadcast: self.broadcast.take(),
             slides: self.slides.take(),
             slides_hidden,
             reason: None,

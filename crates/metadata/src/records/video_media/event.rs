@@ -13,8 +13,8 @@ use triton_api::{
 };
 
 use crate::records::{
-    BlobSet, CaptionRecord, FoundVideos, Media, MovedCaptions, Occasion, Original, Published, SlidesRecord,
-    TranscriptionRecord, poster::is_picture,
+    BlobSet, BroadcastEvent, CaptionRecord, FoundVideos, Media, MovedCaptions, Occasion, Original, Published,
+    SlidesRecord, TranscriptionRecord, poster::is_picture,
 };
 
 /// Something that happens to a video. The results of jobs name their generation, so late and repeated ones are refused.
@@ -22,6 +22,8 @@ use crate::records::{
 pub enum Event<'a> {
     /// The whole file has arrived, and has this size.
     Received(u64),
+    /// The original arrives as a broadcast.
+    Broadcast(BroadcastEvent),
     /// The plan and the jobs of this generation are written.
     Planned(Generation),
     /// A worker has begun a job of this generation.
@@ -108,9 +110,16 @@ impl Media {
         require(self.state != VideoState::Uploading, reason)
     }
 
+    /// Checks that the original can be read.
+    pub fn check_has_original(&self) -> Result<(), Refusal> {
+        self.check_received()?;
+        require(self.arriving().is_none(), "The broadcast has no file yet. Try again some minutes after its end.")
+    }
+
     /// The media after an event.
     pub(in crate::records) fn after(mut self, event: Event<'_>, now: Timestamp) -> Result<Self, Refusal> {
         let is_possible_during_upload = matches!(event, Event::Received(_) | Event::Planned(_) | Event::Recovered(_))
+            || matches!(event, Event::Broadcast(_))
             || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _) | Event::SlidesHidden(_))
             || matches!(
                 event,
@@ -125,6 +134,7 @@ impl Media {
                 require(self.state == VideoState::Uploading, LATE)?;
                 self.original.len_bytes = len_bytes;
             }
+            Event::Broadcast(event) => self.after_broadcast_event(event, now)?,
             Event::Planned(generation) => self.plan(generation)?,
             Event::Leased(generation) => self.lease(generation),
             Event::Grown(published) => {
@@ -192,6 +202,7 @@ impl Media {
             Event::Restored(blobs) => self.restore(blobs, now)?,
             Event::Recovered(found) => self.recover(found, now)?,
         }
+        self.settle_broadcast();
         Ok(self)
     }
 

@@ -63,7 +63,9 @@ impl Media {
     pub fn check_replaceable(&self) -> Result<(), Refusal> {
         let reason = "The video is still being uploaded. Replace its file when it has arrived.";
         require(self.state != VideoState::Uploading, reason)?;
+        self.check_has_original()?;
         let is_growing = self.published.as_ref().is_some_and(|published| published.growing_since.is_some());
+        let is_growing = is_growing && !self.plays_broadcast();
         let is_being_cut = self.replacement.is_none() && self.has_pending_edit() && self.state != VideoState::Failed;
         require(
             !is_growing && !is_being_cut,

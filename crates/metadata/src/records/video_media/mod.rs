@@ -12,9 +12,11 @@
 
 mod backup_files;
 mod blobs;
+mod broadcast;
 mod cut_chapters;
 mod cuts_record;
 mod edit_notes;
+mod end_reason;
 mod event;
 mod former_file;
 mod moved_captions;
@@ -37,9 +39,11 @@ use triton_api::{
 use super::{CaptionRecord, Original, Published, TranscriptionRecord};
 
 pub use blobs::BlobSet;
+pub use broadcast::{BroadcastEvent, BroadcastRecord, Mark};
 pub use cut_chapters::cut_chapters;
 pub use cuts_record::{CompleteCaption, CutsRecord};
 pub use edit_notes::SourceNote;
+pub use end_reason::EndReason;
 pub use event::{Event, Refusal};
 pub use former_file::FormerFileRecord;
 pub use moved_captions::{CaptionSources, MovedCaptions};
@@ -63,6 +67,9 @@ pub struct Media {
     pub cause: Option<FailureCause>,
     /// The uploaded file.
     pub original: Original,
+    /// The broadcast from which the first original comes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub broadcast: Option<BroadcastRecord>,
     /// The file that replaces the original as soon as it is encoded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replacement: Option<Original>,

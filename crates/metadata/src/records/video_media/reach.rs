@@ -43,8 +43,11 @@ impl Media {
         self.last_generation.is_some()
     }
 
-    /// `None` while the cuts are applied again, such as after a restore.
+    /// `None` during a broadcast, and while the cuts are applied again, such as after a restore.
     pub fn shown_download(&self) -> Option<Download> {
+        if self.arriving().is_some() {
+            return None;
+        }
         let Some(published) = &self.published else { return self.cuts.is_none().then_some(Download::Original) };
         Some(published.download_bytes.map_or(Download::Original, |bytes| Download::Cut(published.generation, bytes)))
     }

@@ -1,6 +1,9 @@
 //! Makes an old record agree with the blobs that exist, after a restore or a recovery.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    ops::Range,
+};
 
 use jiff::Timestamp;
 use serde::de::DeserializeOwned;
@@ -10,7 +13,9 @@ use triton_api::{
 };
 
 use super::{event::require, former_file::applied};
-use crate::records::{BlobSet, CaptionRecord, CompleteCaption, Media, PART_BYTES, Refusal, SourceNote, VideoRecord};
+use crate::records::{
+    BlobSet, BroadcastRecord, CaptionRecord, CompleteCaption, Media, PART_BYTES, Refusal, SourceNote, VideoRecord,
+};
 
 /// The content of the storage, by the ids in its keys. A replacement has an id of its own.
 pub type FoundVideos = HashMap<VideoId, FoundFiles>;
@@ -20,6 +25,8 @@ pub type FoundVideos = HashMap<VideoId, FoundFiles>;
 pub struct FoundFiles {
     /// The length of each part of the original.
     parts: BTreeMap<u64, u64>,
+    /// The numbers of the slices of each run of a broadcast.
+    slices: BTreeMap<u32, Range<u32>>,
     /// The sets that nobody has begun to delete, each with the hash of a blob. Newer names are greater.
     live: BTreeMap<BlobSet, BlobHash>,
     deleted: BTreeSet<BlobSet>,
@@ -41,6 +48,10 @@ impl FoundFiles {
             let Some(part) = VideoRecord::part_number(&entry.key) else { return };
             files.parts.insert(part, entry.len_bytes);
         }
+        if let Some((run, number)) = BroadcastRecord::slice_number(&entry.key) {
+            let known = files.slices.entry(run).or_insert(number..number);
+            *known = known.start.min(number)..known.end.max(number.saturating_add(1));
+        }
         if Self::is_note(&entry.key) {
             let known = files.notes.entry(set.clone()).or_default();
             *known = note.or(known.take());
@@ -61,7 +72,8 @@ impl FoundFiles {
 
     /// Returns true if a part of the original is missing although a later one exists.
     pub fn has_gap(&self, id: VideoId) -> bool {
-        self.live.contains_key(&BlobSet::Original(id)) && self.original_bytes() < self.parts.values().sum()
+        let is_short = self.original_bytes() < self.parts.values().sum();
+        self.live.contains_key(&BlobSet::Original(id)) && is_short && !self.live.contains_key(&BlobSet::Slices)
     }
 
     /// The length of the original, up to the first missing part.
@@ -101,7 +113,14 @@ impl Media {
     pub(super) fn recover(&mut self, all: &FoundVideos, now: Timestamp) -> Result<(), Refusal> {
         let (before, nothing) = (self.clone(), FoundFiles::default());
         let found = all.get(&self.id).unwrap_or(&nothing);
-        if self.state == VideoState::Uploading {
+        if self.check_has_original().is_err() {
+            // Joining stores the first part last.
+            if found.original_bytes() == 0 && found.live.contains_key(&BlobSet::Slices) {
+                self.recover_slices(&found.slices, now);
+                self.restart_time_in_trash(now);
+                return Ok(());
+            }
+            self.recover_joined(now);
             self.original.len_bytes = found.original_bytes();
         }
         let latest = found.live.keys().chain(&found.deleted).filter_map(BlobSet::generation).max();
@@ -111,7 +130,7 @@ impl Media {
             BlobSet::Original(id) => all.get(id).is_some_and(|files| files.has_file(*id)),
             // After later work, parts of a generation can be gone without a trace.
             BlobSet::Generation(_) => is_settled && found.live.contains_key(set),
-            BlobSet::Slides(_) => found.live.contains_key(set),
+            BlobSet::Slides(_) | BlobSet::Slices => found.live.contains_key(set),
             BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) => !found.deleted.contains(set),
         };
         // A pending edit may have been refused or cancelled.
@@ -215,7 +234,11 @@ impl Media {
                     let shown = self.captions.extract_if(.., |caption| caption.language == new.language).last();
                     self.captions.extend(shown.into_iter().chain([new]).max_by_key(rank));
                 }
-                BlobSet::Original(_) | BlobSet::Note(_) | BlobSet::Slides(_) | BlobSet::Generation(_) => {}
+                BlobSet::Original(_)
+                | BlobSet::Slices
+                | BlobSet::Note(_)
+                | BlobSet::Slides(_)
+                | BlobSet::Generation(_) => {}
             }
         }
     }

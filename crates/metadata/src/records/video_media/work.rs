@@ -38,6 +38,7 @@ impl Media {
             reason: None,
             cause: None,
             original,
+            broadcast: None,
             replacement: None,
             former_files: Vec::new(),
             cuts: None,
@@ -77,7 +78,7 @@ impl Media {
 
     /// Returns true if the video would accept a plan with this number.
     pub fn awaits_plan(&self, generation: Generation) -> bool {
-        generation == self.next_generation() && self.state != VideoState::Ready
+        generation == self.next_generation() && self.state != VideoState::Ready && self.arriving().is_none()
     }
 
     /// Returns true if the video still has a use for this job.
@@ -127,7 +128,8 @@ impl Media {
     }
 
     fn is_encoding(&self, generation: Generation) -> bool {
-        generation == self.generation && matches!(self.state, VideoState::Queued | VideoState::Processing)
+        let is_in_work = matches!(self.state, VideoState::Queued | VideoState::Processing);
+        generation == self.generation && is_in_work && self.arriving().is_none()
     }
 
     pub(super) fn plan(&mut self, generation: Generation) -> Result<(), Refusal> {
@@ -207,9 +209,10 @@ impl Media {
         self.transcription = (self.has_sound() && !is_unwanted).then_some(transcription);
     }
 
-    /// An incomplete generation stops playing when its work ends.
-    fn enter(&mut self, state: VideoState, generation: Generation) {
-        self.published.take_if(|published| published.growing_since.is_some());
+    /// An incomplete generation stops playing when its work ends. That of a broadcast plays until the next one is complete.
+    pub(super) fn enter(&mut self, state: VideoState, generation: Generation) {
+        let plays_on = self.plays_broadcast();
+        self.published.take_if(|published| published.growing_since.is_some() && !plays_on);
         (self.state, self.generation, self.reason, self.cause) = (state, generation, None, None);
     }
 }

@@ -3,7 +3,7 @@
 use triton_api::{VideoId, rest::video::VideoState};
 
 use super::world::{World, word, words};
-use crate::records::{BlobSet, Download};
+use crate::records::{BlobSet, BroadcastRecord, Download};
 
 impl World {
     pub(super) fn check(&self) {
@@ -43,11 +43,12 @@ impl World {
             BlobSet::Original(file) => download == Some(Download::Original) && *file == video.file_id(),
             BlobSet::Caption(name) => captions.iter().any(|one| one.record.file == *name && one.record.is_automatic()),
             BlobSet::Poster(name) => video.shown_poster() == Some(name),
-            BlobSet::Note(_) => false,
+            BlobSet::Note(_) | BlobSet::Slices => false,
             BlobSet::Slides(_) => video.shown_slides().is_some_and(|deck| [deck.text(), deck.pictures()].contains(set)),
             BlobSet::Generation(generation) => {
                 let plays = video.published.as_ref().is_some_and(|published| published.generation == *generation);
-                plays || !video.hides_other_generations() || download == Some(Download::Cut(*generation, 1))
+                let is_live = video.shown_broadcast().is_some() && *generation == BroadcastRecord::GENERATION;
+                plays || is_live || !video.hides_other_generations() || download == Some(Download::Cut(*generation, 1))
             }
         };
         for (set, content) in self.storage.blobs.iter().filter(|(set, _)| is_reachable(set)) {

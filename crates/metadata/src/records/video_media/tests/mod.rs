@@ -3,6 +3,7 @@
 //! Every file has four parts. Every blob and every chapter consists of words that name a file and some of its parts. So the checks
 //! know what viewers get without the model's own arithmetic.
 
+mod broadcasts;
 mod checks;
 mod disasters;
 mod earlier_release;
@@ -15,7 +16,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 32;
+const KINDS_OF_EVENTS: usize = 33;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -52,6 +53,7 @@ fn kind(event: &Event<'_>) -> usize {
         Event::SlidesQueued { .. } => 29,
         Event::SlidesRead(..) => 30,
         Event::SlidesHidden(..) => 31,
+        Event::Broadcast(..) => 32,
     }
 }
 

@@ -11,8 +11,8 @@ use triton_api::{
 
 use super::world::{PART_MS, WHOLE, World, parts, ranges, set_of, word};
 use crate::records::{
-    BlobSet, CaptionRecord, DeckRecord, Event, JobRules, MovedCaptions, Occasion, Original, Published, SlidesRecord,
-    TranscriptionRecord, VideoRecord, Work, caption_record::tests::caption,
+    BlobSet, BroadcastEvent, CaptionRecord, DeckRecord, Event, JobRules, MovedCaptions, Occasion, Original, Published,
+    SlidesRecord, TranscriptionRecord, VideoRecord, Work, caption_record::tests::caption,
 };
 
 /// A result of work, which knows only the state at its beginning.
@@ -89,6 +89,9 @@ impl World {
             }
             (9, Some(file)) => drop(self.commit(Event::FormerFileDeleted(file), Vec::new())),
             (10, Some(_)) => drop(self.commit(Event::FormerFilesExpired(jiff::Timestamp::MAX), Vec::new())),
+            (11, _) if self.video.broadcast.is_some() => {
+                self.commit(Event::Broadcast(BroadcastEvent::Expired), Vec::new());
+            }
             _ => {
                 let set = self.rng.random_range(1..WHOLE);
                 if self.commit(Event::Cut(ranges(set)), Vec::new()) {

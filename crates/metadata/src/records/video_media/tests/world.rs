@@ -106,7 +106,11 @@ impl World {
             log: vec![format!("seed {seed}")],
         };
         let bytes = world.add_file(id);
-        assert!(world.commit(Event::Received(bytes), vec![(BlobSet::Original(id), word(id, WHOLE))]));
+        if seed.is_multiple_of(4) {
+            world.broadcast(bytes);
+        } else {
+            assert!(world.commit(Event::Received(bytes), vec![(BlobSet::Original(id), word(id, WHOLE))]));
+        }
         let planned = world.plan();
         world.deliver(planned);
         world.has_faults = true;
