@@ -18,6 +18,7 @@ use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
     https::Https,
+    live::Live,
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::Speech,
     statistics::Reports,
@@ -61,6 +62,8 @@ pub struct App {
     pub sources: Sources,
     /// The uploads that this process is receiving.
     pub uploads: Uploads,
+    /// The broadcasts that this process receives and serves.
+    pub(crate) live: Live,
     /// Work that continues when its client disconnects, such as storing received bytes and examining files.
     pub(crate) tasks: TaskTracker,
     /// The permit to check a file against its owner's quota.

@@ -11,6 +11,7 @@ use triton_metadata::journal::Term;
 use crate::{
     app::App,
     jobs::reaper::Reaper,
+    live::{Finisher, Silences},
     machines::HealthRecorder,
     statistics::Sweeper,
     upkeep::{janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
@@ -63,6 +64,8 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Finisher::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),

@@ -91,6 +91,11 @@ impl ApiError {
     pub fn kind(&self) -> ProblemType {
         self.0.kind
     }
+
+    /// The text for the client. That of a 500 is only for the log.
+    pub fn detail(&self) -> &str {
+        &self.0.detail
+    }
 }
 
 impl From<Problem> for ApiError {

@@ -9,11 +9,11 @@ use axum::{
 use http::{Uri, request::Parts, uri::PathAndQuery};
 use tower::{Layer as _, util::MapRequestLayer};
 use triton_accounts::grant::{self, Grants, Reason};
-use triton_api::{BlobKey, VideoId, clock};
+use triton_api::{BlobKey, Generation, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::RecordKey,
-    records::BlobSet,
+    records::{BlobSet, BroadcastRecord},
     store::{MediaAudience, MediaState, Publication},
 };
 
@@ -54,6 +54,16 @@ impl Playable {
     /// Returns true if players get no files of generations other than the one that plays.
     pub(crate) fn hides_other_generations(&self) -> bool {
         self.state.hides_other_generations
+    }
+
+    /// The broadcast, if this is its live generation and players get it.
+    pub(crate) fn broadcast(&self, generation: Generation) -> Option<&BroadcastRecord> {
+        self.state.broadcast.as_deref().filter(|_| generation == BroadcastRecord::GENERATION)
+    }
+
+    /// The broadcast, if new players get its live generation.
+    pub(crate) fn playing_broadcast(&self) -> Option<&BroadcastRecord> {
+        if let Publication::Playing(generation) = self.publication() { self.broadcast(generation) } else { None }
     }
 
     /// The key of the poster that somebody chose.

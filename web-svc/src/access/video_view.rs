@@ -16,7 +16,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, LinkRecord, People, VideoRecord, api_view},
+    records::{CollectionRecord, EndReason, LinkRecord, People, VideoRecord, api_view},
     store::StoreError,
 };
 
@@ -49,6 +49,13 @@ pub(crate) async fn view_through(
                        preview image. Then release it.";
         let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
         video.notices.extend(record.needs_review.then(notice));
+        if let Some(broadcast) = &record.broadcast {
+            video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);
+            let reason = broadcast.end.map(|(reason, _)| reason).filter(|reason| reason.is_unwanted());
+            let notice =
+                |reason: EndReason| FileNotice { kind: kind::STOPPED.to_owned(), message: reason.message().to_owned() };
+            video.notices.extend(reason.map(notice));
+        }
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
         if let Some(transcription) = &mut video.transcription {
             transcription.speech_is_off = transcription.state.is_open() && !app.membership.has_speech();

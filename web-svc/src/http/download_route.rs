@@ -46,7 +46,7 @@ pub(super) async fn download(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (id, video) = (permit.id(), video.value);
-    video.check_received()?;
+    video.check_has_original()?;
     let file = if !query.cut && may(&caller, Action::Manage, &video, home.as_ref()) {
         DownloadFile::original(&video)
     } else {

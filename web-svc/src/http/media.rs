@@ -18,15 +18,16 @@ use triton_http::{
     ApiError,
     request::extract::{Path, Query},
 };
-use triton_media::{Presentation, RenditionName, TextRendition, small_poster};
+use triton_media::{Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
 use triton_metadata::{
-    records::{CaptionRecord, DeckRecord, Published, VideoRecord},
+    records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord},
     store::Publication,
 };
 
 use super::{
     cross_origin,
     immutable_content::{self, Content, ContentMeta},
+    live_routes::live_media,
     relay::relay,
 };
 use crate::{
@@ -44,8 +45,15 @@ use crate::{
 pub(super) async fn dash(
     State(app): State<Arc<App>>,
     playable: Playable,
+    uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
+    let is_open_player = uri.query() == Some(LiveFormat::DASH_QUERY);
+    let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
+    if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
+        let manifest = app.live.audience(playable.id()).await.dash_manifest(&app, broadcast).await;
+        return text(&playable, &headers, "application/dash+xml", manifest);
+    }
     let (presentation, _) = presentation(&app, &playable).await?;
     text(&playable, &headers, "application/dash+xml", presentation.dash_manifest())
 }
@@ -60,7 +68,10 @@ pub(super) async fn hls(
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let (presentation, _) = presentation(&app, &playable).await?;
+    let presentation = match playable.playing_broadcast().and_then(|broadcast| broadcast.format.as_ref()) {
+        Some(format) => format.presentation(BroadcastRecord::GENERATION),
+        None => presentation(&app, &playable).await?.0,
+    };
     text(&playable, &headers, "application/vnd.apple.mpegurl", presentation.hls_master())
 }
 
@@ -153,6 +164,9 @@ pub(super) async fn file(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
+    if let Some(broadcast) = playable.broadcast(generation) {
+        return live_media::file(&app, &playable, broadcast, (&rendition, &file), &uri, &headers).await;
+    }
     if file == "index.m3u8" {
         let is_event = uri.query() == Some(Presentation::EVENT_QUERY);
         return media_playlist(&app, &playable, generation, &rendition, is_event, &headers).await;
@@ -190,7 +204,13 @@ pub(super) fn file_from_memory(app: &App, uri: &Uri, headers: &HeaderMap) -> Opt
     if names.next().is_some() || playable.publication() != Publication::Playing(generation) {
         return None;
     }
-    let blob = app.hot_cache.get_if_cached(&VideoRecord::media_file(id, generation, rendition, file)?)?;
+    let key = match playable.broadcast(generation) {
+        // The router counts the viewers by their requests for audio.
+        Some(_) if rendition.starts_with("audio") => None,
+        Some(broadcast) => broadcast.segment(id, rendition, BroadcastRecord::segment_number(file)?),
+        None => VideoRecord::media_file(id, generation, rendition, file),
+    };
+    let blob = app.hot_cache.get_if_cached(&key?)?;
     let content =
         Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta: segment_meta(&playable, rendition) };
     let mut answer = content.answer_from(&blob.content, headers).ok()?;
@@ -198,7 +218,7 @@ pub(super) fn file_from_memory(app: &App, uri: &Uri, headers: &HeaderMap) -> Opt
     Some(answer)
 }
 
-fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {
+pub(super) fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {
     ContentMeta { media_type: segment_type(rendition), cache_control: playable.cache_control(Freshness::Immutable) }
 }
 

@@ -100,7 +100,7 @@ async fn read_choice(request: Request) -> Result<Choice, ApiError> {
             Ok(Choice::Frame(time_ms))
         }
         Some("image/jpeg" | "image/png" | "image/webp") => {
-            read_picture(request, POSTER_BYTES_MAX).await.map(Choice::File)
+            read_body(request, "picture", POSTER_BYTES_MAX).await.map(Choice::File)
         }
         _ => {
             unread_body::drain_request(request).await;
@@ -112,18 +112,18 @@ async fn read_choice(request: Request) -> Result<Choice, ApiError> {
 }
 
 /// Reads a body that consists of a picture.
-pub(super) async fn read_picture(request: Request, bytes_max: usize) -> Result<Bytes, ApiError> {
+pub(super) async fn read_body(request: Request, noun: &str, bytes_max: usize) -> Result<Bytes, ApiError> {
     let (mut request, rest) = shared_body::share(request);
     DefaultBodyLimit::max(bytes_max).apply(&mut request);
     match timeout(PICTURE_TIME_MAX, Bytes::from_request(request, &())).await {
-        Ok(Ok(picture)) => Ok(picture),
+        Ok(Ok(body)) => Ok(body),
         Ok(Err(rejection)) if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE => {
             unread_body::drain(rest).await;
-            let detail = format!("A picture has at most {bytes_max} bytes.");
+            let detail = format!("A {noun} has at most {bytes_max} bytes.");
             Err(ApiError::new(ProblemType::TooLarge, detail))
         }
         Ok(Err(_)) => Err(ApiError::bad_request("The connection was lost during the upload.")),
-        Err(_) => Err(ApiError::new(ProblemType::Timeout, "The picture took too long to arrive. Send it again.")),
+        Err(_) => Err(ApiError::new(ProblemType::Timeout, format!("The {noun} took too long to arrive. Send it again."))),
     }
 }
 

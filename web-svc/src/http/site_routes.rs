@@ -23,7 +23,7 @@ use triton_http::{
 
 use super::{
     immutable_content::{Content, ContentMeta, IMMUTABLE, etag},
-    posters::read_picture,
+    posters::read_body,
 };
 use crate::{
     app::App,
@@ -103,7 +103,7 @@ pub(super) async fn put_logo(State(app): State<App>, caller: Identity, request: 
         unread_body::drain_request(request).await;
         return Err(ApiError::new(ProblemType::Unavailable, "Too many logos arrive right now. Try again in a while."));
     };
-    let picture = read_picture(request, LOGO_BYTES_MAX).await?;
+    let picture = read_body(request, "picture", LOGO_BYTES_MAX).await?;
     logo::replace(&app, &picture).await.map(saved)
 }
 

@@ -213,7 +213,14 @@ pub(super) async fn delete(
             video.value.check_received()?;
             precondition.check(video.revision)
         };
-        deletion::delete_permanently(&app, &Permit::of_owner(&caller, &video.value)?, check).await?;
+        let permit = Permit::of_owner(&caller, &video.value)?;
+        if video.value.is_on_air() {
+            check(&video)?;
+            crate::live::end_and_wait(&app, permit.id()).await?;
+            deletion::delete_permanently(&app, &permit, |_| Ok(())).await?;
+        } else {
+            deletion::delete_permanently(&app, &permit, check).await?;
+        }
     } else if video.value.deleted_at.is_some() {
         return Err(not_found(permit.id()));
     } else {

@@ -83,7 +83,7 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     let captions = if keep.is_empty() { Vec::new() } else { move_captions(app, &after, &keep).await? };
     after.apply(Event::Encoded(published, keep, captions))?;
     if after.file_id() != video.value.file_id() {
-        transcription::queue_for_upload(app, &mut after, plan)?;
+        transcription::queue_for_upload(app, &mut after, !plan.audio.is_empty())?;
     }
     slides::queue(app, &mut after, plan)?;
     if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {

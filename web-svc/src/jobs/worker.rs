@@ -5,6 +5,8 @@
 //!
 //! A worker cancels its jobs for speech and slides when it leases a job that a video needs, and begins none while such a job runs. The
 //! extra set comes after the ladders of all videos. A video is ready without it, and stays ready if it fails.
+//!
+//! Each broadcast takes a slot and ends the jobs that yield. One slot always stays, so that uploads do not wait for hours.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -84,7 +86,12 @@ impl Worker {
     }
 
     async fn fill_slots(&self, running: &mut Running) {
-        while let Some(priority_end) = running.priority_end(self.slots) {
+        let broadcasts = self.app.live.run_count();
+        if broadcasts > 0 {
+            running.cancel_yielding();
+        }
+        let slots = self.slots.saturating_sub(broadcasts).max(self.slots.min(1));
+        while let Some(priority_end) = running.priority_end(slots) {
             match lease_next(&self.app, priority_end, &self.abilities(running)).await {
                 Ok(Some(leased)) => {
                     running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
@@ -100,7 +107,7 @@ impl Worker {
 
     /// The abilities that this worker offers now. It begins no job that would have to yield at once.
     fn abilities(&self, running: &Running) -> Vec<Ability> {
-        let is_idle = running.count(|job| job.rules().is_needed) == 0;
+        let is_idle = running.count(|job| job.rules().is_needed) == 0 && self.app.live.run_count() == 0;
         let has = |ability: &Ability| match ability {
             Ability::Av1 => self.app.pipeline.toolchain().has_av1(),
             Ability::Speech => self.app.speech.is_ready() && is_idle,
@@ -118,11 +125,15 @@ fn all_slots(slots: usize) -> usize {
 impl Running {
     fn start(&mut self, job: JobKind, cancel: CancellationToken, task: impl Future<Output = bool> + Send + 'static) {
         if job.rules().is_needed {
-            // A low priority is not enough, because the threads of one core and the memory bus are shared.
-            self.jobs.values().filter(|(other, _)| other.rules().yields).for_each(|(_, cancel)| cancel.cancel());
+            self.cancel_yielding();
         }
         let task = self.tasks.spawn(task);
         self.jobs.insert(task.id(), (job, cancel));
+    }
+
+    /// A low priority is not enough, because the threads of one core and the memory bus are shared.
+    fn cancel_yielding(&self) {
+        self.jobs.values().filter(|(job, _)| job.rules().yields).for_each(|(_, cancel)| cancel.cancel());
     }
 
     fn count(&self, is_counted: impl Fn(JobKind) -> bool) -> usize {

@@ -42,7 +42,7 @@ pub(super) async fn queue(
             details.apply(record)?;
         }
         record.recorded_at = record.recorded_at.or(recorded_at);
-        crate::videos::transcription::queue_for_upload(app, record, &plan)
+        crate::videos::transcription::queue_for_upload(app, record, !plan.audio.is_empty())
     };
     Box::pin(generation::begin(app, video, &plan, complete)).await
 }

@@ -9,7 +9,6 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_media::Plan;
 use triton_metadata::{
     records::{Event, Occasion, Refusal, TranscriptionRecord, VideoRecord},
     store::Stored,
@@ -22,9 +21,9 @@ use crate::{
 };
 
 /// Queues the transcription of a new upload. It begins when the video is ready, unless it has captions by then.
-pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(), Refusal> {
+pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, may_have_sound: bool) -> Result<(), Refusal> {
     let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
-    if is_possible && !plan.audio.is_empty() && video.captions.is_empty() {
+    if is_possible && may_have_sound && video.captions.is_empty() {
         video.apply(Event::TranscriptionRequested(Occasion::Upload, None))?;
     }
     Ok(())

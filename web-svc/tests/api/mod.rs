@@ -4,6 +4,7 @@ pub(crate) mod access;
 pub(crate) mod accounts;
 pub(crate) mod collections;
 mod https;
+mod live;
 mod newer_records;
 mod search;
 pub(crate) mod statistics;

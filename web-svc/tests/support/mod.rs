@@ -10,6 +10,7 @@ pub(crate) mod hls_viewer;
 #[allow(dead_code, unreachable_pub, reason = "the tests of the ring use more of it")]
 #[path = "../../../crates/ring/tests/ring/ring_fixture.rs"]
 pub(crate) mod ring_fixture;
+pub(crate) mod room;
 pub(crate) mod sized_clip;
 pub(crate) mod slow_upload;
 pub(crate) mod test_app;

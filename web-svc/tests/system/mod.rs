@@ -3,9 +3,11 @@
 mod attacks;
 mod backup;
 mod edits;
+mod encoders;
 mod export_import;
 mod https;
 mod import;
+mod live;
 mod migration_steps;
 mod operation;
 mod pipeline;

@@ -7,7 +7,7 @@ use tokio::sync::SemaphorePermit;
 use triton_api::{Generation, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{BlobSet, Event, Media, Original, Refusal, TrashRecord, VideoRecord},
+    records::{BlobSet, BroadcastRecord, Event, Media, Original, Refusal, TrashRecord, VideoRecord},
     store::{StoreError, Stored},
 };
 use triton_ring::RingError;
@@ -87,7 +87,9 @@ impl<'a> Commit<'a> {
     /// Several uploads may have begun while the owner had space for only one of them.
     async fn reserve_space<E: CommitError>(&mut self) -> Result<(), E> {
         let (app, added_bytes) = (self.app, self.after.quota_bytes().saturating_sub(self.before.value.quota_bytes()));
-        let Some(owner) = self.after.access.owner.filter(|_| added_bytes > 0) else { return Ok(()) };
+        // A broadcast has checked the quota while it arrived, and is kept in any case.
+        let is_checked = added_bytes > 0 && self.before.value.arriving().is_none();
+        let Some(owner) = self.after.access.owner.filter(|_| is_checked) else { return Ok(()) };
         if app.accounts.quota_left(owner).await?.is_some() {
             self.quota_permit = app.quota_checks.acquire().await.ok();
         }
@@ -147,6 +149,13 @@ pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> R
             BlobSet::Original(file) => {
                 let parts = before.file(file).map_or(0, Original::parts);
                 (RecordKey::trash(file, Generation::new(0)), TrashRecord { video_id: file, parts, ..empty() })
+            }
+            BlobSet::Slices => {
+                (RecordKey::file_trash(id, "slices"), TrashRecord { broadcast: before.broadcast.clone(), ..empty() })
+            }
+            BlobSet::Generation(generation @ BroadcastRecord::GENERATION) if before.broadcast.is_some() => {
+                let broadcast = before.broadcast.clone();
+                (RecordKey::trash(id, generation), TrashRecord { generation, broadcast, ..empty() })
             }
             BlobSet::Caption(name) => {
                 captions.captions.push(name);

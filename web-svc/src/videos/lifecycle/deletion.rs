@@ -3,7 +3,7 @@
 //! A deleted video keeps its record, with `deleted_at`, while it can be restored. No worker leases its jobs.
 
 use jiff::SignedDuration;
-use triton_api::clock;
+use triton_api::{ProblemType, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Expect, RecordKey, Revision, decide},
@@ -50,6 +50,10 @@ pub(crate) async fn delete_permanently(
     let generation = decide(&*app.journal, || async {
         let video = find(app, id).await?;
         check(&video)?;
+        if video.value.is_on_air() {
+            let detail = "The broadcast has not ended yet. End it, and then delete the video.";
+            return Err(ApiError::new(ProblemType::Conflict, detail));
+        }
         let change = trash(app, &video.value, None).await?.delete(RecordKey::video(id), Expect::At(video.revision));
         let mut change = change.delete(RecordKey::statistics(id), Expect::Anything);
         for link in &video.value.links {

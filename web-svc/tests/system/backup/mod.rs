@@ -4,7 +4,7 @@ mod damage;
 mod edited_videos;
 mod encrypted_backups;
 mod interruptions;
-mod lost_catalog;
+pub(super) mod lost_catalog;
 mod packed_backups;
 mod retention;
 mod round_trip;

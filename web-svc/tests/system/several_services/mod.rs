@@ -5,7 +5,7 @@ mod concurrent_edits;
 mod distributed_jobs;
 mod etcd_operation;
 mod health_verdicts;
-mod installation;
+pub(super) mod installation;
 mod leadership;
 mod moving_upload;
 mod outage;

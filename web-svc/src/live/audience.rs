@@ -1,0 +1,123 @@
+//! Serves the viewers of one broadcast in this process: finds its newest segment, keeps its playlists, and counts them.
+//!
+//! Web services do not know each other, so each one asks the storage for the next segment when its viewers ask.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+
+use bytes::Bytes;
+use jiff::{SignedDuration, Timestamp};
+use tokio::time::{Instant, timeout};
+use triton_api::{VideoId, clock};
+use triton_media::LiveEdge;
+use triton_metadata::records::BroadcastRecord;
+
+use super::{claim, run::lock};
+use crate::app::App;
+
+/// The time for which an answer of the storage serves all viewers.
+const EDGE_AGE_MAX: Duration = Duration::from_millis(100);
+const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
+/// The start of the presentation follows interruptions of more than this. Smaller changes would only confuse players.
+const DRIFT_MAX: SignedDuration = SignedDuration::from_secs(3);
+/// The segments whose requests count as viewers.
+const RECENT_SEGMENTS: usize = 8;
+const RECENT_TIME: Duration = Duration::from_secs(10);
+
+pub(crate) struct Audience {
+    id: VideoId,
+    state: tokio::sync::Mutex<State>,
+    /// The requests for the newest audio segments, and the time of the first one.
+    requests: Arc<Mutex<BTreeMap<u32, (u32, Instant)>>>,
+}
+
+#[derive(Default)]
+struct State {
+    segments: u32,
+    checked_at: Option<Instant>,
+    since: Option<Timestamp>,
+    /// By their form, each with the edge that it shows.
+    playlists: BTreeMap<PlaylistForm, (LiveEdge, Bytes)>,
+}
+
+/// A form of the HLS media playlist.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum PlaylistForm {
+    Whole,
+    Gzip,
+    Delta,
+}
+
+impl Audience {
+    pub(super) fn new(id: VideoId) -> Self {
+        Self { id, state: tokio::sync::Mutex::default(), requests: Arc::default() }
+    }
+
+    pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> String {
+        let edge = self.edge(app, broadcast, &mut *self.state.lock().await).await;
+        let format = broadcast.format.as_ref();
+        format.map(|format| format.dash_manifest(BroadcastRecord::GENERATION, edge, clock::now())).unwrap_or_default()
+    }
+
+    /// Each form is built once per segment, however many viewers ask.
+    pub(crate) async fn playlist(
+        &self,
+        app: &App,
+        broadcast: &BroadcastRecord,
+        form: PlaylistForm,
+    ) -> (LiveEdge, Bytes) {
+        let mut state = self.state.lock().await;
+        let edge = self.edge(app, broadcast, &mut state).await;
+        if let Some(known) = state.playlists.get(&form).filter(|(shown, _)| *shown == edge) {
+            return known.clone();
+        }
+        let text = broadcast.format.as_ref().map(|format| format.hls_media(edge, form == PlaylistForm::Delta));
+        let text = text.unwrap_or_default().into_bytes();
+        let playlist = Bytes::from(if form == PlaylistForm::Gzip { gzip(&text) } else { text });
+        state.playlists.insert(form, (edge, playlist.clone()));
+        (edge, playlist)
+    }
+
+    /// Notes the request for an audio segment that exists. Every player fetches each one once.
+    pub(crate) fn count_request(&self, number: u32) {
+        let mut requests = lock(&self.requests);
+        requests.entry(number).or_insert_with(|| (0, Instant::now())).0 += 1;
+        if requests.len() > RECENT_SEGMENTS {
+            requests.pop_first();
+        }
+    }
+
+    pub(super) fn viewers(&self) -> u32 {
+        let requests = lock(&self.requests);
+        requests.values().filter(|(_, since)| since.elapsed() < RECENT_TIME).map(|(count, _)| *count).max().unwrap_or(0)
+    }
+
+    async fn edge(&self, app: &App, broadcast: &BroadcastRecord, state: &mut State) -> LiveEdge {
+        if broadcast.is_over() {
+            return LiveEdge { segments: broadcast.reached().segments, since: None };
+        }
+        state.segments = state.segments.max(broadcast.reached().segments);
+        if broadcast.stop.is_none() && state.checked_at.is_none_or(|at| at.elapsed() >= EDGE_AGE_MAX) {
+            // Without the storage, viewers get the segments that are known.
+            let counted = claim::count_segments(&app.ring, self.id, broadcast, &mut state.segments);
+            timeout(STORAGE_WAIT_MAX, counted).await.ok();
+            state.checked_at = Some(Instant::now());
+        }
+        let listed_ms = broadcast.format.as_ref().map_or(0, |format| format.duration_ms(state.segments));
+        let seen = clock::now() - SignedDuration::from_millis(listed_ms.cast_signed());
+        let known = state.since.unwrap_or(broadcast.started_at);
+        state.since = Some(if seen.duration_since(known).abs() > DRIFT_MAX { seen } else { known });
+        LiveEdge { segments: state.segments, since: state.since }
+    }
+}
+
+/// RFC 1952, without a name or a time.
+fn gzip(content: &[u8]) -> Vec<u8> {
+    let (header, deflated) =
+        ([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff], miniz_oxide::deflate::compress_to_vec(content, 1));
+    let len_bytes = u32::try_from(content.len()).unwrap_or(u32::MAX);
+    [&header[..], &deflated, &crc32fast::hash(content).to_le_bytes(), &len_bytes.to_le_bytes()].concat()
+}

@@ -1,0 +1,4 @@
+//! Broadcasts, with ffmpeg as the sender.
+
+mod broadcasts;
+mod refusals;

@@ -1,0 +1,3 @@
+//! Broadcasts with real processes.
+
+mod faults;
