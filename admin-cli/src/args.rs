@@ -10,8 +10,8 @@ use crate::backup::BackupArguments;
 use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
     job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
-    search_command::SearchCommand, slides_command::SlidesCommand, token_command::TokenCommand,
-    user_command::UserCommand, video_command::VideoCommand,
+    search_command::SearchCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
+    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
 };
 use crate::import::ImportArguments;
 
@@ -66,6 +66,9 @@ pub(crate) enum Command {
     /// attendance, delete
     #[command(subcommand)]
     Collection(CollectionCommand),
+    /// Manage live streams: create, list, show, edit, new-key, end, share, delete
+    #[command(subcommand)]
+    Stream(StreamCommand),
     /// Find the videos and moments that answer a question
     Search(SearchCommand),
     /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams

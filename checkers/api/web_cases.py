@@ -15,6 +15,7 @@ import people_cases
 import requests
 import schemathesis
 import statistics_cases
+import stream_cases
 from cases import FACTS, Api, is_valid, with_whole_numbers
 from hypothesis import strategies
 from schemathesis.core.failures import AcceptedNegativeData
@@ -54,6 +55,7 @@ def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
         known = collection_cases.existing(operation, case.operation.path, VIDEO) or statistics_cases.existing(operation)
+        known = known or stream_cases.existing(operation, case.operation.path)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
@@ -62,6 +64,9 @@ def before_call(context, case, kwargs):
 
 @schemathesis.hook
 def after_call(context, case, response):
+    if case.operation.definition.raw["operationId"] == "beginBroadcast" and response.status_code == 201:
+        stream_cases.broadcasts.append(response.json()["id"])
+    stream_cases.end_broadcasts()
     if case.operation.definition.raw["operationId"] == "confirmSecondFactor" and response.status_code == 200:
         people_cases.turn_second_factor_off(case.formatted_path, response.json()["recovery_codes"])
 
@@ -137,6 +142,7 @@ def complete(operation: str, case, kwargs: dict):
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     people_cases.complete(operation, case, kwargs)
     statistics_cases.complete(operation, case)
+    stream_cases.complete(operation, case)
     edit_cases.complete(operation, case, kwargs)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)

@@ -4,7 +4,7 @@
 
 use triton_accounts::{Identity, NotedChange, records::UserRecord};
 use triton_api::{
-    CollectionId, ProblemType, UserId, VideoId, clock,
+    CollectionId, ProblemType, StreamId, UserId, VideoId, clock,
     rest::{
         account::Role,
         collection::CollectionPatch,
@@ -22,6 +22,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     collections::{self, people},
+    streams,
     videos::details::Edit,
 };
 
@@ -32,7 +33,7 @@ pub(crate) struct Leaver<'a> {
     id: UserId,
 }
 
-/// The people who can keep the links of a video or a collection.
+/// The people who can keep the links of a video, a collection or a stream.
 #[derive(Default)]
 struct Keepers {
     other_owner: Option<UserRecord>,
@@ -61,12 +62,19 @@ impl<'a> Leaver<'a> {
             let keepers = self.keepers_of_video(&video).await?;
             links.extend(self.views(&video.links, &video.title, &keepers, false));
         }
+        for id in store.streams_with_links_of(self.id).await? {
+            let Some(Stored { value: stream, .. }) = store.stream(id).await? else { continue };
+            let keepers = self.keepers([stream.access.owner, None]).await?;
+            links.extend(self.views(&stream.links, &stream.title, &keepers, false));
+        }
         for key in store.attendance_of(self.id).await? {
             let Some((id, _)) = key.attendee() else { continue };
             attendance.extend(store.collection(id).await?.map(|one| AttendedCollection { id, title: one.value.title }));
         }
         let videos = store.videos_owned_by(self.id).await?.len();
-        Ok(Belongings { videos, collections: store.collections_owned_by(self.id).await?.len(), links, attendance })
+        let collections = store.collections_owned_by(self.id).await?.len();
+        let streams = store.streams_owned_by(Some(self.id)).await?.len();
+        Ok(Belongings { videos, collections, streams, links, attendance })
     }
 
     pub(crate) async fn hand_over(&self, Handover { owner, keep_links }: Handover) -> Result<(), ApiError> {
@@ -89,18 +97,23 @@ impl<'a> Leaver<'a> {
         for collection in app.store.collections_owned_by(id).await? {
             collections::edit(app, caller, collection, &patch).await?;
         }
+        streams::hand_over(app, caller, id, heir).await?;
         videos.commit(|_| Ok(())).await
     }
 
     async fn pass_links(&self, heir: Option<UserId>) -> Result<(), ApiError> {
-        let app = self.app;
+        let (app, passed) = (self.app, || NotedChange::of_access("links-handed-over"));
         for id in app.store.collections_with_links_of(self.id).await? {
             let keeper = decide(&*app.journal, || self.pass_in_collection(id, heir)).await?;
-            self.note(keeper, None, Some(id)).await;
+            self.note(keeper, NotedChange { collection: Some(id), ..passed() }).await;
         }
         for id in app.store.videos_with_links_of(self.id).await? {
             let keeper = decide(&*app.journal, || self.pass_in_video(id, heir)).await?;
-            self.note(keeper, Some(id), None).await;
+            self.note(keeper, NotedChange { video: Some(id), ..passed() }).await;
+        }
+        for id in app.store.streams_with_links_of(self.id).await? {
+            let keeper = decide(&*app.journal, || self.pass_in_stream(id, heir)).await?;
+            self.note(keeper, NotedChange { stream: Some(id), ..passed() }).await;
         }
         Ok(())
     }
@@ -131,6 +144,18 @@ impl<'a> Leaver<'a> {
         Ok((keeper, keeper.is_some().then_some(change)))
     }
 
+    async fn pass_in_stream(
+        &self,
+        id: StreamId,
+        heir: Option<UserId>,
+    ) -> Result<(Option<UserId>, Option<Change>), ApiError> {
+        let Some(Stored { mut value, revision }) = self.app.store.stream(id).await? else { return Ok((None, None)) };
+        let keepers = self.keepers([value.access.owner, None]).await?;
+        let keeper = self.pass(value.links.iter_mut(), &keepers, heir);
+        let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &value)?;
+        Ok((keeper, keeper.is_some().then_some(change)))
+    }
+
     /// Returns the person who gets the links, if any link changes.
     fn pass<'l>(
         &self,
@@ -147,10 +172,9 @@ impl<'a> Leaver<'a> {
         has_changed.then_some(keeper)
     }
 
-    async fn note(&self, person: Option<UserId>, video: Option<VideoId>, collection: Option<CollectionId>) {
+    async fn note(&self, person: Option<UserId>, change: NotedChange) {
         if person.is_some() {
-            let change = NotedChange { video, collection, person, ..NotedChange::of_access("links-handed-over") };
-            self.app.accounts.note(self.caller, vec![change]).await;
+            self.app.accounts.note(self.caller, vec![NotedChange { person, ..change }]).await;
         }
     }
 

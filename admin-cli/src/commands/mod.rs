@@ -17,6 +17,7 @@ mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod search_command;
 pub(crate) mod slides_command;
+pub(crate) mod stream_command;
 pub(crate) mod token_command;
 mod transcribe_command;
 pub(crate) mod upload_command;
@@ -33,6 +34,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Rebalance(command) => rebalance_command::run(session, command).await,
         Command::Video(command) => video_command::run(session, command).await,
         Command::Collection(command) => collection::run(session, command).await,
+        Command::Stream(command) => stream_command::run(session, command).await,
         Command::Search(command) => search_command::run(session, command).await,
         Command::Import(arguments) => import::run(session, arguments).await,
         Command::Slides(command) => slides_command::run(session, command).await,

@@ -108,7 +108,7 @@ pub(crate) enum UserCommand {
         #[arg(long, value_name = "NAME")]
         from: String,
     },
-    /// Give a person's videos, collections and links to others, and list what still depends on the account
+    /// Give a person's videos, collections, streams and links to others, and list what still depends on the account
     HandOver {
         /// The name for signing in
         name: String,
@@ -281,11 +281,12 @@ fn render(page: &Page<User>) -> String {
     table::render(&rows, "Nobody.")
 }
 
-fn render_belongings(Belongings { videos, collections, links, attendance }: &Belongings) -> String {
+fn render_belongings(Belongings { videos, collections, streams, links, attendance }: &Belongings) -> String {
     let attended: Vec<&str> = attendance.iter().map(|collection| collection.title.as_str()).collect();
     let counts = table::fields(&[
         ("Videos", videos.to_string()),
         ("Collections", collections.to_string()),
+        ("Streams", streams.to_string()),
         ("Attendance", attended.join(", ")),
     ]);
     let mut rows = table::with_headings(&["LINK", "~TITLE", "NAME", "OTHER OWNER"]);

@@ -21,6 +21,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         description: String::new(),
         state,
         playable: state == VideoState::Ready,
+        live: None,
         progress: if state == VideoState::Ready { 1.0 } else { 0.25 },
         reason: None,
         cause: None,
@@ -148,6 +149,7 @@ async fn activity_shows_who_changed_what() {
     let server = Server::start().await;
     let activity = Activity {
         collection_id: None,
+        stream_id: None,
         event: None,
         id: "1".to_owned(),
         at: "2026-11-23T02:30:00Z".parse().unwrap(),

@@ -12,6 +12,7 @@ mod rebalance_cli;
 mod scripted_server;
 mod search_cli;
 mod slides_cli;
+mod stream_cli;
 mod transcribe_cli;
 mod uploads_cli;
 

@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tracing::field::display;
 use triton_api::{
-    CollectionId, UserId, VideoId, clock,
+    CollectionId, StreamId, UserId, VideoId, clock,
     rest::{
         activity::{Activity, ActivityKind},
         site,
@@ -70,6 +70,7 @@ pub struct NotedChange {
     pub event: Option<&'static str>,
     pub video: Option<VideoId>,
     pub collection: Option<CollectionId>,
+    pub stream: Option<StreamId>,
     pub person: Option<UserId>,
     pub detail: Option<AuditDetail>,
 }
@@ -78,7 +79,7 @@ impl NotedChange {
     /// A change of who can watch or manage something.
     pub fn of_access(event: &'static str) -> Self {
         let kind = ActivityKind::AudienceChanged;
-        Self { kind, event: Some(event), video: None, collection: None, person: None, detail: None }
+        Self { kind, event: Some(event), video: None, collection: None, stream: None, person: None, detail: None }
     }
 
     /// A change of a person or a group.
@@ -103,6 +104,7 @@ impl NotedChange {
             person_id: self.person,
             video_id: self.video,
             collection_id: self.collection,
+            stream_id: self.stream,
             subject: None,
             detail: self.detail.map(|detail| detail.text),
         }
@@ -151,16 +153,18 @@ impl Accounts {
         let Some(kind) = kind else { return };
         let subject = created.unwrap_or(path);
         let (person, video) = (id_after("/api/v1/users/", subject), id_after("/api/v1/videos/", subject));
-        let change = NotedChange { kind, event, video, collection: None, person, detail: detail.cloned() };
+        let change =
+            NotedChange { kind, event, video, collection: None, stream: None, person, detail: detail.cloned() };
         self.save_or_warn(&[change.into_activity(who)], is_of_site).await;
     }
 
     /// Writes changes to the audit log, and saves them for administrators.
     pub async fn note(&self, who: &Identity, changes: Vec<NotedChange>) {
         let activities: Vec<Activity> = changes.into_iter().map(|change| change.into_activity(who)).collect();
-        for Activity { who, event, video_id, collection_id, person_id, detail, .. } in &activities {
+        for Activity { who, event, video_id, collection_id, stream_id, person_id, detail, .. } in &activities {
             let (video, collection) = (video_id.map(display), collection_id.map(display));
-            tracing::info!(target: "audit", who, event, video, collection, person = person_id.map(display), detail, "change");
+            let (stream, person) = (stream_id.map(display), person_id.map(display));
+            tracing::info!(target: "audit", who, event, video, collection, stream, person, detail, "change");
         }
         for batch in activities.chunks(CHANGE_OPS_MAX - SURPLUS as usize) {
             self.save_or_warn(batch, false).await;
@@ -256,6 +260,7 @@ mod tests {
             video_id: None,
             event: None,
             collection_id: None,
+            stream_id: None,
             subject: None,
             detail: None,
         };

@@ -5,7 +5,7 @@
 use std::{str::FromStr, sync::Arc};
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, ProblemType, UserId, VideoId, clock, rest::account::Scope};
+use triton_api::{CollectionId, ProblemType, StreamId, UserId, VideoId, clock, rest::account::Scope};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -13,7 +13,7 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use crate::{Accounts, Action, Identity, Person, may, may_collection, records::UserRecord, secrets};
+use crate::{Accounts, Action, Identity, Person, may, may_collection, may_manage_stream, records::UserRecord, secrets};
 
 const ID_CHARS: usize = 22;
 pub(crate) const SECRET_CHARS: usize = 32;
@@ -85,6 +85,11 @@ impl Accounts {
         Ok(())
     }
 
+    /// Call this after a stream has got another owner.
+    pub async fn end_unentitled_links_on(&self, id: StreamId) -> Result<(), ApiError> {
+        self.end_in_stream(id, None).await
+    }
+
     /// Call this after a person has lost a role or a group, or was disabled.
     pub(crate) async fn end_unentitled_links_of(&self, maker: UserId) -> Result<(), ApiError> {
         self.end_in_records_of(maker, None).await
@@ -101,6 +106,9 @@ impl Accounts {
         }
         for collection in self.store().collections_with_links_of(maker).await? {
             self.end_in_collection(collection, leaving).await?;
+        }
+        for stream in self.store().streams_with_links_of(maker).await? {
+            self.end_in_stream(stream, leaving).await?;
         }
         Ok(())
     }
@@ -128,6 +136,19 @@ impl Accounts {
             }
             let change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
             Ok(((), (collection != before).then_some(change)))
+        })
+        .await
+    }
+
+    async fn end_in_stream(&self, id: StreamId, leaving: Option<UserId>) -> Result<(), ApiError> {
+        decide(self.journal(), || async {
+            let Some(Stored { value: before, revision }) = self.store().stream(id).await? else {
+                return Ok(((), None));
+            };
+            let mut stream = before.clone();
+            self.end_some(&mut stream.links, leaving, |maker| may_manage_stream(maker, &before)).await?;
+            let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &stream)?;
+            Ok(((), (stream != before).then_some(change)))
         })
         .await
     }

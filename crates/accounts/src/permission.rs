@@ -27,7 +27,7 @@ use triton_api::{
     },
 };
 use triton_metadata::{
-    records::{CollectionRecord, People, VideoAccess, VideoRecord},
+    records::{CollectionRecord, People, StreamRecord, VideoAccess, VideoRecord},
     store::ListViewer,
 };
 
@@ -64,6 +64,12 @@ pub fn may_collection(identity: &Identity, action: Action, collection: &Collecti
     let CollectionRecord { visibility, access, .. } = collection;
     let is_editor = edits(identity, collection);
     Rule { visibility: *visibility, access, is_editor, is_withheld: false }.permits(identity, action)
+}
+
+/// Returns true if `identity` may change the stream, its key and its links. The editors of its collection may not, because
+/// its broadcasts are uploads of its owner.
+pub fn may_manage_stream(identity: &Identity, stream: &StreamRecord) -> bool {
+    may(identity, Action::Own, &stream.as_video(), None)
 }
 
 /// Returns true if `identity` may upload into the collection. An API token needs only the scope `upload` for that.

@@ -156,6 +156,20 @@ impl CollectionId {
 }
 
 base64_id!(
+    /// The id of a stream. It is not the stream's key.
+    StreamId,
+    "a stream id",
+    "A stream id: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+impl StreamId {
+    /// Returns true if the id was created a moment ago. See [`is_new`].
+    pub fn is_new(self) -> bool {
+        is_new(self.0)
+    }
+}
+
+base64_id!(
     /// The id of a person with an account.
     UserId,
     "a user id",

@@ -24,7 +24,8 @@ pub mod unknown_fields;
 
 pub use blob::{BlobHash, BlobKey};
 pub use id::{
-    CollectionId, Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, TokenId, UserId, VideoId,
+    CollectionId, Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, StreamId, TokenId, UserId,
+    VideoId,
 };
 pub use language::Language;
 pub use record_kind::RecordKind;

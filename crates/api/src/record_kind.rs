@@ -21,7 +21,7 @@ pub enum RecordKind {
     Upload,
     /// Blobs to delete.
     Trash,
-    /// Finds the video or the collection of a link.
+    /// Finds the video, the collection or the stream of a link.
     Link,
     /// A collection, with its audience and its links.
     Collection,
@@ -29,6 +29,8 @@ pub enum RecordKind {
     Entries,
     /// The saved videos and the pinned collections of a person.
     Saved,
+    /// A stream, with its audience, its links and the hash of its key.
+    Stream,
     /// A person.
     User,
     /// Reserves a user name.
@@ -121,6 +123,7 @@ impl RecordKind {
         Collection = "collection",
         Entries = "entries",
         Saved = "saved",
+        Stream = "stream",
         User = "user",
         UserName = "user-name",
         Identity = "identity",
@@ -147,7 +150,7 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
-            | Site | Unknown => Exported::Always,
+            | Stream | Site | Unknown => Exported::Always,
             User | UserName | Identity | Group | Saved => Exported::WithPeople,
             Position | History | Attendance => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
@@ -160,7 +163,7 @@ impl RecordKind {
         use RecordKind::*;
         match self {
             Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
-            | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site
+            | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site | Stream
             | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
@@ -174,7 +177,7 @@ impl RecordKind {
             User | UserName | Identity | Invitation | Token | Session => true,
             Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
             | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
-            | Cluster | Worker | BackupFile | Unknown => false,
+            | Stream | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -186,7 +189,7 @@ impl RecordKind {
             Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker => true,
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
             | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
-            | BackupFile | Unknown => false,
+            | Stream | BackupFile | Unknown => false,
         }
     }
 
@@ -197,7 +200,7 @@ impl RecordKind {
         match self {
             Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
             | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
-            | WrongPasswords | Activity | Access | Site | Cluster | Worker | BackupFile | Unknown => 0,
+            | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | BackupFile | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

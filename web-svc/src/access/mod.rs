@@ -1,11 +1,12 @@
-//! Permissions for videos and collections. Their handlers normally get them, and the proofs that other functions
-//! require, from here.
+//! Permissions for videos, collections and streams. Their handlers normally get them, and the proofs that other
+//! functions require, from here.
 
 mod audience_view;
 mod collection_access;
 mod download;
 mod own_upload;
 mod playable;
+pub(crate) mod stream_access;
 mod video_view;
 mod watching;
 

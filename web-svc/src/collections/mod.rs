@@ -26,6 +26,7 @@ use crate::{
     app::App,
     links::collection_link_key,
     statistics::attendance,
+    streams,
 };
 
 pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
@@ -84,6 +85,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
     .await?;
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
     app.accounts.end_unentitled_links_in(id).await?;
+    streams::leave_collection(app, id).await?;
     attendance::forget(app, id).await
 }
 

@@ -4,12 +4,12 @@
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_xml::escape::escape;
-use triton_accounts::{Action, Identity, may_collection};
+use triton_accounts::{Action, Identity, may, may_collection};
 use triton_api::rest::{collection::route::FEED, site::Site, video::Visibility};
 
 use triton_media::poster_size;
 use triton_metadata::{
-    records::{CollectionRecord, VideoRecord},
+    records::{CollectionRecord, StreamRecord, VideoRecord},
     store::StoreError,
 };
 
@@ -23,6 +23,7 @@ const DESCRIPTION_CHARS_MAX: usize = 300;
 pub(super) enum Subject {
     Video(Box<VideoRecord>, Visibility),
     Collection(Box<CollectionRecord>),
+    Stream(Box<StreamRecord>),
 }
 
 impl Subject {
@@ -34,6 +35,12 @@ impl Subject {
             return Ok(collection
                 .filter(|found| may_collection(&Identity::ANYBODY, Action::Watch, found))
                 .map(Self::Collection));
+        }
+        if let Some(id) = path.strip_prefix("live/").and_then(|id| id.parse().ok()) {
+            let Some(stream) = app.store.stream(id).await? else { return Ok(None) };
+            let video = stream.value.as_video();
+            let is_open = may(&Identity::ANYBODY, Action::Watch, &video, app.store.home_of(&video).await?.as_ref());
+            return Ok(is_open.then(|| Self::Stream(Box::new(stream.value))));
         }
         let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
         let Some(id) = id.and_then(|id| id.parse().ok()) else { return Ok(None) };
@@ -51,6 +58,7 @@ pub(super) fn page_of(page: &str, site: &Site, subject: Option<&Subject>, origin
     let mut tags = match subject.zip(origin) {
         Some((Subject::Video(video, visibility), origin)) => video_tags(site, video, *visibility, origin),
         Some((Subject::Collection(collection), origin)) => collection_tags(site, collection, origin),
+        Some((Subject::Stream(stream), origin)) => stream_tags(site, stream, origin),
         None => site_tags(site, origin),
     };
     tags.property("og:site_name", &site.name);
@@ -90,6 +98,17 @@ fn collection_tags(site: &Site, collection: &CollectionRecord, origin: &str) -> 
     if *visibility == Visibility::Public {
         tags.alternate("application/rss+xml", &format!("{origin}{}", FEED.replace("{id}", &id.to_string())));
     }
+    tags.small_card(site, Some(origin));
+    tags
+}
+
+fn stream_tags(site: &Site, stream: &StreamRecord, origin: &str) -> Tags {
+    let mut tags = Tags(format!("<title>{} – {}</title>", escape(&stream.title), escape(&site.name)));
+    // Search engines should list the videos of its broadcasts instead.
+    tags.name("robots", "noindex");
+    tags.property("og:type", "website");
+    tags.property("og:url", &format!("{origin}/live/{}", stream.id));
+    tags.property("og:title", &stream.title);
     tags.small_card(site, Some(origin));
     tags
 }

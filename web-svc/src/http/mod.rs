@@ -11,6 +11,7 @@ mod immutable_content;
 mod job_list;
 mod library;
 mod link_preview;
+mod live_routes;
 mod media;
 mod oembed;
 mod page;
@@ -19,6 +20,7 @@ mod relay;
 mod share_links;
 mod site_routes;
 mod statistics;
+mod stream_routes;
 mod tus;
 mod video_events;
 mod video_list;
@@ -127,6 +129,7 @@ fn open_routes() -> OpenApiRouter<App> {
             ("videos", "Upload, search, edit and delete videos."),
             ("collections", "Courses, albums and playlists, with their audience, guest links and hand-in links."),
             ("uploads", "Resumable uploads with the tus protocol, version 1.0.0 (https://tus.io)."),
+            ("live", "Streams, their keys and guest links, and broadcasts: videos that are still being sent."),
             ("media", "Manifests, segments, images and captions for players."),
             ("accounts", "People, their sessions and API tokens."),
             ("site", "The name and the look of the site, and the audience of new uploads."),
@@ -166,6 +169,8 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(tus::routes())
         .merge(library::routes())
         .merge(statistics::routes())
+        .merge(stream_routes::routes())
+        .merge(live_routes::routes())
 }
 
 /// The routes for players, which ignore cookies. Their state is a single pointer, because axum clones it for each of a

@@ -77,7 +77,7 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
 
 /// Removes punctuation after an id or a token. Mail programs and chats take it from the sentence around a link.
 fn without_punctuation(path: &str) -> Option<&str> {
-    let folder = ["/v/", "/c/", "/s/", "/cs/", "/hand-in/", "/invite/", "/password/"]
+    let folder = ["/v/", "/c/", "/s/", "/cs/", "/live/", "/l/", "/hand-in/", "/invite/", "/password/"]
         .into_iter()
         .find(|folder| path.starts_with(folder))?;
     let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');

@@ -1,46 +1,49 @@
-//! Links for people without an account: guest links play a video or a collection, and hand-in links accept uploads.
+//! Links for people without an account: guest links play a video, a collection or a stream, and hand-in links accept
+//! uploads.
 //!
-//! The links are part of the video's or the collection's record, so one change ends a link everywhere. A small record
+//! The links are part of the record of their target, so one change ends a link everywhere. A small record
 //! per link finds the target of its token.
 
 pub(crate) mod hand_ins;
+pub(crate) mod stream_links;
 
 use triton_accounts::{Action, Identity, NotedChange, links, may, may_collection};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, clock,
+    CollectionId, LinkId, ProblemType, StreamId, clock,
     rest::{
         account::NAME_CHARS_MAX,
         activity::ActivityKind,
         hand_in::HAND_IN_LINKS_MAX,
         share::{LINKS_MAX, NewShareLink},
+        stream::STREAM_LINKS_MAX,
     },
 };
 use triton_http::{ApiError, ClientAddress};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, VideoRecord},
-    store::Stored,
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, StreamLinkTarget, VideoRecord},
+    store::{StoreError, Stored},
 };
 
 use crate::{
     access::{Manage, Permit, require_on_collection},
     app::App,
-    collections, videos,
+    collections, streams, videos,
 };
 
-/// The guest links of a video, or the guest links or hand-in links of a collection.
+/// The guest links of a video or a stream, or the guest links or hand-in links of a collection.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Links<'a> {
     Video(&'a Permit<Manage>),
     Collection(CollectionId),
     HandIn(CollectionId),
+    Stream(StreamId),
 }
 
 impl Links<'_> {
     /// Creates a guest link.
     pub(crate) async fn create(self, app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
-        // Hashing the password takes long, so first check that there is room for the link.
-        self.prepare(app, caller, |list| Ok(((), self.make_room(list)?))).await?;
+        self.check_room(app, caller).await?;
         self.add(app, caller, new_link(app, caller, new).await?).await
     }
 
@@ -64,6 +67,11 @@ impl Links<'_> {
         .await
     }
 
+    /// Hashing a password takes long, so this comes first.
+    async fn check_room(self, app: &App, caller: &Identity) -> Result<(), ApiError> {
+        self.prepare(app, caller, |list| Ok(((), self.make_room(list)?))).await.map(drop)
+    }
+
     async fn add(self, app: &App, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
         self.commit(app, caller, |list| {
             let (change, key) = (self.make_room(list)?, self.key(&link.token));
@@ -73,26 +81,32 @@ impl Links<'_> {
                 Self::Collection(id) | Self::HandIn(id) => {
                     change.put(key, Expect::Absent, &CollectionLinkTarget { v: 1, collection_id: id })
                 }
+                Self::Stream(id) => change.put(key, Expect::Absent, &StreamLinkTarget { v: 1, stream_id: id }),
             };
             Ok((link.clone(), change?))
         })
         .await
     }
 
-    /// If the list is full, removes a link that has ended. Such links are only kept so that people can undo that.
     fn make_room(self, list: &mut Vec<LinkRecord>) -> Result<Change, ApiError> {
-        let max = if matches!(self, Self::HandIn(_)) { HAND_IN_LINKS_MAX } else { LINKS_MAX };
-        let ended = list.iter().position(|link| !link.is_live(clock::now()));
-        links::check_limit(list.len(), max, ended.is_some(), "links", "End one first.")?;
-        let Some(ended) = ended.filter(|_| list.len() >= max) else { return Ok(Change::new()) };
-        Ok(Change::new().delete(self.key(&list.remove(ended).token), Expect::Anything))
+        let max = match self {
+            Self::Video(_) | Self::Collection(_) => LINKS_MAX,
+            Self::HandIn(_) => HAND_IN_LINKS_MAX,
+            Self::Stream(_) => STREAM_LINKS_MAX,
+        };
+        let Some(ended) = remove_ended(list, max)? else { return Ok(Change::new()) };
+        Ok(Change::new().delete(self.key(&ended.token), Expect::Anything))
     }
 
     fn key(self, token: &str) -> RecordKey {
-        if matches!(self, Self::Video(_)) { link_key(token) } else { collection_link_key(token) }
+        match self {
+            Self::Video(_) => link_key(token),
+            Self::Collection(_) | Self::HandIn(_) => collection_link_key(token),
+            Self::Stream(_) => stream_links::target_key(token),
+        }
     }
 
-    /// Commits the edit of one link. For a collection, also notes it for administrators.
+    /// Commits the edit of one link. For a collection or a stream, also notes it for administrators.
     async fn commit(
         self,
         app: &App,
@@ -100,14 +114,17 @@ impl Links<'_> {
         edit: impl Fn(&mut Vec<LinkRecord>) -> Result<(LinkRecord, Change), ApiError>,
     ) -> Result<LinkRecord, ApiError> {
         let link = decide(&*app.journal, || self.prepare(app, caller, &edit)).await?;
-        let (id, event, kind) = match (self, link.ended_at) {
+        let noted = match (self, link.ended_at) {
             (Self::Video(_), _) => return Ok(link),
-            (Self::Collection(id), None) => (id, "collection-link-created", ActivityKind::LinkCreated),
-            (Self::Collection(id), Some(_)) => (id, "collection-link-ended", ActivityKind::AudienceChanged),
-            (Self::HandIn(id), None) => (id, "hand-in-link-created", ActivityKind::LinkCreated),
-            (Self::HandIn(id), Some(_)) => (id, "hand-in-link-ended", ActivityKind::AudienceChanged),
+            (Self::Collection(id), None) => collections::noted("collection-link-created", id),
+            (Self::Collection(id), Some(_)) => collections::noted("collection-link-ended", id),
+            (Self::HandIn(id), None) => collections::noted("hand-in-link-created", id),
+            (Self::HandIn(id), Some(_)) => collections::noted("hand-in-link-ended", id),
+            (Self::Stream(id), None) => streams::noted("stream-link-created", id),
+            (Self::Stream(id), Some(_)) => streams::noted("stream-link-ended", id),
         };
-        app.accounts.note(caller, vec![NotedChange { kind, ..collections::noted(event, id) }]).await;
+        let kind = if link.ended_at.is_none() { ActivityKind::LinkCreated } else { ActivityKind::AudienceChanged };
+        app.accounts.note(caller, vec![NotedChange { kind, ..noted }]).await;
         Ok(link)
     }
 
@@ -131,8 +148,22 @@ impl Links<'_> {
                 let (answer, change) = edit(list)?;
                 Ok((answer, Some(change.put(RecordKey::collection(id), Expect::At(revision), &value)?)))
             }
+            Self::Stream(id) => {
+                let Stored { mut value, revision } = streams::find_managed(app, caller, id).await?;
+                let former: Vec<LinkId> = value.links.iter().map(|link| link.id).collect();
+                let (answer, change) = edit(&mut value.links)?;
+                let change = stream_links::copy_to_running(app, caller, &mut value, &former, change).await?;
+                Ok((answer, Some(change.put(RecordKey::stream(id), Expect::At(revision), &value)?)))
+            }
         }
     }
+}
+
+/// If the list is full, removes a link that has ended. Such links are only kept so that people can undo that.
+fn remove_ended(list: &mut Vec<LinkRecord>, max: usize) -> Result<Option<LinkRecord>, ApiError> {
+    let ended = list.iter().position(|link| !link.is_live(clock::now()));
+    links::check_limit(list.len(), max, ended.is_some(), "links", "End one first.")?;
+    Ok(ended.filter(|_| list.len() >= max).map(|ended| list.remove(ended)))
 }
 
 /// The record that finds the video of a token.
@@ -145,7 +176,7 @@ pub(crate) fn collection_link_key(token: &str) -> RecordKey {
     RecordKey::collection_link(&blake3::hash(token.as_bytes()).to_hex())
 }
 
-/// Checks the details of a link for a video or a collection, and gives it a token.
+/// Checks the details of a link, and gives it a token.
 async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
     let unprocessable = |detail: String| ApiError::new(ProblemType::Unprocessable, detail);
     let name = new.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
@@ -172,6 +203,8 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         ended_at: None,
         quota_bytes: None,
         downloads_off: false,
+        all_broadcasts: false,
+        broadcast: None,
     })
 }
 
@@ -180,14 +213,19 @@ pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, L
     let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
     let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
     let link = find_live(&video.links, token)?;
+    if plays(app, &video, &link).await? { Ok((video, link)) } else { Err(no_link()) }
+}
+
+/// Returns true if a link of the video, which has not ended, plays it now.
+async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
     if video.deleted_at.is_some() || video.is_withheld() {
-        return Err(no_link());
+        return Ok(false);
     }
-    if video.collection.is_some() {
-        let home = app.store.home_of(&video).await?;
-        check_maker(app, &link, |maker| may(maker, Action::Manage, &video, home.as_ref())).await?;
+    if video.collection.is_none() {
+        return Ok(true);
     }
-    Ok((video, link))
+    let home = app.store.home_of(video).await?;
+    Ok(!app.accounts.is_unentitled(link, |maker| may(maker, Action::Manage, video, home.as_ref())).await?)
 }
 
 /// Finds the collection of a link that works and is in `list`. The caller checks the password.

@@ -94,8 +94,19 @@ fn is_of_people(key: &str) -> bool {
     RecordKind::of(key).exported() == Exported::WithPeople
 }
 
+/// Returns true for a stream, and for a video that still has the state of its broadcast.
+fn is_of_streaming(record: &MetadataRecord) -> bool {
+    let has_broadcast =
+        || serde_json::from_str::<Value>(record.value.get()).is_ok_and(|video| !video["broadcast"].is_null());
+    let kind = RecordKind::of(&record.key);
+    kind == RecordKind::Stream || (kind == RecordKind::Video && has_broadcast())
+}
+
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_of_streaming(record) {
+        return Some(Feature::Live);
+    }
     if is_of_people(&record.key) {
         let user = serde_json::from_str::<UserRecord>(record.value.get());
         let has_second_factor = user.is_ok_and(|user| user.has_second_factor());

@@ -9,6 +9,7 @@ use triton_api::{
         collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
         hand_in::HAND_IN_LINKS_MAX,
         share::LINKS_MAX,
+        stream::STREAM_LINKS_MAX,
         upload::CONCAT_UPLOADS_MAX,
     },
 };
@@ -16,8 +17,8 @@ use triton_media::Plan;
 use triton_metadata::{
     journal::RecordKey,
     records::{
-        CollectionRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RenditionsRecord, TrackRecord,
-        TrashRecord, UploadRecord, VideoRecord,
+        CollectionRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RenditionsRecord, StreamRecord,
+        TrackRecord, TrashRecord, UploadRecord, VideoRecord,
     },
     store::{Store, StoreError},
 };
@@ -47,6 +48,10 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
             check_key(key, &RecordKey::collection(collection.id))?;
             at_most(collection.links.len(), LINKS_MAX)?;
             at_most(collection.hand_in_links.len(), HAND_IN_LINKS_MAX)
+        }),
+        Kind::Stream => read(json, |stream: StreamRecord| {
+            check_key(key, &RecordKey::stream(stream.id))?;
+            at_most(stream.links.len(), STREAM_LINKS_MAX)
         }),
         Kind::Entries | Kind::Saved => read(json, |entries: EntriesRecord| {
             at_most(entries.order.len().max(entries.shortcuts.len()), 2 * COLLECTION_VIDEOS_MAX)?;

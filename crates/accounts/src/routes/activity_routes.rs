@@ -23,8 +23,8 @@ const PAGE: u32 = 100;
 
 /// List who changed what.
 ///
-/// The list shows who changed people, the audience and the owners of videos and collections, who created invitations, API
-/// tokens and links, who deleted or restored videos, and who changed the settings of the site.
+/// The list shows who changed people, the audience and the owners of videos, collections and streams, who created
+/// invitations, API tokens, stream keys and links, who deleted or restored videos, and who changed the settings of the site.
 /// It has the changes of the last 90 days, at most 10,000.
 #[utoipa::path(
     get, path = route::ACTIVITY, tag = "accounts", operation_id = "listActivity", params(ActivityQuery),
@@ -91,6 +91,7 @@ async fn add_names(accounts: &Accounts, activity: &mut Activity) -> Result<(), S
     let subject = activity
         .video_id
         .map(RecordKey::video)
+        .or(activity.stream_id.map(RecordKey::stream))
         .or(activity.collection_id.map(RecordKey::collection))
         .or(activity.person_id.map(RecordKey::user));
     if let Some(key) = subject {

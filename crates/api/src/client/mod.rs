@@ -12,6 +12,7 @@ mod node_tls;
 mod receivers;
 mod statistics_client;
 mod storage_client;
+mod stream_client;
 mod upload_client;
 mod web_client;
 

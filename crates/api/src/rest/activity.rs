@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::{CollectionId, UserId, VideoId};
+use crate::{CollectionId, StreamId, UserId, VideoId};
 
 /// Paths of the list of changes.
 pub mod route {
@@ -71,7 +71,9 @@ pub struct Activity {
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
     /// `attendance-started`, `attendance-stopped`, `links-handed-over`,
-    /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For people: `person-imported`,
+    /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For streams:
+    /// `stream-created`, `stream-key-replaced`, `stream-audience-changed`, `stream-deleted`, `stream-link-created` or
+    /// `stream-link-ended`. For people: `person-imported`,
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
     /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
     /// Later releases may add names.
@@ -92,7 +94,10 @@ pub struct Activity {
     /// The collection that was changed, or that the video entered or left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection_id: Option<CollectionId>,
-    /// The current title of this video, or else of this collection, or else the name of this person. Null if it no longer exists.
+    /// The stream that was changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stream_id: Option<StreamId>,
+    /// The current title of this video or stream, or else of this collection, or else the name of this person. Null if it no longer exists.
     #[schema(required)]
     pub subject: Option<String>,
     /// More about some kinds of changes: the new role or visibility, the name of a group, the user name of a deleted person, or the user name of the

@@ -187,6 +187,9 @@ pub struct Belongings {
     pub videos: usize,
     /// The number of their collections.
     pub collections: usize,
+    /// The number of their streams.
+    #[serde(default)]
+    pub streams: usize,
     /// The links that end if the person is disabled or deleted.
     pub links: Vec<PersonalLink>,
     /// The collections that lose the attendance of the person if the person is deleted.
@@ -196,7 +199,7 @@ pub struct Belongings {
 /// A working link that a person has created.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct PersonalLink {
-    /// The title of its video or collection.
+    /// The title of its video, collection or stream.
     pub title: String,
     /// The name of the link, if it has one.
     #[schema(required)]
@@ -223,7 +226,7 @@ pub struct AttendedCollection {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Handover {
-    /// The user name of the new owner of the videos and collections.
+    /// The user name of the new owner of the videos, collections and streams. The streams need new keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     /// Give each link to the owner of its video or collection, so that it keeps working.

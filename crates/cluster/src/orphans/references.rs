@@ -91,6 +91,7 @@ impl References {
             | Kind::Collection
             | Kind::Entries
             | Kind::Saved
+            | Kind::Stream
             | Kind::BackupFile => {}
         }
     }
@@ -110,14 +111,15 @@ impl References {
         let Some((id, set)) = BlobSet::of(key) else { return false };
         // A recovery needs the uploaded files and the notes of a lost video, but not the tails of its upload.
         if set.generation().is_none() && self.is_lost(id) {
-            return key.is_of_upload() && VideoRecord::part_number(key).is_none();
+            return set != BlobSet::Slices && key.is_of_upload() && VideoRecord::part_number(key).is_none();
         }
         !self.contains(id, &set)
     }
 
-    /// Returns the id of the video if the blob is a part of an original that no record refers to.
+    /// Returns the id of the video if the blob is a part or a slice of an original that no record refers to.
     pub(crate) fn lost_original(&self, key: &BlobKey) -> Option<VideoId> {
-        VideoRecord::part_number(key).and(BlobSet::of(key)).map(|(id, _)| id).filter(|id| self.is_lost(*id))
+        let (id, set) = BlobSet::of(key)?;
+        ((set == BlobSet::Slices || VideoRecord::part_number(key).is_some()) && self.is_lost(id)).then_some(id)
     }
 
     /// Returns true if no record refers to the original. A deletion has a trash record until the original is gone.
@@ -165,7 +167,7 @@ mod tests {
         let part = VideoRecord::original_part(id, 0);
         for record in ["video/other", "job/ID/1/chunk-1"] {
             references.add_record(&record.replace("ID", &id.to_string()), "{}");
-            for kept in ["0/original-000000", "0/captions/en-1.vtt", "0/posters/a"] {
+            for kept in ["0/original-000000", "0/live-1-000000", "0/captions/en-1.vtt", "0/posters/a"] {
                 assert!(!is_orphan(&references, id, kept), "{kept} with {record}");
             }
             assert!(is_orphan(&references, id, "0/tail-000001") && is_orphan(&references, id, "2/poster.jpg"));

@@ -3,7 +3,8 @@
 use std::fmt;
 
 use triton_api::{
-    CollectionId, Generation, InvitationId, RecordKind, TokenId, UserId, VideoId, rest::certificate::AUTHORITY_RECORDS,
+    CollectionId, Generation, InvitationId, RecordKind, StreamId, TokenId, UserId, VideoId,
+    rest::certificate::AUTHORITY_RECORDS,
 };
 
 /// The name of a record: its kind, a slash, and its identifier within that kind.
@@ -166,6 +167,16 @@ impl RecordKey {
         Self(format!("link/collection/{hash}"))
     }
 
+    /// Finds the stream of a guest link. `hash` is the hash of the link's token.
+    pub fn stream_link(hash: &str) -> Self {
+        Self(format!("link/stream/{hash}"))
+    }
+
+    /// A stream.
+    pub fn stream(id: StreamId) -> Self {
+        Self(format!("stream/{id}"))
+    }
+
     /// A collection.
     pub fn collection(id: CollectionId) -> Self {
         Self(format!("collection/{id}"))
@@ -260,6 +271,14 @@ impl RecordKey {
     pub fn statistics_batch(process: &str) -> Self {
         Self(format!("worker/{process}/statistics"))
     }
+
+    /// The figures of the broadcasts that a process receives or serves.
+    pub fn live_report(process: &str) -> Self {
+        Self(format!("{}{process}", Self::LIVE_REPORTS_PREFIX))
+    }
+
+    /// The common prefix of these keys.
+    pub const LIVE_REPORTS_PREFIX: &str = "worker/live/";
 
     /// The parts of a collection's videos that a person has played.
     pub fn attendance(collection: CollectionId, user: UserId) -> Self {

@@ -15,6 +15,7 @@ mod packed;
 mod position_record;
 mod poster;
 mod restore_record;
+mod stream_record;
 mod tags;
 mod title;
 mod track_record;
@@ -32,6 +33,7 @@ pub use job_result::{Encoding, JobResult, Stills};
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
 pub use restore_record::RestoreRecord;
+pub use stream_record::{StreamLinkTarget, StreamRecord};
 pub use tags::{TagError, checked_tags, folded_tag};
 pub use title::{Title, TitleError, title_of_file};
 pub use track_record::{RENDITIONS_MAX, TrackKind, TrackRecord};
@@ -39,7 +41,8 @@ pub use transcription_record::{Occasion, TranscriptionRecord};
 pub use trash_record::TrashRecord;
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video_media::{
-    BlobSet, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download, Event, FormerFileRecord, FoundFiles,
-    FoundVideos, Media, MovedCaptions, Refusal, SlidesRecord, SourceNote, Work, cut_chapters,
+    BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
+    EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, Refusal, SlidesRecord,
+    SourceNote, Work, cut_chapters,
 };
 pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};

@@ -45,7 +45,7 @@ impl Listed {
             Job => Some(Self::Job),
             Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Saved | User | UserName
             | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
-            | Statistics | Attendance | Access | Site | Cluster | Worker | BackupFile | Unknown => None,
+            | Statistics | Attendance | Stream | Access | Site | Cluster | Worker | BackupFile | Unknown => None,
         }
     }
 }

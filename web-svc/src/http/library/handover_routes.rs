@@ -33,10 +33,10 @@ pub(super) async fn show(
     Ok(Json(Leaver::find(&app, &caller, id).await?.belongings().await?))
 }
 
-/// Give the videos, collections and links of a person to others.
+/// Give the videos, collections, streams and links of a person to others.
 ///
 /// Without `keep_links`, a new owner ends the links that the person can no longer manage. If the request is interrupted,
-/// repeat it.
+/// repeat it. The keys of the streams stop working, so the new owner has to replace them.
 #[utoipa::path(
     patch, path = route::BELONGINGS, tag = "accounts", operation_id = "handOver",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Handover,

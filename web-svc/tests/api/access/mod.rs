@@ -8,4 +8,5 @@ mod limited_callers;
 mod permissions;
 mod restricted_videos;
 pub(crate) mod sharing;
+mod streams;
 mod viewing;

@@ -22,7 +22,7 @@ enum Access {
     Everybody,
     /// Everybody, but a restricted video does not exist for those who may not watch or manage it.
     OfVideo,
-    /// The same for a collection.
+    /// The same for a collection or a stream.
     OfCollection,
     /// Everybody with the address of the media, which contains a grant. Cookies do not matter.
     Media,
@@ -53,6 +53,7 @@ fn access(operation: &str) -> Option<Access> {
         | "openLink"
         | "openCollectionLink"
         | "openHandInLink"
+        | "openStreamLink"
         | "listCollections"
         | "oembed"
         | "showSite"
@@ -101,7 +102,30 @@ fn access(operation: &str) -> Option<Access> {
         | "listSlides"
         | "readSlides"
         | "startTranscription"
-        | "cancelTranscription" => Access::OfVideo,
+        | "cancelTranscription"
+        | "putSlice"
+        | "showBroadcast"
+        | "endBroadcast" => Access::OfVideo,
+        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
+        | "slidePicture" => Access::Media,
+        // Creators search for people and groups to share a video with.
+        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
+        | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
+        "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
+        | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
+        | "listStreams" => Access::SignedIn,
+        "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
+        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers"
+        | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" | "endGroupShares"
+        | "showBelongings" | "handOver" | "deleteSecondFactor" => Access::Admins,
+        "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
+        _ => return access_in_library(operation),
+    })
+}
+
+/// The operations on one collection or one stream.
+fn access_in_library(operation: &str) -> Option<Access> {
+    Some(match operation {
         "showCollection"
         | "editCollection"
         | "deleteCollection"
@@ -121,21 +145,14 @@ fn access(operation: &str) -> Option<Access> {
         | "downloadAttendance"
         | "listHandInLinks"
         | "createHandInLink"
-        | "deleteHandInLink" => Access::OfCollection,
-        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
-        | "slidePicture" => Access::Media,
-        // Creators search for people and groups to share a video with.
-        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
-        | "deleteUpload" | "createCollection" | "findFile" => Access::Uploaders,
-        "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
-        | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection" => {
-            Access::SignedIn
-        }
-        "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
-        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers"
-        | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" | "endGroupShares"
-        | "showBelongings" | "handOver" | "deleteSecondFactor" => Access::Admins,
-        "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
+        | "deleteHandInLink"
+        | "showStream"
+        | "editStream"
+        | "deleteStream"
+        | "replaceStreamKey"
+        | "listStreamLinks"
+        | "createStreamLink"
+        | "deleteStreamLink" => Access::OfCollection,
         _ => return None,
     })
 }
@@ -166,6 +183,8 @@ async fn every_operation_refuses_callers_without_permission() {
     let collection = owner.send(Method::POST, "/api/v1/collections", json!({"title": "clips"}), 201).await;
     let collection = collection["id"].as_str().unwrap().to_owned();
     owner.send(Method::PATCH, &format!("/api/v1/videos/{id}"), json!({"collection": collection}), 200).await;
+    let stream = owner.send(Method::POST, "/api/v1/streams", json!({"title": "clips"}), 201).await;
+    let stream = stream["id"].as_str().unwrap().to_owned();
     let signed_out = anonymous.sign_in("viewer").await;
     assert_eq!(signed_out.status(Method::DELETE, "/api/v1/session").await, 204);
     let signed_out = signed_out.named("expired session");
@@ -188,11 +207,13 @@ async fn every_operation_refuses_callers_without_permission() {
         let subject = match path.split('/').nth(3) {
             Some("uploads") => &upload,
             Some("collections") => &collection,
+            Some("streams") => &stream,
             _ => &id,
         };
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
         let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
+        let target = target.replace("{number}", "0");
         let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };
         for (method, operation) in operations.as_object().unwrap() {
             let name = operation["operationId"].as_str().unwrap();
@@ -209,7 +230,7 @@ async fn every_operation_refuses_callers_without_permission() {
                 if status.is_success() {
                     let answer = String::from_utf8_lossy(&answer);
                     assert!(
-                        [&id, &internal, &collection].iter().all(|id| !answer.contains(*id)),
+                        [&id, &internal, &collection, &stream].iter().all(|id| !answer.contains(*id)),
                         "{name} shows it: {answer}"
                     );
                     crawled += 1;

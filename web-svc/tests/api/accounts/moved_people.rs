@@ -36,6 +36,8 @@ async fn people_keep_their_videos_and_passwords_in_another_installation() {
         answer.text().await.unwrap()
     };
     admin.send(Method::POST, "/api/v1/groups", json!({"name": "Choir"}), 201).await;
+    let stream = owner.send(Method::POST, "/api/v1/streams", json!({"title": "Hall"}), 201).await;
+    let stream = format!("/api/v1/streams/{}", stream["id"].as_str().unwrap());
     let without = export("").await;
     assert!(!without.contains("Choir"), "{without}");
     assert!(without.contains("\"video/") && !without.contains("\"user/"), "{without}");
@@ -49,6 +51,7 @@ async fn people_keep_their_videos_and_passwords_in_another_installation() {
     assert_eq!(import(&local, &file).await.0, 401);
     let owner = local.sign_in("owner").await;
     assert_eq!(owner.json(&video).await["can_manage"], json!(true));
+    assert_eq!(owner.json(&stream).await["can_manage"], json!(true));
     let admin = local.sign_in("admin").await;
     assert_eq!(admin.json("/api/v1/groups").await["items"][0]["name"], "Choir", "a group without members moves, too");
     assert_eq!(import(&admin, &file).await.0, 200, "a second import changes nothing");

@@ -1,13 +1,13 @@
-//! Changes the name of a group wherever it appears: in people, invitations, videos and collections.
+//! Changes the name of a group wherever it appears: in people, invitations, videos, collections and streams.
 //!
 //! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
 
 use serde::Deserialize;
-use triton_api::{UserId, rest::account::GroupShares};
+use triton_api::{RecordKind, UserId, rest::account::GroupShares};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    records::{CollectionRecord, VideoRecord},
+    records::{CollectionRecord, StreamRecord, VideoRecord},
     store::Stored,
 };
 
@@ -27,7 +27,7 @@ const FULL_CHANGE_BYTES: usize = 128 * 1024;
 /// The number of titles with which administrators recognise the shares of a group.
 const TITLES_MAX: usize = 5;
 
-/// A video or a collection.
+/// A video, a collection or a stream.
 #[derive(Deserialize)]
 struct Titled {
     title: String,
@@ -120,6 +120,10 @@ async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) ->
                 let Some(Stored { mut value, revision }) = store.get::<CollectionRecord>(&key).await? else { continue };
                 replace(&mut value.access.groups, old, new);
                 replace(&mut value.editors.groups, old, new);
+                (serde_json::value::to_raw_value(&value), revision)
+            } else if key.kind() == RecordKind::Stream {
+                let Some(Stored { mut value, revision }) = store.get::<StreamRecord>(&key).await? else { continue };
+                replace(&mut value.access.groups, old, new);
                 (serde_json::value::to_raw_value(&value), revision)
             } else {
                 let Some(Stored { mut value, revision }) = store.get::<VideoRecord>(&key).await? else { continue };

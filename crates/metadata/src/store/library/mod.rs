@@ -4,6 +4,7 @@ pub(super) mod audience_rows;
 pub(super) mod collection_queries;
 pub(super) mod list_viewer;
 mod owner_queries;
+mod stream_queries;
 
 use sqlx::{Row as _, sqlite::SqliteRow};
 

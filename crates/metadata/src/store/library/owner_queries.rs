@@ -92,21 +92,25 @@ impl Store {
         Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for guest links")?))
     }
 
-    /// The groups that any video or collection names.
+    /// The groups that any video, collection or stream names.
     pub async fn groups_with_shares(&self) -> Result<Vec<String>, StoreError> {
         let query = sqlx::query(
             "SELECT substr(principal, 3) FROM (
                  SELECT DISTINCT principal FROM video_shares WHERE principal >= 'g:' AND principal < 'g;'
-                 UNION SELECT principal FROM collection_shares WHERE principal >= 'g:' AND principal < 'g;')",
+                 UNION SELECT principal FROM collection_shares WHERE principal >= 'g:' AND principal < 'g;')
+             UNION SELECT g.value FROM records r, json_each(r.value, '$.access.groups') g
+                   WHERE r.key >= 'stream/' AND r.key < 'stream0'",
         );
         Ok(ids(&query.fetch_all(&self.readers).await.during("looking for groups with shares")?))
     }
 
-    /// The videos and collections that name a group in their audience or among their editors, at most `limit`.
+    /// The videos, collections and streams that name a group in their audience or among their editors, at most `limit`.
     pub async fn records_shared_with(&self, group: &str, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
         let query = sqlx::query(
             "SELECT v.record_key FROM video_shares s JOIN videos v ON v.row_id = s.video WHERE s.principal = 'g:' || ?1
              UNION ALL SELECT DISTINCT 'collection/' || collection FROM collection_shares WHERE principal = 'g:' || ?1
+             UNION ALL SELECT DISTINCT r.key FROM records r, json_each(r.value, '$.access.groups') g
+                       WHERE r.key >= 'stream/' AND r.key < 'stream0' AND g.value = ?1
              LIMIT ?2",
         );
         let rows = query.bind(group).bind(limit).fetch_all(&self.readers).await.during("looking for shares")?;
