@@ -43,10 +43,10 @@ def existing(operation: str, path: str) -> dict[str, Any] | None:
     return known
 
 
-def complete(operation: str, case: Any) -> None:
+def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
     """Replaces invented ids, and empty slices."""
     if operation == "putSlice":
-        case.body = case.body or b"slice"
+        kwargs["data"] = b"slice"
     if operation == "createStream":
         make_room()
     if isinstance(case.body, dict) and case.body.get("stream"):

@@ -142,7 +142,7 @@ def complete(operation: str, case, kwargs: dict):
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     people_cases.complete(operation, case, kwargs)
     statistics_cases.complete(operation, case)
-    stream_cases.complete(operation, case)
+    stream_cases.complete(operation, case, kwargs)
     edit_cases.complete(operation, case, kwargs)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)
