@@ -105,6 +105,7 @@ pub(super) async fn oembed(
             (format!("/embed/{}", video.id), thumbnail, video.published.clone(), video.title)
         }
         Subject::Collection(collection) => (format!("/embed/c/{}", collection.id), None, None, collection.title),
+        Subject::Stream(_) => return Err(absent()),
     };
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);
     let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));

@@ -123,7 +123,9 @@ pub(super) async fn read_body(request: Request, noun: &str, bytes_max: usize) ->
             Err(ApiError::new(ProblemType::TooLarge, detail))
         }
         Ok(Err(_)) => Err(ApiError::bad_request("The connection was lost during the upload.")),
-        Err(_) => Err(ApiError::new(ProblemType::Timeout, format!("The {noun} took too long to arrive. Send it again."))),
+        Err(_) => {
+            Err(ApiError::new(ProblemType::Timeout, format!("The {noun} took too long to arrive. Send it again.")))
+        }
     }
 }
 

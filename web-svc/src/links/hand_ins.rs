@@ -57,7 +57,10 @@ impl OpenLink {
         let of_link =
             self.link.quota_bytes.unwrap_or_default().saturating_sub(app.store.handed_in_bytes(self.link.id).await?);
         let of_owner = match self.collection.access.owner {
-            Some(owner) => app.accounts.quota_left_for_upload(owner, None).await?,
+            Some(owner) => {
+                let live_bytes = crate::live::arriving_bytes_of(app, owner, None).await?;
+                app.accounts.quota_left_for_upload(owner, None).await?.map(|left| left.saturating_sub(live_bytes))
+            }
             None => None,
         };
         Ok(of_link.min(of_owner.unwrap_or(u64::MAX)).min(app.upload_bytes_max))

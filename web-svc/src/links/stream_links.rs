@@ -89,7 +89,7 @@ pub(crate) async fn copy_to_new(
     Ok(change)
 }
 
-/// Copies a new link to the running broadcast, unless that video now belongs to somebody else.
+/// Copies a new link to the running broadcast, unless that video is for a former audience or belongs to somebody else.
 pub(super) async fn copy_to_running(
     app: &App,
     caller: &Identity,
@@ -98,7 +98,7 @@ pub(super) async fn copy_to_running(
     change: Change,
 ) -> Result<Change, ApiError> {
     let new = stream.links.iter_mut().find(|link| !former.contains(&link.id));
-    let (Some(link), Some(id)) = (new, stream.video) else { return Ok(change) };
+    let (Some(link), Some(id)) = (new, stream.video.filter(|_| !stream.has_changed)) else { return Ok(change) };
     let running = Permit::<Manage>::managed_video(app, caller, id).await?.filter(|video| video.value.is_on_air());
     let Some(Stored { value: mut video, revision }) = running else { return Ok(change) };
     let change = match remove_ended(&mut video.links, LINKS_MAX)? {

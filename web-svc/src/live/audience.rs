@@ -2,11 +2,7 @@
 //!
 //! Web services do not know each other, so each one asks the storage for the next segment when its viewers ask.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Mutex, time::Duration};
 
 use bytes::Bytes;
 use jiff::{SignedDuration, Timestamp};
@@ -31,7 +27,7 @@ pub(crate) struct Audience {
     id: VideoId,
     state: tokio::sync::Mutex<State>,
     /// The requests for the newest audio segments, and the time of the first one.
-    requests: Arc<Mutex<BTreeMap<u32, (u32, Instant)>>>,
+    requests: Mutex<BTreeMap<u32, (u32, Instant)>>,
 }
 
 #[derive(Default)]
@@ -53,7 +49,7 @@ pub(crate) enum PlaylistForm {
 
 impl Audience {
     pub(super) fn new(id: VideoId) -> Self {
-        Self { id, state: tokio::sync::Mutex::default(), requests: Arc::default() }
+        Self { id, state: tokio::sync::Mutex::default(), requests: Mutex::default() }
     }
 
     pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> String {

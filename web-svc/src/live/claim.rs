@@ -30,20 +30,16 @@ pub(super) async fn may_send(app: &App, owner: Option<UserId>, home: Option<Coll
     Ok(owner.require_upload().is_ok() && home.is_none_or(|home| may_upload_into(&owner, &home.value)))
 }
 
-/// The bytes that a broadcast may have within the quota, if there is one. The owner's other broadcasts count.
+/// The bytes that a broadcast may have within the quota, if there is one. The owner's other broadcasts count, but unfinished
+/// uploads do not, because they can be repeated.
 pub(super) async fn space_left(
     app: &App,
     owner: Option<UserId>,
     own: Option<VideoId>,
 ) -> Result<Option<u64>, StoreError> {
     let Some(person) = owner else { return Ok(None) };
-    let Some(mut left) = app.accounts.quota_left_for_upload(person, None).await? else { return Ok(None) };
-    for other in app.store.arriving_broadcasts().await? {
-        if let Some(broadcast) = other.arriving().filter(|_| other.access.owner == owner && Some(other.id) != own) {
-            left = left.saturating_sub(report::received_bytes(app, other.id, broadcast).await?);
-        }
-    }
-    Ok(Some(left))
+    let Some(left) = app.accounts.quota_left(person).await? else { return Ok(None) };
+    Ok(Some(left.saturating_sub(report::arriving_bytes_of(app, person, own).await?)))
 }
 
 /// Checks everything that a run needs, before its sender begins. `own` is the video that it continues.
@@ -82,7 +78,11 @@ pub(super) async fn wait_for_turn(app: &App, id: VideoId) -> Result<(), ApiError
         let mut slices = last.map_or(broadcast.reached().slices, |(slices, _)| slices);
         count(&app.ring, &mut slices, |number| Some(broadcast.slice(id, number))).await?;
         match last {
-            Some((before, since)) if before == slices && since.elapsed() >= SILENCE => return Ok(()),
+            Some((before, since)) if before == slices && since.elapsed() >= SILENCE => {
+                let detail = "The server is still storing what was sent before. Try again in a moment.";
+                let is_storing = report::is_storing(app, id, broadcast).await?;
+                return if is_storing { Err(ApiError::new(ProblemType::Unavailable, detail)) } else { Ok(()) };
+            }
             Some((before, _)) if before == slices => {}
             Some(_) if started.elapsed() > LAST_WRITES => {
                 let detail =
@@ -127,7 +127,7 @@ pub(super) async fn take_over(
     id: VideoId,
     former: &BroadcastRecord,
 ) -> Result<(VideoRecord, Slot), ApiError> {
-    let (slot, start) = (app.live.reserve(id, None)?, measure(app, id, former).await?);
+    let (slot, start) = (app.live.reserve(id, Some(id))?, measure(app, id, former).await?);
     let event = BroadcastEvent::Continued { run: former.run() + 1, start, process: app.process_id.to_string() };
     Ok((commit(app, id, event).await?, slot))
 }

@@ -122,7 +122,8 @@ impl Encoder<'_> {
         let (container, skipped_segments) = (self.container().await?, run.figures().segments);
         let start_ms = self.format.as_ref().map_or(0, |format| format.duration_ms(skipped_segments));
         let (slice, glimpse) = self.find_slice(&container, start_ms, &attempt.cancel).await?;
-        let format = self.format.get_or_insert_with(|| run.app.pipeline.live_format(&glimpse)).clone();
+        let format =
+            self.format.get_or_insert_with(|| run.app.pipeline.live_format(&glimpse, run.app.live.run_count())).clone();
         run.figures().segment_ms = format.duration_ms(1);
         let (sound, decided_at) = match self.sound.take() {
             Some(decided) => decided,
@@ -276,7 +277,7 @@ fn input<'a>(
 /// Drops the best quality if the encoder has work all the time, and still does not catch up.
 async fn watch_pace<T>(run: &Run, attempt: &Attempt, task: LiveTask<'_>, retry_after: Duration) -> T {
     let (started, segments) = (Instant::now(), || run.figures().segments);
-    // The start includes the wait for memory, and the search for a keyframe.
+    // The start includes the search for a keyframe.
     while segments() == task.skipped_segments {
         sleep(Duration::from_millis(250)).await;
     }

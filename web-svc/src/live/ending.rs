@@ -13,7 +13,7 @@ use triton_metadata::{
     store::{Stored, wait_for_change},
 };
 
-use super::{claim, commit};
+use super::{claim, commit, report};
 use crate::{app::App, videos::find};
 
 /// The time for which a broadcast waits for its sender. A stopped sender has to stay away just as long.
@@ -43,9 +43,8 @@ pub(crate) async fn end_and_wait(app: &App, id: VideoId) -> Result<VideoRecord, 
 pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<VideoRecord, ApiError> {
     let video = find(app, id).await?.value;
     // The stream comes first, so that the sender cannot slip in between.
-    if let Some(stream) =
-        video.arriving().filter(|one| one.end.is_none() && reason.stops_sender()).and_then(|one| one.stream)
-    {
+    let would_return = |one: &&BroadcastRecord| one.end.is_none() && !one.is_over_http && reason.stops_sender();
+    if let Some(stream) = video.arriving().filter(would_return).and_then(|one| one.stream) {
         decide(&*app.journal, || async {
             let stream = app.store.stream(stream).await?.filter(|stream| stream.value.video == Some(id));
             Ok::<_, ApiError>(((), stream.as_ref().map(stop_sender).transpose()?))
@@ -119,7 +118,8 @@ impl Silences {
         if broadcast.stop.is_none() {
             claim::count(&app.ring, &mut slices, |number| Some(broadcast.slice(id, number))).await?;
         }
-        let Some(last) = last.filter(|last| last.slices == slices) else {
+        let is_storing = report::is_storing(app, id, broadcast).await?;
+        let Some(last) = last.filter(|last| last.slices == slices && !is_storing) else {
             return Ok(Progress { run, slices, since: (Instant::now(), clock::now()) });
         };
         let silence = Duration::try_from(clock::now().duration_since(last.since.1)).unwrap_or_default();

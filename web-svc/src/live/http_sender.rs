@@ -82,6 +82,10 @@ pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, s
         let detail = format!("A broadcast has at most {SLICES_PER_SECOND} slices per second. Send larger ones.");
         return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(1));
     }
+    // Only a run watches the limits.
+    if !app.membership.is_live(&broadcast.process) {
+        app.live.check_room(Some(id))?;
+    }
     match app.ring.put(&broadcast.slice(id, number), slice).await {
         Err(RingError::Exists { .. }) => {
             return Err(ApiError::new(
@@ -92,7 +96,7 @@ pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, s
         stored => stored?,
     };
     app.live.0.new_slices.notify_waiters();
-    if !app.live.runs(id) && lock(&app.live.0.adopting).insert(id) {
+    if app.live.run_report(id).is_none() && lock(&app.live.0.adopting).insert(id) {
         app.tasks.spawn(adopt(app.clone(), id, broadcast.clone()));
     }
     Ok(())
@@ -121,8 +125,9 @@ async fn adopt(app: App, id: VideoId, former: BroadcastRecord) {
 }
 
 async fn follow(app: App, video: VideoRecord, slot: Slot) {
-    let (Some(run), started) = (Run::new(&app, &video, None, slot), Instant::now()) else { return };
+    let Some(run) = Run::new(&app, &video, None, slot) else { return };
     let follow = async {
+        let mut last = Instant::now();
         loop {
             let (stop, notified) = (run.reason_to_stop(), app.live.0.new_slices.notified());
             match (app.ring.written_bytes(&run.broadcast.slice(run.id, run.tape.stored())).await, stop) {
@@ -130,7 +135,11 @@ async fn follow(app: App, video: VideoRecord, slot: Slot) {
                 (_, Some(Stop::Disconnect(_))) => return run.abandon(),
                 (Ok(Some(len_bytes)), _) => {
                     run.tape.advance();
-                    run.count_slice(len_bytes, started.elapsed(), age(&run.broadcast));
+                    run.count_slice(
+                        len_bytes,
+                        std::mem::replace(&mut last, Instant::now()).elapsed(),
+                        age(&run.broadcast),
+                    );
                 }
                 (Ok(None), Some(Stop::End(_))) => return,
                 (Ok(None) | Err(_), _) => drop(timeout(POLL_INTERVAL, notified).await),

@@ -18,7 +18,7 @@ mod run;
 mod tape;
 
 use std::{
-    collections::{HashMap, HashSet},
+    collections::HashSet,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -33,6 +33,7 @@ use triton_ring::RingError;
 
 use self::{
     audience::Audience,
+    report::RunReport,
     run::{Figures, lock},
 };
 pub(crate) use self::{
@@ -40,7 +41,7 @@ pub(crate) use self::{
     ending::{Silences, end_and_wait},
     finisher::Finisher,
     http_sender::{begin, put_slice},
-    report::{report, status},
+    report::{arriving_bytes_of, report, status},
     rtmp_sender::receive,
 };
 use crate::{app::App, videos::lifecycle::apply_to};
@@ -76,24 +77,26 @@ pub(crate) struct Live(Arc<Shared>);
 
 struct Shared {
     settings: Settings,
-    runs: Arc<Mutex<HashMap<VideoId, Arc<Mutex<Figures>>>>>,
+    /// A video has two for a moment while one takes over.
+    runs: Mutex<Runs>,
     /// The broadcasts over HTTP that this process may be about to take over.
-    adopting: Arc<Mutex<HashSet<VideoId>>>,
+    adopting: Mutex<HashSet<VideoId>>,
     new_slices: Notify,
     audiences: Cache<VideoId, Arc<Audience>>,
 }
 
+type Runs = Vec<(VideoId, Arc<Mutex<Figures>>)>;
+
 /// The room for one run. Dropping it frees the room.
 struct Slot {
     live: Live,
-    id: VideoId,
     figures: Arc<Mutex<Figures>>,
 }
 
 impl Live {
     pub(crate) fn new(settings: Settings) -> Self {
         let audiences = Cache::builder().max_capacity(AUDIENCES_MAX).time_to_idle(AUDIENCE_IDLE).build();
-        let (runs, adopting) = (Arc::default(), Arc::default());
+        let (runs, adopting) = (Mutex::default(), Mutex::default());
         Self(Arc::new(Shared { settings, runs, adopting, new_slices: Notify::new(), audiences }))
     }
 
@@ -114,38 +117,38 @@ impl Live {
         &self.0.settings
     }
 
-    fn runs(&self, id: VideoId) -> bool {
-        lock(&self.0.runs).contains_key(&id)
+    fn run_report(&self, id: VideoId) -> Option<RunReport> {
+        let runs = lock(&self.0.runs);
+        let own = runs.iter().filter(|(video, _)| *video == id);
+        own.map(|(_, figures)| lock(figures).report.clone()).max_by_key(|report| report.run)
     }
 
-    /// Refuses a further broadcast if there is no room. Those that are `leaving` do not count.
-    fn check_room(
-        &self,
-        runs: &HashMap<VideoId, Arc<Mutex<Figures>>>,
-        leaving: &[Option<VideoId>],
-    ) -> Result<(), ApiError> {
+    /// Refuses a further broadcast if there is no room. One that it replaces does not count.
+    fn check_room(&self, replaced: Option<VideoId>) -> Result<(), ApiError> {
+        self.check_among(&lock(&self.0.runs), replaced)
+    }
+
+    fn reserve(&self, id: VideoId, replaced: Option<VideoId>) -> Result<Slot, ApiError> {
+        let (mut runs, figures) = (lock(&self.0.runs), Arc::default());
+        self.check_among(&runs, replaced)?;
+        runs.push((id, Arc::clone(&figures)));
+        metrics::gauge!("triton_live_broadcasts").increment(1);
+        Ok(Slot { live: self.clone(), figures })
+    }
+
+    fn check_among(&self, runs: &Runs, replaced: Option<VideoId>) -> Result<(), ApiError> {
         let max = self.0.settings.broadcasts_max;
-        if runs.keys().filter(|id| !leaving.contains(&Some(**id))).count() < max {
+        if runs.iter().filter(|(id, _)| Some(*id) != replaced).count() < max {
             return Ok(());
         }
-        let detail = format!("The server already receives {max} broadcasts, which is its limit. Ask an administrator.");
-        Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(60))
-    }
-
-    /// The run replaces one of the same video, and one of the `former` broadcast of its stream.
-    fn reserve(&self, id: VideoId, former: Option<VideoId>) -> Result<Slot, ApiError> {
-        let mut runs = lock(&self.0.runs);
-        self.check_room(&runs, &[Some(id), former])?;
-        let figures = Arc::default();
-        runs.insert(id, Arc::clone(&figures));
-        metrics::gauge!("triton_live_broadcasts").increment(1);
-        Ok(Slot { live: self.clone(), id, figures })
+        let detail = format!("The server is at its limit of {max} broadcasts at once. Ask an administrator.");
+        Err(ApiError::new(ProblemType::TooManyRequests, detail))
     }
 }
 
 impl Drop for Slot {
     fn drop(&mut self) {
-        lock(&self.live.0.runs).retain(|id, figures| *id != self.id || !Arc::ptr_eq(figures, &self.figures));
+        lock(&self.live.0.runs).retain(|(_, figures)| !Arc::ptr_eq(figures, &self.figures));
         metrics::gauge!("triton_live_broadcasts").decrement(1);
     }
 }

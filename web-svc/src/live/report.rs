@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use triton_api::{
-    VideoId, clock,
+    UserId, VideoId, clock,
     rest::live::{LiveReason, LiveStatus},
 };
 use triton_http::ApiError;
@@ -18,7 +18,6 @@ use triton_metadata::{
     store::StoreError,
 };
 
-use super::run::lock;
 use crate::app::App;
 
 const INTERVAL: Duration = Duration::from_secs(5);
@@ -48,7 +47,7 @@ pub(super) struct RunReport {
     pub(super) problems: Vec<Problem>,
 }
 
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Problem {
     NoSignal,
@@ -101,7 +100,7 @@ async fn commit(app: &App) -> Result<(), ApiError> {
 
 async fn own_report(app: &App, id: VideoId) -> Report {
     let viewers = app.live.0.audiences.get(&id).await.map_or(0, |audience| audience.viewers());
-    Report { viewers, run: lock(&app.live.0.runs).get(&id).map(|figures| lock(figures).report.clone()) }
+    Report { viewers, run: app.live.run_report(id) }
 }
 
 /// The reports of all processes, each with true if it is recent.
@@ -118,6 +117,27 @@ async fn reports(app: &App, id: VideoId) -> Result<Vec<(Report, bool)>, StoreErr
 pub(super) async fn received_bytes(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<u64, StoreError> {
     let runs = reports(app, id).await?.into_iter().filter_map(|(report, _)| report.run);
     Ok(runs.map(|run| run.bytes).fold(broadcast.reached().bytes, u64::max))
+}
+
+/// Returns true if the last run has slices that the storage has not taken yet. Its silence then says nothing about its sender.
+pub(super) async fn is_storing(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<bool, StoreError> {
+    let mut runs =
+        reports(app, id).await?.into_iter().filter(|(_, is_recent)| *is_recent).filter_map(|(one, _)| one.run);
+    let is_waiting = |run: RunReport| run.run == broadcast.run() && run.problems.contains(&Problem::SlowStorage);
+    Ok(broadcast.stop.is_none() && runs.any(is_waiting))
+}
+
+/// The size of a person's broadcasts, which the quota does not know yet. `own` does not count.
+pub(crate) async fn arriving_bytes_of(app: &App, person: UserId, own: Option<VideoId>) -> Result<u64, StoreError> {
+    let mut bytes = 0_u64;
+    for video in app.store.arriving_broadcasts().await? {
+        if let Some(broadcast) =
+            video.arriving().filter(|_| video.access.owner == Some(person) && Some(video.id) != own)
+        {
+            bytes = bytes.saturating_add(received_bytes(app, video.id, broadcast).await?);
+        }
+    }
+    Ok(bytes)
 }
 
 pub(crate) async fn status(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<LiveStatus, StoreError> {

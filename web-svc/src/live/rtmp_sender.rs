@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep_until, timeout};
 use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
-use triton_media::live::{FlvWriter, Tag, end_ms};
+use triton_media::live::{FlvWriter, Sound, Tag, end_ms};
 use triton_metadata::{
     records::{BroadcastRecord, EndReason, StreamRecord, VideoRecord},
     store::Stored,
@@ -14,7 +14,7 @@ use triton_rtmp::{Kind, Message, Publisher};
 
 use super::{
     Slot, claim, ending, read_slice,
-    run::{Run, Stop, lock},
+    run::{Run, Stop},
 };
 use crate::{app::App, streams};
 
@@ -40,9 +40,13 @@ pub(crate) async fn receive(app: &App, mut publisher: Publisher) {
 }
 
 /// The video begins only with a usable picture. `None` if the sender has left before it.
-async fn begin(app: &App, publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<Option<(Run, Tag)>, ApiError> {
+async fn begin(
+    app: &App,
+    publisher: &mut Publisher,
+    writer: &mut FlvWriter,
+) -> Result<Option<(Run, Vec<Tag>)>, ApiError> {
     let (stream, open) = admit(app, publisher.key()).await?;
-    app.live.check_room(&lock(&app.live.0.runs), &[stream.value.video])?;
+    app.live.check_room(stream.value.video)?;
     if let Some(open) = &open {
         claim::wait_for_turn(app, open.id).await?;
     }
@@ -50,12 +54,15 @@ async fn begin(app: &App, publisher: &mut Publisher, writer: &mut FlvWriter) -> 
         return Ok(None);
     }
     let no_picture = |_| ApiError::bad_request("No picture has arrived. Send H.264 video; sound alone does not work.");
-    let Some(first) = timeout(FIRST_PICTURE_WAIT, first_picture(publisher, writer)).await.map_err(no_picture)?? else {
+    let Some(picture) = timeout(FIRST_PICTURE_WAIT, next_tag(publisher, writer)).await.map_err(no_picture)?? else {
         return Ok(None);
     };
-    let (video, slot, key_hash) = match claim_run(app, publisher.key(), open.as_ref()).await {
+    let mut first = vec![picture];
+    timeout(SLICE_TIME / 2, read_until_sound(publisher, writer, &mut first)).await.unwrap_or(Ok(()))?;
+    let (key, sound) = (publisher.key(), first.last().filter(|tag| !tag.is_video));
+    let (video, slot, key_hash) = match claim_run(app, key, sound, open.as_ref()).await {
         // The broadcast has ended just now, or the stream has changed.
-        Err(error) if error.kind() == ProblemType::Conflict => claim_run(app, publisher.key(), None).await?,
+        Err(error) if error.kind() == ProblemType::Conflict => claim_run(app, key, sound, None).await?,
         claimed => claimed?,
     };
     let Some(run) = Run::new(app, &video, Some(key_hash), slot) else { return Ok(None) };
@@ -69,6 +76,7 @@ async fn begin(app: &App, publisher: &mut Publisher, writer: &mut FlvWriter) -> 
 async fn claim_run(
     app: &App,
     key: &str,
+    sound: Option<&Tag>,
     silent: Option<&VideoRecord>,
 ) -> Result<(VideoRecord, Slot, String), ApiError> {
     let (stream, open) = admit(app, key).await?;
@@ -79,10 +87,24 @@ async fn claim_run(
     let fits = |one: &&BroadcastRecord| !one.is_over_http && one.run() < BroadcastRecord::RUNS_MAX;
     let former = open.as_ref().and_then(|video| Some((video.id, video.arriving().filter(fits)?)));
     let (video, slot) = match former.filter(|_| !stream.value.has_changed) {
-        Some((id, former)) => claim::take_over(app, id, former).await?,
-        None => claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false).await?,
+        Some((id, former)) if has_same_codec(app, id, former, sound).await? => {
+            claim::take_over(app, id, former).await?
+        }
+        _ => claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false).await?,
     };
     Ok((video, slot, stream.value.key_hash))
+}
+
+/// ffmpeg reads only one audio codec from a file.
+async fn has_same_codec(
+    app: &App,
+    id: VideoId,
+    former: &BroadcastRecord,
+    sound: Option<&Tag>,
+) -> Result<bool, ApiError> {
+    let last = claim::measure(app, id, former).await?.slices.checked_sub(1);
+    let Some((sound, last)) = sound.zip(last) else { return Ok(true) };
+    Ok(Sound::in_slice(&read_slice(app, &former.slice(id, last)).await?).is_none_or(|known| known.has_codec_of(sound)))
 }
 
 /// The stream of a key that may send now, and its open broadcast.
@@ -97,7 +119,24 @@ async fn admit(app: &App, key: &str) -> Result<(Stored<StreamRecord>, Option<Vid
     Ok((stream, open))
 }
 
-async fn first_picture(publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<Option<Tag>, ApiError> {
+async fn read_until_sound(
+    publisher: &mut Publisher,
+    writer: &mut FlvWriter,
+    tags: &mut Vec<Tag>,
+) -> Result<(), ApiError> {
+    let mut len_bytes = 0;
+    while len_bytes < SLICE_BYTES
+        && writer.elapsed_ms() < 500
+        && tags.last().is_some_and(|tag| tag.is_video)
+        && let Some(tag) = next_tag(publisher, writer).await?
+    {
+        len_bytes += tag.body.len();
+        tags.push(tag);
+    }
+    Ok(())
+}
+
+async fn next_tag(publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<Option<Tag>, ApiError> {
     while let Ok(Some(message)) = publisher.next().await {
         if let Some(tag) = writer.take(tag_of(message)).map_err(|error| ApiError::bad_request(error.to_string()))? {
             return Ok(Some(tag));
@@ -107,27 +146,25 @@ async fn first_picture(publisher: &mut Publisher, writer: &mut FlvWriter) -> Res
 }
 
 /// Fills the tape until the sender leaves or the run stops it. Returns true if it has said goodbye.
-async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, first: Tag) -> bool {
+async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, first: Vec<Tag>) -> bool {
     let started = Instant::now();
     let (mut slice_start, mut last_picture) = ((started, Duration::ZERO), started);
     let media_time = |writer: &FlvWriter| Duration::from_millis(writer.elapsed_ms().into());
-    let close_slice = |writer: &FlvWriter| {
-        let (len_bytes, elapsed) = (run.tape.close_slice() as u64, media_time(writer));
-        run.count_slice(
-            len_bytes,
-            elapsed.max(started.elapsed()),
-            elapsed + Duration::from_millis(writer.start_ms.into()),
-        );
-        (Instant::now(), elapsed)
+    let close_slice = |writer: &FlvWriter, (opened, media_start): (Instant, Duration)| {
+        let (len_bytes, media_end) = (run.tape.close_slice() as u64, media_time(writer));
+        // Media that arrives late, all at once, has not exceeded the bit rate.
+        let time = media_end.saturating_sub(media_start).max(opened.elapsed());
+        run.count_slice(len_bytes, time, media_end + Duration::from_millis(writer.start_ms.into()));
+        (Instant::now(), media_end)
     };
-    run.tape.append(|slice| writer.write(&first, slice));
+    run.tape.append(|slice| first.into_iter().for_each(|tag| writer.write(&tag, slice)));
     let has_left = loop {
         // Cancel safe: a token, a timer, a watch and `next`.
         let message = tokio::select! {
             biased;
             () = run.stopped.cancelled() => break false,
             () = sleep_until(slice_start.0 + SLICE_TIME) => {
-                slice_start = close_slice(&writer);
+                slice_start = close_slice(&writer, slice_start);
                 if last_picture.elapsed() > ending::SILENCE_MAX && run.tape.waiting() < 2 {
                     run.stop(Stop::End(EndReason::SenderLeft));
                 }
@@ -139,7 +176,7 @@ async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, firs
             Ok(Some(Ok(Some(tag)))) => tag,
             Ok(Some(Ok(None))) => continue,
             Ok(Some(Err(codec))) => {
-                close_slice(&writer);
+                close_slice(&writer, slice_start);
                 run.stop(Stop::End(EndReason::Unreadable));
                 publisher.refuse(&codec.to_string()).await;
                 return false;
@@ -149,10 +186,10 @@ async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, firs
         last_picture = if tag.is_video { Instant::now() } else { last_picture };
         let len_bytes = run.tape.append(|slice| writer.write(&tag, slice));
         if len_bytes >= SLICE_BYTES || media_time(&writer) >= slice_start.1 + SLICE_TIME {
-            slice_start = close_slice(&writer);
+            slice_start = close_slice(&writer, slice_start);
         }
     };
-    close_slice(&writer);
+    close_slice(&writer, slice_start);
     run.tape.finish();
     if let Some(text) = run.farewell().filter(|_| !has_left) {
         publisher.refuse(text).await;

@@ -2,7 +2,7 @@
 
 use std::{
     collections::VecDeque,
-    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
+    sync::{Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
 
@@ -68,8 +68,8 @@ pub(super) struct Figures {
     /// True if the encoder leaves out qualities, or cannot keep up.
     pub(super) is_machine_slow: bool,
     quota_bytes: Option<u64>,
-    /// The bytes beyond the bit rate, and the time up to which they are counted.
-    excess: (u64, Duration),
+    /// The bytes beyond the bit rate.
+    excess_bytes: u64,
 }
 
 impl Run {
@@ -111,17 +111,16 @@ impl Run {
         })
     }
 
-    /// Counts a slice against the limits. `elapsed` is the time of this run, and `length` that of the whole broadcast.
-    pub(super) fn count_slice(&self, len_bytes: u64, elapsed: Duration, length: Duration) {
+    /// Counts a slice against the limits. `time` is the time that it covers, and `length` that of the whole broadcast.
+    pub(super) fn count_slice(&self, len_bytes: u64, time: Duration, length: Duration) {
         let (settings, mut figures) = (self.app.live.settings(), self.figures());
         let bytes_in = |time: Duration| u64::try_from(time.as_millis() * u128::from(settings.bitrate_bps_max) / 8000);
-        let paid_bytes = bytes_in(elapsed.saturating_sub(figures.excess.1)).unwrap_or(u64::MAX);
-        figures.excess = ((figures.excess.0 + len_bytes).saturating_sub(paid_bytes), elapsed);
+        figures.excess_bytes = (figures.excess_bytes + len_bytes).saturating_sub(bytes_in(time).unwrap_or(u64::MAX));
         figures.report.bytes += len_bytes;
         // A browser sends everything at once when its line returns.
         let burst = Duration::from_secs(if self.broadcast.is_over_http { 60 } else { 10 });
         let limits = [
-            (figures.excess.0 > bytes_in(burst).unwrap_or(u64::MAX), EndReason::Bitrate),
+            (figures.excess_bytes > bytes_in(burst).unwrap_or(u64::MAX), EndReason::Bitrate),
             (figures.quota_bytes.is_some_and(|quota| figures.report.bytes >= quota), EndReason::Quota),
             (figures.report.bytes >= self.app.upload_bytes_max, EndReason::TooLarge),
             (length >= settings.duration_max || self.tape.stored() >= SLICES_MAX, EndReason::TooLong),
@@ -227,18 +226,19 @@ impl Run {
         Ok(())
     }
 
-    /// `recent` has the time, the bytes and the segments of the last checks.
-    fn measure(&self, recent: &mut VecDeque<(Instant, u64, u32)>) {
+    fn measure(&self, recent: &mut VecDeque<(Instant, Mark)>) {
         let mut figures = self.figures();
-        let (bytes, segments) = (figures.report.bytes, figures.segments);
-        let is_silent = recent.iter().rev().nth(1).is_some_and(|(_, before, _)| *before == bytes);
-        recent.push_back((Instant::now(), bytes, segments));
+        let now @ Mark { slices, segments, bytes } =
+            Mark { slices: self.tape.stored(), segments: figures.segments, bytes: figures.report.bytes };
+        let is_silent = recent.iter().rev().nth(1).is_some_and(|(_, before)| before.bytes == bytes);
+        let is_stalled = recent.back().is_some_and(|(_, before)| before.slices == slices && before.bytes > 0);
+        recent.push_back((Instant::now(), now));
         recent.drain(..recent.len().saturating_sub(RECENT_CHECKS));
-        let (since, bytes_before, segments_before) = recent[0];
+        let (since, Mark { bytes: bytes_before, segments: segments_before, .. }) = recent[0];
         let elapsed_ms = u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX).max(1);
         let encoded_ms = u64::from(segments - segments_before) * figures.segment_ms;
         let is_late = recent.len() == RECENT_CHECKS && segments_before > 0 && encoded_ms < elapsed_ms * 3 / 4;
-        let is_storage_slow = self.tape.waiting() > 5;
+        let is_storage_slow = self.tape.waiting() > if is_stalled { 0 } else { 5 };
         let problems = [
             (is_silent && !is_storage_slow, Problem::NoSignal),
             (is_late && !is_silent && !is_storage_slow && !figures.is_machine_slow, Problem::SlowLine),
@@ -277,7 +277,7 @@ impl Run {
     }
 }
 
-pub(super) fn lock<T>(mutex: &Arc<Mutex<T>>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // All values are consistent between any two statements.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -17,8 +17,8 @@ use triton_media::Plan;
 use triton_metadata::{
     journal::RecordKey,
     records::{
-        CollectionRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RenditionsRecord, StreamRecord,
-        TrackRecord, TrashRecord, UploadRecord, VideoRecord,
+        BroadcastRecord, CollectionRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RenditionsRecord,
+        StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
     },
     store::{Store, StoreError},
 };
@@ -139,7 +139,15 @@ fn check_video(key: &RecordKey, video: &VideoRecord) -> Result<(), &'static str>
     if video.check_received().is_err() {
         at_most(video.next_generation().get(), UPLOAD_GENERATIONS_MAX)?;
     }
+    video.broadcast.iter().try_for_each(check_broadcast)?;
     video.files().try_for_each(|original| at_most(original.parts(), PARTS_MAX))
+}
+
+fn check_broadcast(broadcast: &BroadcastRecord) -> Result<(), &'static str> {
+    at_most(broadcast.run(), BroadcastRecord::RUNS_MAX)?;
+    at_most(broadcast.format.as_ref().map_or(0, |format| format.rungs.len()), RENDITIONS_MAX as usize)?;
+    let marks = || broadcast.runs.iter().chain(&broadcast.stop);
+    marks().try_for_each(|mark| at_most(u64::from(mark.slices.max(mark.segments)), PARTS_MAX / 2))
 }
 
 /// Also checks the trash record that a deletion of the video would create from the plan.
@@ -194,6 +202,7 @@ fn check_upload(key: &RecordKey, upload: &UploadRecord) -> Result<(), &'static s
 fn check_trash(trash: &TrashRecord) -> Result<(), &'static str> {
     check_generation(trash.generation)?;
     at_most(trash.parts, PARTS_MAX)?;
+    trash.broadcast.iter().try_for_each(check_broadcast)?;
     let segments = (u64::from(trash.segments) + 1).saturating_mul(trash.renditions.len() as u64);
     at_most(segments, BLOBS_MAX)
 }

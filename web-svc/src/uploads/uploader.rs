@@ -7,7 +7,7 @@ use triton_http::{ApiError, ClientAddress};
 use triton_metadata::{records::PART_BYTES, store::StoreError};
 
 use super::UploadError;
-use crate::app::App;
+use crate::{app::App, live};
 
 /// The time after which clients should retry when too many videos are queued, in seconds.
 const QUEUE_RETRY_SECONDS: u32 = 60;
@@ -59,6 +59,7 @@ impl SizeLimit {
             if let Some(bytes_left) = app.accounts.quota_left(person).await? {
                 let arriving =
                     app.store.uploading_bytes_of(person, upload).await? + app.uploads.form_bytes_of(person, upload);
+                let arriving = arriving.saturating_add(live::arriving_bytes_of(app, person, None).await?);
                 left = left.min(bytes_left.saturating_add(freed_bytes).saturating_sub(arriving));
             }
         }

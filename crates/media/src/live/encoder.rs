@@ -17,7 +17,6 @@ use tokio_util::sync::CancellationToken;
 use super::{AUDIO_BPS, Container, LiveFormat, LiveSegment, SAMPLE_RATE, segments::Splitter};
 use crate::{
     Pipeline, PipelineError, Rung,
-    encode::video_encoder::Encoder,
     ffmpeg::{
         command::Arguments,
         runner::{self, Invocation, RunError},
@@ -85,7 +84,6 @@ impl Pipeline {
         cancel: &CancellationToken,
     ) -> Result<(), PipelineError> {
         let rungs = task.format.rungs.get(task.dropped_rungs..).unwrap_or_default();
-        let _memory = self.encoding_memory.acquire(Encoder::X264.memory_mib(rungs), true, cancel).await?;
         let invocation = self.live_run(false, self.live_arguments(task, rungs), self.settings.limits.duration_max * 2);
         let ((writer, reader), has_input_ended) = (open_pipe()?, AtomicBool::new(false));
         let mut splitter = Splitter::new(task.format, task.skipped_segments + 1);

@@ -63,6 +63,11 @@ impl Sound {
         Some(Self::of(audio().filter(Tag::is_config).last().as_ref(), &audio().filter(|tag| !tag.is_config()).last()?))
     }
 
+    /// Returns true if an audio tag has the same codec.
+    pub fn has_codec_of(&self, tag: &Tag) -> bool {
+        self.block.codec() == tag.codec()
+    }
+
     fn has_format_of(&self, other: &Self) -> bool {
         let format = |sound: &Self| (sound.config.clone().map(|tag| tag.body), sound.block.body.first().copied());
         format(self) == format(other)

@@ -18,7 +18,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{FrameRate, Pipeline, RenditionName, Rung, encode::video_encoder::Encoder, ladder};
+use crate::{FrameRate, Pipeline, RenditionName, Rung, ladder};
 
 pub use encoder::{Glimpse, LiveTask};
 pub use feed::{Container, Feed, Sound};
@@ -33,6 +33,8 @@ pub(crate) const BLOCK_SAMPLES: u32 = 1024;
 pub(crate) const AUDIO_BPS: u32 = 128_000;
 /// The longer side of the best quality during a broadcast.
 const LONG_SIDE_MAX: u32 = 1920;
+/// The memory of an encoder with all its rungs, for each pixel of the best one.
+const BYTES_PER_PIXEL: u64 = 100;
 
 /// The renditions of a broadcast. They stay the same whatever its senders send later.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,14 +48,16 @@ pub struct LiveFormat {
 }
 
 impl Pipeline {
-    /// Chooses the source's size, 720p and 360p, as far as the memory of this machine allows.
-    pub fn live_format(&self, glimpse: &Glimpse) -> LiveFormat {
+    /// Chooses the source's size, 720p and 360p, as far as the memory allows for this many `broadcasts`.
+    ///
+    /// They must not wait for jobs, nor block them for hours. So they use the memory that the budget of the jobs leaves free.
+    pub fn live_format(&self, glimpse: &Glimpse, broadcasts: usize) -> LiveFormat {
         let is_european = glimpse.fps.is_some_and(|fps| (23.0..27.0).contains(&fps) || (49.0..51.0).contains(&fps));
         let frame_rate = FrameRate::ALL[if is_european { 2 } else { 4 }];
         let mut rungs = ladder(glimpse.width, glimpse.height, frame_rate);
-        let fits = |rung: &Rung| {
-            let mib = 2 * Encoder::X264.memory_mib(std::slice::from_ref(rung));
-            rung.width.max(rung.height) <= LONG_SIDE_MAX && self.encoding_memory.has_room_for(mib)
+        let bytes_max = self.settings.encoding_bytes_max / 4 / broadcasts.max(1) as u64;
+        let fits = |Rung { width, height, .. }: &Rung| {
+            *width.max(height) <= LONG_SIDE_MAX && u64::from(width * height) * BYTES_PER_PIXEL <= bytes_max
         };
         rungs.drain(..rungs.iter().position(fits).unwrap_or(rungs.len() - 1));
         let lower = rungs.split_off(1).into_iter();

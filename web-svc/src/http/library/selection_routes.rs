@@ -120,7 +120,7 @@ pub(super) async fn duplicates_of(
     State(app): State<App>,
     Authorized { video, caller, .. }: Authorized<Manage>,
 ) -> Result<Json<Page<Video>>, ApiError> {
-    video.value.check_received()?;
+    video.value.check_has_original()?;
     let ids = duplicates::find(&app, &caller, File::Stored(&video.value)).await?;
     Ok(Json(Page { items: views(&app, &caller, ids).await?, next_cursor: None }))
 }

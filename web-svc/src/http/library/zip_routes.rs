@@ -90,7 +90,7 @@ pub(super) async fn of_selection(
     }
     let ids = checked_selection(ids)?;
     for id in &ids {
-        Authorized::<Download>::of(&app, &caller, *id).await?.video.value.check_received()?;
+        Authorized::<Download>::of(&app, &caller, *id).await?.video.value.check_has_original()?;
     }
     answer(Body::from_stream(zip(app, Downloader::of(caller), ids, false)), "videos", "videos")
 }

@@ -147,7 +147,9 @@ pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> R
     for set in before.dropped_blobs(after) {
         let (key, trash) = match set {
             BlobSet::Original(file) => {
-                let parts = before.file(file).map_or(0, Original::parts);
+                // The leader may be joining the slices of a broadcast right now. None is larger than a part.
+                let joined = before.arriving().map(|broadcast| u64::from(broadcast.reached().slices) + 1);
+                let parts = joined.or(before.file(file).map(Original::parts)).unwrap_or(0);
                 (RecordKey::trash(file, Generation::new(0)), TrashRecord { video_id: file, parts, ..empty() })
             }
             BlobSet::Slices => {

@@ -1,5 +1,7 @@
 //! Senders that are refused or stopped.
 
+use std::path::PathBuf;
+
 use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::json;
@@ -8,8 +10,9 @@ use triton_testkit::{eventually, rtmp_argument};
 
 use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
-    api::accounts::many_people::user_id,
+    api::accounts::many_people::{token, user_id},
     support::{
+        backups::walk,
         callers::People,
         fixture::make,
         room::{Room, assert_stopped},
@@ -35,7 +38,7 @@ async fn assert_kept(room: &Room, path: &str, reason: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_sender_has_a_stream_until_somebody_ends_it() {
-    let (_web, people, mut room) = start(&["--broadcasts-max=1"]).await;
+    let (web, people, mut room) = start(&["--broadcasts-max=1"]).await;
     let clip = room.clip(2, "128:72", "");
     room.assert_refused(&room.clip(2, "128:72", "-c:v flv"), "not H.264").await;
     room.assert_refused(&room.clip(2, "128:72", "-c:a pcm_s16le -ar 44100"), "neither AAC nor MP3").await;
@@ -44,10 +47,10 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
     room.assert_refused(&clip, "key is wrong").await;
     room.stream["key"] = key;
 
-    let former = room.owner.json(&room.path()).await["video"].take();
-    clock::advance(SignedDuration::from_secs(60));
+    assert!(room.owner.json(&room.path()).await["video"].is_null(), "a refused sender leaves no video");
+
     let sender = room.send(ENDLESS, &clip, "").await;
-    let path = room.next_video(&format!("/api/v1/videos/{}", former.as_str().unwrap_or_default())).await;
+    let path = room.next_video("").await;
     room.assert_refused(&clip, "already sending").await;
     Room::of(&people.creator, json!({"title": "Gym"})).await.assert_refused(&clip, "its limit").await;
     room.end(&path).await;
@@ -61,17 +64,27 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
     let sender = room.send(ENDLESS, &clip, "").await;
     let next = room.next_video(&path).await;
     assert_kept(&room, &path, "ended").await;
+    room.owner.send(Method::DELETE, &format!("{path}?now=true"), json!({}), 204).await;
     room.owner.send(Method::DELETE, &format!("{next}?now=true"), json!({}), 204).await;
     assert_stopped(sender, "was ended");
+    // The leader joins the slices while the video is deleted. The segments of a broadcast that never played are orphans.
+    let is_original =
+        |file: &PathBuf| ["0,live-", "0,original-"].iter().any(|name| file.to_str().unwrap().contains(name));
+    eventually(SETTLE_DEADLINE, || async { !walk(&web.data_dir().join("node/blobs")).iter().any(is_original) }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn broadcast_follows_the_audience_the_key_and_the_rights_of_its_stream() {
     let (_web, people, mut room) = start(&[]).await;
     let clip = room.clip(2, "128:72", "-c:a libmp3lame -ar 44100");
+    room.send_all("", &room.clip(2, "128:72", ""), "").await;
+    let with_aac = room.next_video("").await;
     room.send_all("", &clip, "").await;
-    let first = room.next_video("").await;
+    let first = room.next_video(&with_aac).await;
     room.owner.send(Method::PATCH, &room.path(), json!({"shared_with": {"users": ["viewer"]}}), 200).await;
+    let link = room.owner.send(Method::POST, &format!("{}/links", room.path()), json!({}), 201).await;
+    let guest = format!("/api/v1/stream-links/{}", token(&link));
+    assert!(people.anonymous.send(Method::POST, &guest, json!({}), 200).await["video"].is_null(), "the former class");
     let sender = room.send(ENDLESS, &clip, "").await;
     let second = room.next_video(&first).await;
     assert_eq!((people.viewer.get(&first).await.0.as_u16(), people.viewer.get(&second).await.0.as_u16()), (404, 200));
