@@ -12,7 +12,7 @@ readonly STAGES=(
   'test openapi 90 beside'
   'test build 870'
   'test unit 120'
-  'test api 100'
+  'test api 135'
   'test commands 20'
   'test journey 30'
   'test-system install-system 180 beside'

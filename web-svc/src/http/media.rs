@@ -86,18 +86,25 @@ pub(super) async fn poster(
     Query(PosterQuery { small }): Query<PosterQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
+    let meta = ContentMeta { media_type: "image/jpeg", cache_control: playable.cache_control(Freshness::Revalidate) };
+    let answer = |picture: Bytes| {
+        let etag = immutable_content::etag(blake3::hash(&picture).to_hex())?;
+        Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers)
+    };
+    if let Some(broadcast) = playable.playing_broadcast().filter(|_| playable.chosen_poster().is_none()) {
+        let picture = app.live.audience(playable.id()).await.poster(&app, broadcast).await.ok_or_else(not_playable)?;
+        return answer(small.then(|| small_poster(&picture)).flatten().unwrap_or(picture));
+    }
     let key = match (playable.chosen_poster(), playable.publication()) {
         (Some(chosen), _) => chosen,
         (None, Publication::Playing(playing)) => VideoRecord::still_file(playable.id(), playing, "poster.jpg"),
         (None, _) => return Err(not_playable()),
     };
-    let meta = ContentMeta { media_type: "image/jpeg", cache_control: playable.cache_control(Freshness::Revalidate) };
     if small
         && let Some(blob) = app.hot_cache.get(&key).await?
         && let Some(picture) = small_poster(&blob.content)
     {
-        let etag = immutable_content::etag(blake3::hash(&picture).to_hex())?;
-        return Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers);
+        return answer(picture);
     }
     serve_cached(&app, &playable, &key, meta, &headers).await
 }

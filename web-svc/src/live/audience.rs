@@ -1,4 +1,4 @@
-//! Serves the viewers of one broadcast in this process: finds its newest segment, keeps its playlists, and counts them.
+//! Serves the viewers of one broadcast in this process: finds its newest segment, keeps its playlists and its poster, and counts them.
 //!
 //! Web services do not know each other, so each one asks the storage for the next segment when its viewers ask.
 
@@ -8,10 +8,10 @@ use bytes::Bytes;
 use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, timeout};
 use triton_api::{VideoId, clock};
-use triton_media::LiveEdge;
+use triton_media::{LiveEdge, poster_size};
 use triton_metadata::records::BroadcastRecord;
 
-use super::{claim, run::lock};
+use super::{SLICE_BYTES_MAX, claim, run::lock};
 use crate::app::App;
 
 /// The time for which an answer of the storage serves all viewers.
@@ -19,6 +19,7 @@ const EDGE_AGE_MAX: Duration = Duration::from_millis(100);
 const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
 /// The start of the presentation follows interruptions of more than this. Smaller changes would only confuse players.
 const DRIFT_MAX: SignedDuration = SignedDuration::from_secs(3);
+const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
 /// The segments whose requests count as viewers.
 const RECENT_SEGMENTS: usize = 8;
 const RECENT_TIME: Duration = Duration::from_secs(10);
@@ -26,6 +27,8 @@ const RECENT_TIME: Duration = Duration::from_secs(10);
 pub(crate) struct Audience {
     id: VideoId,
     state: tokio::sync::Mutex<State>,
+    /// The latest attempt to make a poster, and its time.
+    poster: tokio::sync::Mutex<Option<(Instant, Option<Bytes>)>>,
     /// The requests for the newest audio segments, and the time of the first one.
     requests: Mutex<BTreeMap<u32, (u32, Instant)>>,
 }
@@ -49,7 +52,8 @@ pub(crate) enum PlaylistForm {
 
 impl Audience {
     pub(super) fn new(id: VideoId) -> Self {
-        Self { id, state: tokio::sync::Mutex::default(), requests: Mutex::default() }
+        let (state, poster) = (tokio::sync::Mutex::default(), tokio::sync::Mutex::default());
+        Self { id, state, poster, requests: Mutex::default() }
     }
 
     pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> String {
@@ -75,6 +79,32 @@ impl Audience {
         let playlist = Bytes::from(if form == PlaylistForm::Gzip { gzip(&text) } else { text });
         state.playlists.insert(form, (edge, playlist.clone()));
         (edge, playlist)
+    }
+
+    /// A recent frame as a JPEG picture.
+    pub(crate) async fn poster(&self, app: &App, broadcast: &BroadcastRecord) -> Option<Bytes> {
+        let mut known = self.poster.lock().await;
+        if known.as_ref().is_none_or(|(made_at, _)| made_at.elapsed() > POSTER_AGE_MAX) {
+            // A viewer who leaves must not allow the next one to start ffmpeg again.
+            let former = known.take().and_then(|(_, poster)| poster);
+            *known = Some((Instant::now(), former.clone()));
+            *known = Some((Instant::now(), Box::pin(self.make_poster(app, broadcast)).await.or(former)));
+        }
+        known.as_ref()?.1.clone()
+    }
+
+    async fn make_poster(&self, app: &App, broadcast: &BroadcastRecord) -> Option<Bytes> {
+        let newest = self.edge(app, broadcast, &mut *self.state.lock().await).await.segments;
+        let format = broadcast.format.as_ref()?;
+        let size = format.rungs.first().map(|top| poster_size(top.width, top.height))?;
+        let place = format.presentation(BroadcastRecord::GENERATION).frame_at(0, size.0)?;
+        let read = async |number| {
+            let key = broadcast.segment(self.id, place.rendition.as_str(), number)?;
+            app.ring.read_all(&key, SLICE_BYTES_MAX).await.ok()
+        };
+        let segments = [read(0).await?, read(newest).await?];
+        let poster = app.pipeline.poster_of_frame(&place, segments, size, &app.work_dir, &app.shutdown).await;
+        poster.inspect_err(|error| tracing::warn!(video.id = %self.id, %error, "cannot make a live poster")).ok()
     }
 
     /// Notes the request for an audio segment that exists. Every player fetches each one once.

@@ -69,16 +69,19 @@ fn services(app: &App) -> Services {
 }
 
 async fn queue(app: &App) -> Result<VideoQueue, ApiError> {
-    let mut videos = Vec::new();
+    // A broadcast is `processing`, but waits for no worker.
+    let broadcasts = app.store.arriving_broadcasts().await?.iter().filter(|video| video.deleted_at.is_none()).count();
+    let (limit, mut videos) = (VIDEOS_PER_STATE.saturating_add(broadcasts.try_into().unwrap_or(0)), Vec::new());
     for state in [VideoState::Failed, VideoState::Processing, VideoState::Queued] {
-        for video in app.store.videos_in_state(state, VIDEOS_PER_STATE).await? {
+        let listed = app.store.videos_in_state(state, limit).await?.into_iter();
+        for video in listed.filter(|video| video.value.arriving().is_none()).take(VIDEOS_PER_STATE as usize) {
             let progress = app.jobs_of(&video.value).await?.progress;
             videos.push(QueuedVideo { id: video.value.id, title: video.value.title, state, progress });
         }
     }
     Ok(VideoQueue {
         failed: app.store.count_videos_in_state(VideoState::Failed).await?,
-        processing: app.store.count_videos_in_state(VideoState::Processing).await?,
+        processing: app.store.count_videos_in_state(VideoState::Processing).await?.saturating_sub(broadcasts as u64),
         waiting: app.store.count_videos_in_state(VideoState::Queued).await?,
         videos,
     })

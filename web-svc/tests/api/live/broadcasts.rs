@@ -38,6 +38,7 @@ async fn broadcast_plays_at_once_and_becomes_a_video_with_every_frame() {
     let (live, dash) = (room.folder(&video, "144p").await, video["playback"]["dash"].as_str().unwrap().to_owned());
     room.wait_for_segments(&live, 9).await;
     assert!(room.text(&dash).await.contains(r#"type="dynamic""#));
+    assert!(owner.get(video["playback"]["poster"].as_str().unwrap()).await.1.starts_with(b"\xff\xd8"), "a JPEG");
     let open = |path: &str| path[path.find("/media/").unwrap()..].to_owned();
     for hidden in [path.clone(), open(&dash), open(&live) + "index.m3u8", open(&live) + "seg-00001.m4s"] {
         assert_eq!((anonymous.get(&hidden).await.0.as_u16(), viewer.get(&hidden).await.0.as_u16()), (404, 404));

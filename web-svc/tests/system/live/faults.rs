@@ -89,13 +89,16 @@ async fn broadcast_is_recovered_without_any_catalog_and_backed_up() {
     let video = room.ready(&path).await;
     assert_eq!(video["visibility"], "private");
 
+    room = public_room(&web).await;
     backups.run(&web, "create --take-over", 0);
-    let new = WebService::start(&[]).await;
+    let new = WebService::start(&[RTMP]).await;
     backups.run(&new, "restore", 0);
     room.owner = room.owner.at(&new.origin);
     let mut frames = room.frames(&room.ready(&path).await, "144p").await;
     frames.dedup();
     assert_eq!(frames, (0..150).collect::<Vec<_>>());
+    room.send_all("", &room.clip(1, "256:144", ""), "").await;
+    room.next_video(&path).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -3,5 +3,6 @@
 mod bucket_expiry;
 mod moved_storage;
 mod prefix_owner;
+mod s3_broadcast;
 mod s3_fixture;
 mod s3_outage;

@@ -76,6 +76,10 @@ async fn features_wait_until_every_process_knows_them() {
     assert_eq!(draft.send().await.unwrap().status(), 409);
     let refused = owner.send(Method::POST, &format!("{path}/slides"), json!({}), 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would keep the slides"), "{refused}");
+    for live in ["/api/v1/streams", "/api/v1/broadcasts"] {
+        let refused = owner.send(Method::POST, live, json!({"title": "Hall"}), 409).await;
+        assert!(refused["detail"].as_str().unwrap().contains("would fail to play broadcasts"), "{refused}");
+    }
     let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");

@@ -306,7 +306,8 @@ fn live_generation(format: &LiveFormat, since: Timestamp) -> Published {
         width,
         height,
         renditions: format.presentation(BroadcastRecord::GENERATION).renditions(),
-        poster: false,
+        // It is made on request, of a recent frame.
+        poster: true,
         storyboard: false,
         captions: Vec::new(),
         chapters: Vec::new(),
