@@ -111,15 +111,15 @@ const LIVE: Topic = Topic {
         figure("live-nginx-p50", "the median of nginx-rtmp", Unbounded, "s"),
         figure("live-nginx-p95", "its 95th percentile", Unbounded, "s"),
         figure("live-commits", "commits in 30 s of a broadcast without viewers", Unbounded, "commits"),
-        figure("live-commits-added", "further commits with 500 viewers", AtMost(2.0), "commits"),
+        figure("live-commits-added", "further commits with 500 viewers", AtMost(1.0), "commits"),
         ratio("live-segment", "processor time per segment with one viewer: late / early", AtMost(1.2)),
         ratio("live-playlist", "processor time per delta update of a playlist: late / early", AtMost(1.2)),
         ratio("live-memory", "resident memory of web-svc with its storage node: late / early", AtMost(1.2)),
         ratio("live-ffmpeg-memory", "resident memory of its ffmpeg: late / early", AtMost(1.2)),
     ],
     remarks: &[
-        "A goal of 1.2 means no growth, and allows for noise. Two timers cause the commits of a broadcast, and \
-                each may fire once more in one of the two measurements.",
+        "A goal of 1.2 means no growth, and allows for noise. A broadcast commits a report every five seconds. The daily \
+         sample of the used space adds one commit to one of the two measurements.",
     ],
 };
 
