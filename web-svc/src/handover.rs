@@ -22,6 +22,7 @@ use triton_metadata::{
 use crate::{
     app::App,
     collections::{self, people},
+    personal_data::removal,
     streams,
     videos::details::Edit,
 };
@@ -74,7 +75,8 @@ impl<'a> Leaver<'a> {
         let videos = store.videos_owned_by(self.id).await?.len();
         let collections = store.collections_owned_by(self.id).await?.len();
         let streams = store.streams_owned_by(Some(self.id)).await?.len();
-        Ok(Belongings { videos, collections, streams, links, attendance })
+        let (uploaded, handed_in) = removal::count_for_trash(self.app, self.id).await?;
+        Ok(Belongings { videos, collections, streams, uploaded, handed_in, links, attendance })
     }
 
     pub(crate) async fn hand_over(&self, Handover { owner, keep_links }: Handover) -> Result<(), ApiError> {

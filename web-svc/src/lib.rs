@@ -12,6 +12,7 @@ mod leader_tasks;
 mod links;
 mod live;
 mod machines;
+mod personal_data;
 pub mod playback;
 pub mod service;
 mod site;

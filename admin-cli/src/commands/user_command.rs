@@ -7,12 +7,15 @@ use triton_api::{
     Page,
     rest::{
         account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
-        people::{Belongings, Handover, INVITATION_USES_MAX, PeoplePatch},
+        people::{Belongings, Handover, INVITATION_USES_MAX, PeoplePatch, Removal},
         site::{Site, SitePatch},
     },
 };
 
-use super::user_import::{self, UserImport};
+use super::{
+    download_command::Target,
+    user_import::{self, UserImport},
+};
 use crate::{
     connection::Session,
     failure::Failure,
@@ -119,10 +122,23 @@ pub(crate) enum UserCommand {
         #[arg(long)]
         keep_links: bool,
     },
-    /// Remove a person, with their links and attendance. Their videos stay
+    /// Download a ZIP file with the data that is stored about a person. Only your own has the watch history
+    Export {
+        /// The name for signing in [default: your own]
+        name: Option<String>,
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Remove a person, with their links and attendance. Their videos stay, unless you add --trash-videos
     Remove {
         /// The name for signing in
         name: String,
+        /// Take their name out of the list of changes
+        #[arg(long)]
+        erase_name: bool,
+        /// Put their videos, and those that their account handed in, into the trash
+        #[arg(long)]
+        trash_videos: bool,
     },
 }
 
@@ -208,7 +224,11 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
         }
         UserCommand::Import(import) => user_import::run(session, import).await,
         UserCommand::PasswordLink { name } => {
-            let link = session.client.create_password_link(find(session, &name).await?.id).await?;
+            let id = match super::group_command::led_member(session, &name).await? {
+                Some(id) => id,
+                None => find(session, &name).await?.id,
+            };
+            let link = session.client.create_password_link(id).await?;
             session.output.show(&link, |link| link.url.clone())
         }
         UserCommand::ResetSecondFactor { name } => {
@@ -237,12 +257,34 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             let (id, handover) = (find(session, &name).await?.id, Handover { owner: to, keep_links });
             session.output.show(&session.client.hand_over(id, &handover).await?, render_belongings)
         }
-        UserCommand::Remove { name } => {
-            session.client.delete_user(find(session, &name).await?.id).await?;
-            session.output.note(&format!("Removed {name}."));
-            Ok(())
+        UserCommand::Export { name, target } => export(session, name.as_deref(), &target).await,
+        UserCommand::Remove { name, erase_name, trash_videos } => {
+            remove(session, &name, Removal { erase_name, trash_videos }).await
         }
     }
+}
+
+async fn export(session: &Session, name: Option<&str>, target: &Target) -> Result<(), Failure> {
+    // Viewers cannot look up people, not even themselves.
+    let own = session.client.session().await?.user;
+    let user = match (own, name) {
+        (Some(own), name) if name.is_none_or(|name| name == own.name) => own,
+        (_, Some(name)) => find(session, name).await?,
+        (_, None) => return Err(Failure::Usage("Name the person, or sign in with `tritonctl login`.".to_owned())),
+    };
+    target.save(session, session.client.export_user(user.id).await?).await
+}
+
+async fn remove(session: &Session, name: &str, removal: Removal) -> Result<(), Failure> {
+    let id = find(session, name).await?.id;
+    // Older services know only the plain deletion.
+    if removal == Removal::default() {
+        session.client.delete_user(id).await?;
+    } else {
+        session.client.remove_user(id, removal).await?;
+    }
+    session.output.note(&format!("Removed {name}."));
+    Ok(())
 }
 
 /// Applies a change to the people with these user names, and prints them.
@@ -281,12 +323,15 @@ fn render(page: &Page<User>) -> String {
     table::render(&rows, "Nobody.")
 }
 
-fn render_belongings(Belongings { videos, collections, streams, links, attendance }: &Belongings) -> String {
+fn render_belongings(
+    Belongings { videos, collections, streams, handed_in, links, attendance, .. }: &Belongings,
+) -> String {
     let attended: Vec<&str> = attendance.iter().map(|collection| collection.title.as_str()).collect();
     let counts = table::fields(&[
         ("Videos", videos.to_string()),
         ("Collections", collections.to_string()),
         ("Streams", streams.to_string()),
+        ("Handed in", handed_in.to_string()),
         ("Attendance", attended.join(", ")),
     ]);
     let mut rows = table::with_headings(&["LINK", "~TITLE", "NAME", "OTHER OWNER"]);

@@ -17,6 +17,7 @@ pub mod links;
 mod passwords;
 mod permission;
 pub mod records;
+mod removal;
 mod routes;
 mod second_factor;
 mod secrets;
@@ -30,7 +31,8 @@ pub use passwords::login_limits::Guesser;
 pub use permission::{
     Action,
     admitted::{Admitted, Watchable, Who, who_can_watch},
-    finds, is_visible, list_viewer, may, may_collection, may_manage_stream, may_upload_into, reaches_further,
+    finds, is_visible, list_viewer, may, may_collection, may_download, may_manage_stream, may_upload_into,
+    reaches_further,
 };
 pub use routes::{bulk::cell_text::write as text_cell, document_security, routes};
 pub use second_factor::demanded_roles;

@@ -1,6 +1,7 @@
 //! The kinds of records, and how each of them is exported, backed up and expired.
 //!
 //! Code that treats kinds differently matches all of them without a wildcard, so that the compiler asks about a new one.
+//! [`crate::personal_data`] has the match for the data of people.
 
 #![allow(clippy::enum_glob_use, reason = "each match lists all kinds")]
 

@@ -15,7 +15,7 @@ use crate::{
         collection::{
             Collection, CollectionPatch, CollectionQuery, EntryQuery, NewCollection, NewPlaces, Placed, route,
         },
-        hand_in::{self, HandInLink, NewHandInLink},
+        hand_in::{self, HandInLink, MissingHandIns, MissingQuery, NewHandInLink},
         library::{self, ChangedVideos, FileIdentity, SelectionPatch},
         share::{NewShareLink, ShareLink},
         video::{self, Video},
@@ -92,6 +92,22 @@ impl WebClient {
         self.get(&path(hand_in::route::LINKS, id)).await
     }
 
+    /// The hand-in links of a collection, including those whose time is over.
+    pub async fn hand_in_links_with_expired(&self, id: CollectionId) -> Result<Page<HandInLink>, ClientError> {
+        self.get(&format!("{}?expired=true", path(hand_in::route::LINKS, id))).await
+    }
+
+    /// The people who have not handed in through a link.
+    pub async fn missing_hand_ins(
+        &self,
+        id: CollectionId,
+        link: LinkId,
+        query: &MissingQuery,
+    ) -> Result<MissingHandIns, ClientError> {
+        let path = path(hand_in::route::MISSING, id).replace("{link_id}", &link.to_string());
+        self.get(&format!("{path}?{}", query_string(query))).await
+    }
+
     /// Creates a hand-in link.
     pub async fn create_hand_in_link(&self, id: CollectionId, new: &NewHandInLink) -> Result<HandInLink, ClientError> {
         self.call(Method::POST, &path(hand_in::route::LINKS, id), Some(new)).await
@@ -138,7 +154,7 @@ impl WebClient {
         self.download(&path(route::DOWNLOAD, id)).await
     }
 
-    async fn download(&self, path: &str) -> Result<Download, ClientError> {
+    pub(super) async fn download(&self, path: &str) -> Result<Download, ClientError> {
         let url = format!("{}{path}", self.origin);
         let sent = tokio::time::timeout(ANSWER_TIMEOUT, self.caller.send(&url, self.caller.request(Method::GET, &url)));
         let response = sent.await.map_err(|_| ClientError::Timeout { url: url.clone() })??;

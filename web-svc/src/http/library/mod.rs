@@ -6,6 +6,7 @@ mod feed;
 mod guest_link_routes;
 mod hand_in_routes;
 mod handover_routes;
+mod personal_data_routes;
 mod selection_routes;
 mod zip_routes;
 mod zip_stream;
@@ -29,8 +30,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(guest_link_routes::open))
         .routes(routes!(hand_in_routes::list, hand_in_routes::create))
         .routes(routes!(hand_in_routes::delete))
+        .routes(routes!(hand_in_routes::missing))
         .routes(routes!(hand_in_routes::open))
         .routes(routes!(handover_routes::show, handover_routes::hand_over))
+        .routes(routes!(personal_data_routes::export))
+        .routes(routes!(personal_data_routes::remove))
         .routes(routes!(selection_routes::edit))
         .routes(routes!(selection_routes::own_videos))
         .routes(routes!(selection_routes::find_file))

@@ -95,7 +95,7 @@ pub(super) async fn of_selection(
     answer(Body::from_stream(zip(app, Downloader::of(caller), ids, false)), "videos", "videos")
 }
 
-fn answer(body: Body, name: &str, plain: impl Display + Copy) -> Result<Response, ApiError> {
+pub(super) fn answer(body: Body, name: &str, plain: impl Display + Copy) -> Result<Response, ApiError> {
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("application/zip")),
         (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),

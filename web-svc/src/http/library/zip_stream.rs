@@ -11,8 +11,8 @@ use futures_util::{
     Stream, StreamExt as _, TryStreamExt as _,
     stream::{self, BoxStream},
 };
-use jiff::tz::TimeZone;
-use triton_api::VideoId;
+use jiff::{Timestamp, tz::TimeZone};
+use triton_api::{VideoId, clock};
 use triton_metadata::records::VideoRecord;
 use triton_ring::RingError;
 use zip::{
@@ -35,17 +35,21 @@ pub(super) fn zip(
     ids: Vec<VideoId>,
     is_numbered: bool,
 ) -> impl Stream<Item = io::Result<Bytes>> + Send {
-    let (sender, output) = mpsc::channel();
     let digits = is_numbered.then(|| ids.len().to_string().len().max(2));
-    let archive = Archive {
-        app,
-        downloader,
-        waiting: ids.into_iter(),
-        names: Names { digits, taken: HashSet::new() },
-        file: stream::empty().boxed(),
-        writer: Some(ZipWriter::new_stream(Output(sender))),
-        output,
-    };
+    pieces(Archive { names: Names { digits, taken: HashSet::new() }, ..Archive::new(app, downloader, ids) })
+}
+
+/// Like [`zip`], but the file begins with these names and contents, and has the videos in a folder.
+pub(super) fn zip_with_documents(
+    app: App,
+    downloader: Downloader,
+    documents: Vec<(String, Vec<u8>)>,
+    ids: Vec<VideoId>,
+) -> impl Stream<Item = io::Result<Bytes>> + Send {
+    pieces(Archive { documents: documents.into_iter(), folder: "videos/", ..Archive::new(app, downloader, ids) })
+}
+
+fn pieces(archive: Archive) -> impl Stream<Item = io::Result<Bytes>> + Send {
     let pieces =
         stream::try_unfold(
             archive,
@@ -57,7 +61,10 @@ pub(super) fn zip(
 struct Archive {
     app: App,
     downloader: Downloader,
+    documents: std::vec::IntoIter<(String, Vec<u8>)>,
     waiting: std::vec::IntoIter<VideoId>,
+    /// The beginning of the paths of the videos.
+    folder: &'static str,
     names: Names,
     /// The rest of the current original.
     file: BoxStream<'static, Result<Bytes, RingError>>,
@@ -67,6 +74,21 @@ struct Archive {
 }
 
 impl Archive {
+    fn new(app: App, downloader: Downloader, ids: Vec<VideoId>) -> Self {
+        let (sender, output) = mpsc::channel();
+        Self {
+            app,
+            downloader,
+            documents: Vec::new().into_iter(),
+            waiting: ids.into_iter(),
+            folder: "",
+            names: Names { digits: None, taken: HashSet::new() },
+            file: stream::empty().boxed(),
+            writer: Some(ZipWriter::new_stream(Output(sender))),
+            output,
+        }
+    }
+
     async fn next(&mut self) -> io::Result<Option<Bytes>> {
         loop {
             if let Ok(piece) = self.output.try_recv() {
@@ -75,12 +97,16 @@ impl Archive {
             let Some(writer) = &mut self.writer else { return Ok(None) };
             if let Some(piece) = self.file.try_next().await.map_err(io::Error::other)? {
                 writer.write_all(&piece)?;
+            } else if let Some((name, content)) = self.documents.next() {
+                writer.start_file(name, options(clock::now(), content.len() as u64))?;
+                writer.write_all(&content)?;
             } else if let Some(id) = self.waiting.next() {
                 let video = self.downloader.permitted(&self.app, id).await.ok().flatten();
                 let found = video.and_then(|video| Some((DownloadFile::for_viewers(&video)?, video)));
                 let (file, video) =
                     found.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
-                writer.start_file(self.names.of(&video, &file), options(&video, &file))?;
+                let path = format!("{}{}", self.folder, self.names.of(&video, &file));
+                writer.start_file(path, options(video.recorded_at.unwrap_or(video.created_at), file.len_bytes))?;
                 self.file = file.read(self.app.ring.clone(), 0..file.len_bytes);
             } else if let Some(writer) = self.writer.take() {
                 writer.finish()?;
@@ -105,13 +131,13 @@ impl Write for Output {
 }
 
 /// Videos are compressed already.
-fn options(video: &VideoRecord, file: &DownloadFile) -> SimpleFileOptions {
-    let time = TimeZone::UTC.to_datetime(video.recorded_at.unwrap_or(video.created_at));
+fn options(time: Timestamp, len_bytes: u64) -> SimpleFileOptions {
+    let time = TimeZone::UTC.to_datetime(time);
     let [month, day, hour, minute, second] =
         [time.month(), time.day(), time.hour(), time.minute(), time.second()].map(i8::unsigned_abs);
     let time =
         DateTime::from_date_and_time(time.year().unsigned_abs(), month, day, hour, minute, second).unwrap_or_default();
-    let is_large = file.len_bytes >= u64::from(u32::MAX);
+    let is_large = len_bytes >= u64::from(u32::MAX);
     SimpleFileOptions::default()
         .compression_method(CompressionMethod::Stored)
         .last_modified_time(time)
@@ -132,7 +158,7 @@ impl Names {
         let extension = file.name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
         let extension = extension.map(|extension| format!(".{extension}")).unwrap_or_default();
         let number = self.digits.map(|digits| format!("{:0digits$} ", self.taken.len() + 1)).unwrap_or_default();
-        let stem = format!("{number}{}", plain_name(&video.title));
+        let stem = format!("{number}{}", plain_name(&title_with_origin(video)));
         let (mut name, mut copy) = (format!("{stem}{extension}"), 1);
         while !self.taken.insert(name.to_lowercase()) {
             copy += 1;
@@ -140,6 +166,15 @@ impl Names {
         }
         name
     }
+}
+
+/// Phones give files names such as "IMG 0042", so hand-ins also name their assignment and their sender.
+fn title_with_origin(video: &VideoRecord) -> String {
+    let Some(hand_in) = &video.hand_in else { return video.title.clone() };
+    let mark = if hand_in.sender.is_some() { "" } else { "(not signed in) " };
+    let sender = hand_in.from.as_ref().map(|name| format!("{mark}{name}"));
+    let parts = [hand_in.assignment.as_deref(), sender.as_deref(), Some(video.title.as_str())];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" - ")
 }
 
 /// A title as a name that all common file systems allow.

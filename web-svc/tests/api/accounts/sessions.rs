@@ -254,6 +254,7 @@ async fn tritonctl_acts_for_the_person_who_has_signed_in() {
     ok(&format!("user add ben --role creator --group board {with_password}"));
     ok(&format!("login ben {with_password}"));
     assert!(ok("whoami").contains("ben"), "the earlier token still counts");
+    assert!(ok(&format!("user export -o {}/own.zip", home.path().display())).contains("own.zip"));
     revoke_all_tokens(&Caller::anonymous(&web.origin).sign_in("ben").await).await;
     assert!(!run("whoami").0, "the saved token is revoked");
     ok(&format!("login anna {with_password}"));
@@ -261,8 +262,11 @@ async fn tritonctl_acts_for_the_person_who_has_signed_in() {
     ok("user set ben --group class-7b --quota 20G");
     let people = ok("user list");
     assert!(people.contains("class-7b") && !people.contains("board"), "{people}");
-    ok("user remove ben");
+    assert!(ok(&format!("--json user export ben -o {}", home.path().display())).contains("data of ben.zip"));
+    ok("user remove ben --erase-name --trash-videos");
     assert!(!ok("user list").contains("ben"));
+    ok(&format!("user add cem {with_password}"));
+    ok("user remove cem");
     assert!(ok("user invite --role creator").contains("/invite/"));
 
     ok("token create backup --scope read,upload --expires 30d");

@@ -13,7 +13,7 @@ fn tus(sender: &Caller, method: Method, path: &str, token: &str) -> RequestBuild
 }
 
 /// Begins an upload that asks for more than a sender may choose. Returns its address, or the status.
-async fn begin(sender: &Caller, token: &str, len_bytes: usize) -> Result<String, u16> {
+pub(crate) async fn begin(sender: &Caller, token: &str, len_bytes: usize) -> Result<String, u16> {
     let pairs = [("title", "Homework"), ("from", "Mia"), ("visibility", "public")];
     let metadata = pairs.map(|(name, text)| format!("{name} {}", STANDARD.encode(text))).join(",");
     let request = tus(sender, Method::POST, "/api/v1/uploads", token).header("upload-length", len_bytes);
@@ -21,7 +21,7 @@ async fn begin(sender: &Caller, token: &str, len_bytes: usize) -> Result<String,
     answer.headers().get("location").map(|path| path.to_str().unwrap().to_owned()).ok_or(answer.status().as_u16())
 }
 
-async fn append(sender: &Caller, upload: &str, token: &str, file: &[u8]) -> u16 {
+pub(crate) async fn append(sender: &Caller, upload: &str, token: &str, file: &[u8]) -> u16 {
     let request = tus(sender, Method::PATCH, upload, token).header("upload-offset", 0).body(file.to_vec());
     request.header("content-type", "application/offset+octet-stream").send().await.unwrap().status().as_u16()
 }
@@ -39,7 +39,7 @@ async fn handed_in_video_waits_for_its_release() {
     school.edit_course(json!({"visibility": "public"})).await;
 
     let mut videos = Vec::new();
-    for sender in [guest, pupil] {
+    for (sender, status) in [(guest, 404), (pupil, 200)] {
         let upload = begin(sender, &link, file.len()).await.unwrap();
         assert_eq!(
             [append(sender, &upload, &other, &file).await, append(sender, &upload, &link, &file).await],
@@ -47,7 +47,7 @@ async fn handed_in_video_waits_for_its_release() {
         );
         assert!(tus(sender, Method::DELETE, &upload, &link).send().await.unwrap().status().is_client_error());
         let video = upload.replace("/api/v1/uploads", VIDEOS);
-        assert_eq!(sender.status(Method::GET, &video).await, 404);
+        assert_eq!(sender.status(Method::GET, &video).await, status);
         videos.push(editor.json(&video).await);
     }
     let facts = |video: &Value| ["owner", "visibility", "hand_in"].map(|field| video[field].clone());
@@ -63,7 +63,7 @@ async fn handed_in_video_waits_for_its_release() {
     school.edit(&id(&videos[1]), json!({"visibility": "public"})).await;
     assert_eq!(people.owner.status(Method::DELETE, &collection(course, "")).await, 204);
     assert!(titles(&pupil.json(VIDEOS).await).is_empty());
-    assert_eq!(pupil.status(Method::GET, &format!("{VIDEOS}/{}", id(&videos[1]))).await, 404);
+    assert_eq!(people.viewer.status(Method::GET, &format!("{VIDEOS}/{}", id(&videos[1]))).await, 404);
     assert_eq!(begin(guest, &link, 1).await, Err(404));
 }
 
@@ -102,4 +102,50 @@ async fn link_decides_if_classmates_can_download() {
         editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
         assert_eq!(pupil.status(Method::GET, &format!("{video}/download")).await.as_u16(), status);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn pupils_find_the_link_and_their_own_video_and_the_teacher_sees_who_is_missing() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let classmate = people.admin.add_person("mia", "viewer", &["7b", "choir"]).await;
+    let (home, links) = (collection(course, ""), collection(course, "/hand-in-links"));
+    editor.send(Method::POST, &links, json!({"name": "Hidden"}), 201).await;
+    let created = editor.send(Method::POST, &links, json!({"name": "Poem", "listed": true}), 201).await;
+    let (link, missing) = (token(&created), format!("{links}/{}/missing", id(&created)));
+    let listed = json!([{"name": "Poem", "path": format!("/hand-in/{link}"), "expires_at": created["expires_at"]}]);
+    assert_eq!(pupil.json(&home).await["listed_hand_in_links"], listed);
+
+    let (file, mut video) = (std::fs::read(&school.clip).unwrap(), String::new());
+    begin(&classmate, &link, file.len()).await.unwrap();
+    for sender in [&people.anonymous, pupil] {
+        let upload = begin(sender, &link, file.len()).await.unwrap();
+        assert_eq!(append(sender, &upload, &link, &file).await, 204);
+        video = upload.replace("/api/v1/uploads", VIDEOS);
+    }
+    let expected = json!({"expected": 2, "missing": [{"name": "mia", "display_name": "mia"}], "typed_names": ["Mia"]});
+    assert_eq!(editor.json(&format!("{missing}?group=7b")).await, expected, "an unfinished upload does not count");
+    assert_eq!(editor.status(Method::GET, &format!("{missing}?group=choir")).await, 422);
+    assert_eq!(pupil.status(Method::GET, &missing).await, 403);
+
+    for page in [&home, &format!("/api/v1/hand-in-links/{link}")] {
+        let own = pupil.json(page).await["own_hand_ins"].clone();
+        assert_eq!((own.as_array().unwrap().len(), &own[0]["assignment"]), (1, &json!("Poem")));
+        assert!(video.ends_with(&id(&own[0])) && classmate.json(page).await["own_hand_ins"].is_null());
+    }
+    assert!(pupil.json(&video).await["download"].is_null());
+    assert_eq!(pupil.status(Method::GET, &format!("{video}/download")).await, 403);
+    pupil.send(Method::PATCH, &video, json!({"released": true}), 403).await;
+    assert_eq!(classmate.status(Method::GET, &video).await, 404);
+    let released = editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
+    assert_eq!(released["audience"]["includes_sender"], true);
+
+    for (caller, knows_sender) in [(editor, true), (&classmate, false)] {
+        let answer = caller.request(Method::GET, &collection(course, "/download")).send().await.unwrap();
+        let zip = String::from_utf8_lossy(&answer.bytes().await.unwrap()).into_owned();
+        assert!(zip.contains("Homework"));
+        assert_eq!(zip.contains("Poem - pupil - Homework"), knows_sender);
+    }
+    school.edit_course(json!({"visibility": "public"})).await;
+    assert!(people.anonymous.json(&home).await["listed_hand_in_links"].is_null());
 }

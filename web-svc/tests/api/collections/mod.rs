@@ -2,7 +2,7 @@
 
 mod arranging;
 mod audiences;
-mod hand_ins;
+pub(crate) mod hand_ins;
 mod links;
 mod many_videos;
 mod podcasts;
@@ -97,7 +97,7 @@ async fn upload(caller: &Caller, file: &Path, fields: &[(&'static str, &str)], s
 }
 
 /// The names and contents in a ZIP file; none if the service refuses it.
-async fn unzip(caller: &Caller, path: &str) -> Vec<(String, Vec<u8>)> {
+pub(crate) async fn unzip(caller: &Caller, path: &str) -> Vec<(String, Vec<u8>)> {
     let (status, bytes) = caller.get(path).await;
     if !status.is_success() {
         return Vec::new();

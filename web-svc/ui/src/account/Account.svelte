@@ -8,6 +8,7 @@
   import SecondFactor from './second-factor/SecondFactor.svelte';
   import Sessions from './Sessions.svelte';
   import Tokens from './Tokens.svelte';
+  import YourData from './YourData.svelte';
 
   /** A new password or second factor ends all other sessions, so their list has to be loaded again. */
   let changes = $state(0);
@@ -29,6 +30,7 @@
       <div>
         {#key changes}<Sessions />{/key}
         <Tokens user={session.user} />
+        <YourData user={session.user} />
       </div>
     </div>
   {/if}

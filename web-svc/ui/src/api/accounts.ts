@@ -1,7 +1,7 @@
 /** Accounts: who is signed in and where, people, and API tokens. */
 
 import { m } from '../paraglide/messages';
-import { api, bodyOf } from './operations';
+import { api, bodyOf, patiently } from './operations';
 import { explain, RequestFailed, tooManyTries, type Explanation } from './problem';
 import type { components } from './schema';
 
@@ -79,9 +79,15 @@ export function changeUser(id: string, changes: UserPatch): Promise<User> {
   return bodyOf(api.PATCH('/api/v1/users/{id}', { params: { path: { id } }, body: changes }));
 }
 
-export async function removeUser(id: string): Promise<void> {
-  await api.DELETE('/api/v1/users/{id}', { params: { path: { id } } });
+export async function removeUser(id: string, body: Required<Schemas['Removal']>): Promise<void> {
+  const params = { path: { id } };
+  // During an upgrade, an older web service may answer, which knows only the plain deletion.
+  if (body.erase_name || body.trash_videos) await api.POST('/api/v1/users/{id}/removal', { params, body, fetch: patiently });
+  else await api.DELETE('/api/v1/users/{id}', { params });
 }
+
+/** The address of the ZIP file with a person's data. */
+export const exportPath = (id: string): string => `/api/v1/users/${id}/export`;
 
 export async function listTokens(): Promise<Token[]> {
   return (await bodyOf(api.GET('/api/v1/tokens'))).items;

@@ -23,11 +23,16 @@
   let belongings = $state.raw<Belongings | null>(null);
   let heirName = $state('');
   let keepsLinks = $state(false);
+  let erasesName = $state(false);
+  let wantsTrash = $state(false);
 
   // During an upgrade, an older web service may answer, which knows no streams.
   const streams = $derived(belongings?.streams ?? 0);
   const heirs = $derived(people.filter(({ id, role, disabled }) => id !== person.id && role !== 'viewer' && !disabled));
   const heir = $derived(heirs.find(({ name }) => name === heirName));
+  const uploaded = $derived(heir ? 0 : (belongings?.uploaded ?? 0));
+  const handedIn = $derived(belongings?.handed_in ?? 0);
+  const trashes = $derived(wantsTrash && uploaded + handedIn > 0);
   const links = $derived(
     (belongings?.links ?? []).map((link) => ({ ...link, keeper: link.keeper ?? (link.is_own ? heir?.display_name : null) })),
   );
@@ -60,7 +65,7 @@
       {#each heirs as { name, display_name } (name)}<option value={name}>{display_name} ({name})</option>{/each}
     </select>
     {#if streams > 0}<span class="hint">{m.people_heir_streams({ streams })}</span>{/if}
-    {#if removes && !heir}<span class="hint">{m.people_remove_videos()}</span>{/if}
+    {#if removes && !heir && !trashes}<span class="hint">{m.people_remove_videos()}</span>{/if}
   </label>
 {/if}
 {#if links.length > 0}
@@ -79,6 +84,17 @@
   </div>
 {/if}
 {#if removes && belongings?.attendance.length}<AttendanceLoss cause="person" collections={belongings.attendance} />{/if}
+{#if removes && belongings}
+  <div>
+    <label class="check-row"><input class="check" type="checkbox" bind:checked={erasesName} />{m.people_erase_name()}</label>
+    {#if uploaded + handedIn > 0}
+      <label class="check-row">
+        <input class="check" type="checkbox" bind:checked={wantsTrash} />{m.people_trash_videos({ uploaded, handedIn })}
+      </label>
+      {#if trashes}<p class="muted">{m.people_trash_videos_hint()}</p>{/if}
+    {/if}
+  </div>
+{/if}
 {#if attempt.error}<Notice error={attempt.error} />{/if}
 <div class="form-buttons">
   <button class="button" type="button" data-focus onclick={onDone}>{removes ? m.people_keep() : m.shell_cancel()}</button>
@@ -92,7 +108,7 @@
       class="button danger"
       type="button"
       disabled={attempt.busy || !belongings}
-      onclick={() => void end(() => removeUser(person.id))}
+      onclick={() => void end(() => removeUser(person.id, { erase_name: erasesName, trash_videos: trashes }))}
     >
       {m.people_remove()}
     </button>

@@ -2,7 +2,7 @@
 
 use sqlx::{QueryBuilder, Row as _};
 use triton_api::{
-    CollectionId, UserId, VideoId,
+    CollectionId, RecordKind, UserId, VideoId,
     rest::library::{OwnVideos, TagCount},
 };
 
@@ -60,6 +60,39 @@ impl Store {
         let query = sqlx::query("SELECT id FROM videos WHERE owner = ? AND +state NOT IN ('uploading', ?)");
         let rows = query.bind(user.to_string()).bind(DELETED).fetch_all(&self.readers).await;
         Ok(ids(&rows.during("looking for the videos of a person")?))
+    }
+
+    /// The videos that a person owns or has handed in, without the trash and those that others have handed in.
+    pub async fn videos_made_by(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT id FROM videos WHERE owner = ?1 AND +hand_in_link IS NULL AND +state != ?2
+             UNION ALL
+             SELECT v.id FROM videos v INDEXED BY videos_by_hand_in CROSS JOIN records r ON r.key = v.record_key
+             WHERE v.hand_in_link IS NOT NULL AND v.state != ?2 AND r.value ->> '$.hand_in.sender' = ?1",
+        );
+        let rows = query.bind(user.to_string()).bind(DELETED).fetch_all(&self.readers).await;
+        Ok(ids(&rows.during("looking for the videos that a person has made")?))
+    }
+
+    /// The records of a kind that have the id of a person in their key or anywhere in their value, in the order of their
+    /// keys. This reads all records of the kind.
+    pub async fn records_naming(
+        &self,
+        kind: RecordKind,
+        user: UserId,
+        after: Option<&RecordKey>,
+        limit: u32,
+    ) -> Result<Vec<(RecordKey, serde_json::Value)>, StoreError> {
+        let prefix = format!("{}/", kind.name());
+        let query = sqlx::query(
+            "SELECT key, value FROM records WHERE key > ?1 AND key < ?2 AND (instr(key, ?3) OR instr(value, ?3))
+             ORDER BY key LIMIT ?4",
+        );
+        let query = query.bind(after.map_or(prefix.as_str(), RecordKey::as_str)).bind(format!("{prefix}\u{7f}"));
+        let rows = query.bind(user.to_string()).bind(limit).fetch_all(&self.readers).await;
+        let rows = rows.during("looking for the records of a person")?;
+        let value = |json: &str| serde_json::from_str::<serde_json::Value>(json).unwrap_or_default();
+        Ok(rows.iter().map(|row| (RecordKey::from_stored(row.get(0)), value(row.get::<&str, _>(1)))).collect())
     }
 
     /// The collections of a person.
