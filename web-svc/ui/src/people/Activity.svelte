@@ -55,8 +55,14 @@
   });
 
   function createList(): PagedList<Activity | SiteChange> {
-    return new PagedList((cursor, signal) => listActivity({ cursor, person }, signal), ({ id }) => id);
+    return new PagedList(
+      (cursor, signal) => listActivity({ cursor, person }, signal),
+      ({ id }) => id,
+    );
   }
+
+  /** The server puts this in the place of an erased name. */
+  const REMOVED_PERSON = 'removed person';
 
   function subjectPath({ kind, video_id, collection_id, stream_id, person_id }: Activity): string {
     if (stream_id && !video_id) return streamPath(stream_id);
@@ -85,11 +91,12 @@
     <p class="muted hint">{m.people_activity_hint()}</p>
     <ul aria-busy={list?.loading}>
       {#each list?.items ?? [] as activity (activity.id)}
+        {@const who = activity.who === REMOVED_PERSON ? m.people_activity_removed_person() : activity.who}
         <li>
-          <Avatar name={activity.who} />
+          <Avatar name={who} />
           <div>
             <p>
-              {#if activity.who_id}<a href={activityPath(activity.who_id)}>{activity.who}</a>{:else}{m.people_activity_operator()}{/if}
+              {#if activity.who_id}<a href={activityPath(activity.who_id)}>{who}</a>{:else}{m.people_activity_operator()}{/if}
               {'settings' in activity ? m.people_activity_site_changed() : (EVENTS[activity.event ?? ''] ?? KINDS[activity.kind])()}
             </p>
             <p class="muted">
@@ -101,7 +108,9 @@
               {/if}
             </p>
           </div>
-          <time class="muted" datetime={activity.at} title={new Date(activity.at).toLocaleString(regionalLocale())}>{formatAgo(activity.at)}</time>
+          <time class="muted" datetime={activity.at} title={new Date(activity.at).toLocaleString(regionalLocale())}>
+            {formatAgo(activity.at)}
+          </time>
         </li>
       {/each}
       {#if list?.loading}<li><span class="skeleton"></span></li>{/if}
