@@ -55,10 +55,7 @@
   });
 
   function createList(): PagedList<Activity | SiteChange> {
-    return new PagedList(
-      (cursor, signal) => listActivity({ cursor, person }, signal),
-      ({ id }) => id,
-    );
+    return new PagedList((cursor, signal) => listActivity({ cursor, person }, signal), ({ id }) => id);
   }
 
   /** The server puts this in the place of an erased name. */
@@ -108,9 +105,7 @@
               {/if}
             </p>
           </div>
-          <time class="muted" datetime={activity.at} title={new Date(activity.at).toLocaleString(regionalLocale())}>
-            {formatAgo(activity.at)}
-          </time>
+          <time class="muted" datetime={activity.at} title={new Date(activity.at).toLocaleString(regionalLocale())}>{formatAgo(activity.at)}</time>
         </li>
       {/each}
       {#if list?.loading}<li><span class="skeleton"></span></li>{/if}

@@ -36,13 +36,9 @@
     ...(isMe
       ? [{ label: m.shell_your_account(), icon: UserRound, href: '/account' }]
       : [
-          ...(person.disabled
-            ? []
-            : [{ label: m.people_password_link(), hint: m.people_password_link_hint(), icon: Link, onSelect: () => onAction('link') }]),
+          ...(person.disabled ? [] : [{ label: m.people_password_link(), hint: m.people_password_link_hint(), icon: Link, onSelect: () => onAction('link') }]),
           { label: m.people_new_password(), icon: KeyRound, onSelect: () => onAction('password') },
-          ...(person.second_factor
-            ? [{ label: m.people_factor_reset(), hint: m.people_factor_reset_hint(), icon: Smartphone, onSelect: () => onAction('factor') }]
-            : []),
+          ...(person.second_factor ? [{ label: m.people_factor_reset(), hint: m.people_factor_reset_hint(), icon: Smartphone, onSelect: () => onAction('factor') }] : []),
           { label: m.people_export(), icon: Download, href: exportPath(person.id), download: true },
           person.disabled
             ? { label: m.people_enable(), icon: CircleCheck, onSelect: toggle }
@@ -67,13 +63,7 @@
 <tr data-person={person.name} class:disabled={person.disabled}>
   <td class="pick">
     <label>
-      <input
-        class="check"
-        type="checkbox"
-        aria-label={m.studio_select_one({ name })}
-        checked={isSelected}
-        onclick={(event) => onToggle(event.shiftKey)}
-      />
+      <input class="check" type="checkbox" aria-label={m.studio_select_one({ name })} checked={isSelected} onclick={(event) => onToggle(event.shiftKey)} />
     </label>
   </td>
   <td>
@@ -82,15 +72,11 @@
       <div>
         <strong>{isMe ? m.people_you({ name }) : name}</strong>
         <span class="muted">
-          {#if person.name !== name}{person.name}<span class="phone">{' · '}</span>{/if}<span class="phone">
-            {[roleName(person.role), ...person.groups].join(' · ')}
-          </span>
+          {#if person.name !== name}{person.name}<span class="phone">{' · '}</span>{/if}<span class="phone">{[roleName(person.role), ...person.groups].join(' · ')}</span>
         </span>
       </div>
       {#if person.second_factor}
-        <span class="factor" role="img" aria-label={m.people_factor_has()} title={m.people_factor_has()}>
-          <Icon icon={Smartphone} small />
-        </span>
+        <span class="factor" role="img" aria-label={m.people_factor_has()} title={m.people_factor_has()}><Icon icon={Smartphone} small /></span>
       {/if}
       {#if person.disabled}<span class="badge">{m.people_is_disabled()}</span>{/if}
     </div>
@@ -101,9 +87,7 @@
     </Menu>
   </td>
   <td class="groups">
-    <div class="chips">
-      {#each person.groups as group (group)}<span class="badge">{group}</span>{/each}
-    </div>
+    <div class="chips">{#each person.groups as group (group)}<span class="badge">{group}</span>{/each}</div>
   </td>
   <td class="space muted">
     {#if person.role !== 'viewer' || person.used_bytes > 0}{formatQuota(person.used_bytes, person.quota_bytes)}{/if}
