@@ -62,6 +62,11 @@ pub(crate) fn start_time(text: &str) -> Result<Timestamp, String> {
     time(text, Time::midnight())
 }
 
+/// Parses a deadline. A day alone means its end.
+pub(crate) fn end_time(text: &str) -> Result<Timestamp, String> {
+    time(text, Time::constant(23, 59, 59, 0))
+}
+
 /// A time without an offset is in the time zone of this computer.
 fn time(text: &str, without_clock: Time) -> Result<Timestamp, String> {
     let local = || {

@@ -47,14 +47,17 @@ pub(crate) fn names(people: Option<&SharedWith>) -> String {
 
 /// Says who can watch, and why. Empty if the server does not tell.
 pub(crate) fn who_can_watch(audience: Option<&Audience>) -> String {
-    let Some(Audience { own, home, editors, withheld, .. }) = audience else { return String::new() };
+    let Some(Audience { own, home, editors, withheld, includes_sender, .. }) = audience else {
+        return String::new();
+    };
     let lists = [("", own), ("through the collection: ", home), ("editors: ", editors)];
     let parts = lists.into_iter().filter(|(_, list)| !list.is_empty()).map(|(reason, list)| {
         let names: Vec<String> = list.iter().map(viewers).collect();
         format!("{reason}{}", names.join(", "))
     });
     let wait = withheld.as_ref().map(|reason| format!("withheld ({reason}), then ")).unwrap_or_default();
-    format!("{wait}{}", parts.collect::<Vec<_>>().join("; "))
+    let sender = if *includes_sender { "; always its sender" } else { "" };
+    format!("{wait}{}{sender}", parts.collect::<Vec<_>>().join("; "))
 }
 
 fn viewers(viewers: &Viewers) -> String {

@@ -317,7 +317,8 @@ pub(crate) fn render_list(videos: &[Video]) -> String {
 pub(crate) fn hand_in(video: &Video) -> String {
     let Some(hand_in) = &video.hand_in else { return String::new() };
     let sender = hand_in.from.as_deref().unwrap_or("somebody");
-    format!("by {sender}, {}", if hand_in.released { "released" } else { "not released" })
+    let assignment = hand_in.assignment.as_ref().map(|name| format!(" for {name}")).unwrap_or_default();
+    format!("by {sender}{assignment}, {}", if hand_in.released { "released" } else { "not released" })
 }
 
 fn home(video: &Video) -> String {

@@ -74,9 +74,9 @@ pub(crate) struct EditCommand {
 
 /// A time, or its removal.
 #[derive(Debug, Clone, Copy)]
-struct NewTime(Option<Timestamp>);
+pub(crate) struct NewTime(pub(super) Option<Timestamp>);
 
-fn or_none(text: &str, parse: fn(&str) -> Result<Timestamp, String>) -> Result<NewTime, String> {
+pub(super) fn or_none(text: &str, parse: fn(&str) -> Result<Timestamp, String>) -> Result<NewTime, String> {
     (text != "none").then(|| parse(text)).transpose().map(NewTime)
 }
 

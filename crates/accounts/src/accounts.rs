@@ -171,6 +171,11 @@ impl Accounts {
         Ok(self.0.store.get::<UserRecord>(&RecordKey::user(id)).await?.map(|user| user.value))
     }
 
+    /// All people whose accounts are not disabled.
+    pub async fn active_users(&self) -> Result<Vec<UserRecord>, StoreError> {
+        Ok(users::all(self).await?.into_iter().filter(|user| !user.disabled).collect())
+    }
+
     /// The people among these who have the role viewer, and the groups with such members. Reads all people.
     pub async fn viewers_among(&self, people: &People) -> Result<SharedWith, StoreError> {
         let mut viewers = if *people == People::default() { Vec::new() } else { users::all(self).await? };

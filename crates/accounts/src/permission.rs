@@ -12,6 +12,9 @@
 //! The property tests in `same_rule` compare the first five. Link previews, `oEmbed` and feeds ask `may` about a
 //! visitor without an account.
 //!
+//! The sender of a hand-in may watch it, and nothing else. Lists do not offer it to them, its media need a grant, and no change of
+//! the audience takes this right away. So only `may` and `who_can_watch` know of senders.
+//!
 //! A withheld video waits for `available_from`, or for its release. Every decision compares this time
 //! with the clock, so no task has to publish the video.
 
@@ -36,7 +39,7 @@ use crate::{Identity, Person};
 /// An action on a video or a collection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
-    /// See it and its details, play it, and download the original.
+    /// See it and its details, and play it.
     Watch,
     /// Change and share it. For a video, also delete and restore it.
     Manage,
@@ -52,6 +55,25 @@ pub fn is_visible(identity: &Identity, video: &VideoRecord, home: Option<&Collec
 /// Returns true if `identity` may do this with the video. Without its `home`, only the video's own audience counts.
 /// Ignores `deleted_at`; use [`is_visible`] to hide deleted videos.
 pub fn may(identity: &Identity, action: Action, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    may_apart_from_sending(identity, action, video, home) || (action == Action::Watch && is_sender(identity, video))
+}
+
+/// Returns true if `identity` may download the original. Having handed it in is no reason, because editors can replace the file.
+pub fn may_download(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    may_apart_from_sending(identity, if video.downloads_off { Action::Manage } else { Action::Watch }, video, home)
+}
+
+fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
+    let Identity::Person(person) = identity else { return false };
+    person.scopes.contains(&Scope::Read) && video.watching_sender() == Some(person.id)
+}
+
+fn may_apart_from_sending(
+    identity: &Identity,
+    action: Action,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+) -> bool {
     let home = home.filter(|home| video.collection == Some(home.id));
     let (is_editor, is_withheld) = (home.is_some_and(|home| edits(identity, home)), video.is_withheld());
     let watches_home = || home.is_some_and(|home| may_collection(identity, Action::Watch, home));

@@ -17,7 +17,8 @@ const NAMES_MAX: usize = 4;
 
 /// The audience of something that the caller manages.
 pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<'_>) -> Result<Audience, StoreError> {
-    let Admitted { visibility, own, home, editors, withheld, wider_than_home } = who_can_watch(watchable, clock::now());
+    let Admitted { visibility, own, home, editors, withheld, wider_than_home, sender } =
+        who_can_watch(watchable, clock::now());
     // The owner of a video does not learn the names in a home that others manage.
     let home_names_max = match watchable {
         Watchable::Video(_, Some(home)) if !may_collection(caller, Action::Manage, home) => 0,
@@ -30,7 +31,9 @@ pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<
     }
     let home = named(app, caller, &home, home_names_max, |_| true).await?;
     let editors = named(app, caller, &editors, home_names_max, |role| role != Role::Viewer).await?;
-    Ok(Audience { visibility, own, home, editors, withheld: withheld.map(str::to_owned), wider_than_home })
+    let includes_sender = sender.is_some() && sender != caller.user_id();
+    let withheld = withheld.map(str::to_owned);
+    Ok(Audience { visibility, own, home, editors, withheld, wider_than_home, includes_sender })
 }
 
 /// Leaves out the caller, removed people, and chosen people whose role does not count.

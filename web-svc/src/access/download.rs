@@ -5,7 +5,7 @@ use http::request::Parts;
 use triton_accounts::{
     Action, Identity,
     grant::{self, Reason},
-    may,
+    may, may_download,
 };
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
@@ -65,10 +65,6 @@ pub(super) async fn address(
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
 }
 
-fn may_download(caller: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    may(caller, if video.downloads_off { Action::Manage } else { Action::Watch }, video, home)
-}
-
 /// The address of a collection's ZIP file. For guests, it contains a grant of their link.
 pub(crate) async fn collection_address(
     app: &App,
@@ -99,7 +95,8 @@ impl Downloader {
         Self { caller, collection: None, link: None }
     }
 
-    /// The video, if they may download it now. A download can take hours, so this also checks their session again.
+    /// The video, if they may download it now. A download can take hours, so this also checks their session again. Only
+    /// people who manage the video learn who has handed it in.
     pub(crate) async fn permitted(&self, app: &App, id: VideoId) -> Result<Option<VideoRecord>, ApiError> {
         let caller = app.accounts.current(&self.caller).await?.unwrap_or(Identity::ANYBODY);
         let video = app.store.video(id).await?.map(|video| video.value);
@@ -110,7 +107,13 @@ impl Downloader {
         };
         let home = app.store.home_of(&video).await?;
         let has_link = self.link.is_some_and(|link| has_download_link(link, &video, home.as_ref()));
-        Ok((has_link || may_download(&caller, &video, home.as_ref())).then_some(video))
+        if !has_link && !may_download(&caller, &video, home.as_ref()) {
+            return Ok(None);
+        }
+        let knows_sender = may(&caller, Action::Manage, &video, home.as_ref());
+        let mut video = video;
+        video.hand_in.take_if(|_| !knows_sender);
+        Ok(Some(video))
     }
 }
 

@@ -66,11 +66,14 @@ pub(crate) async fn view_through(
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
             from: hand_in.from.clone(),
             was_signed_in: hand_in.sender.is_some(),
+            assignment: hand_in.assignment.clone(),
             released: hand_in.is_released,
         });
     }
     if let Some(home) = home {
-        video.takes_attendance = home.attendance_since.is_some() && caller.user_id().is_some();
+        // A person who checks their own hand-in has not begun the course.
+        let is_own_hand_in = record.is_withheld() && record.watching_sender() == caller.user_id();
+        video.takes_attendance = home.attendance_since.is_some() && caller.user_id().is_some() && !is_own_hand_in;
         let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
         video.collection = is_known.then_some(home.id);
         if is_known || video.can_manage {

@@ -18,6 +18,7 @@ use super::{entries, people};
 use crate::{
     access::{self, collection_address, view_through, view_with_link},
     app::App,
+    links::hand_ins,
     videos::watch_positions,
 };
 
@@ -66,6 +67,9 @@ impl Visit<'_> {
             pinned: pinned.contains(&collection.id),
             is_saved: collection.saver().is_some(),
             takes_attendance: collection.attendance_since.is_some(),
+            due_at: collection.due_at,
+            listed_hand_in_links: Vec::new(),
+            own_hand_ins: Vec::new(),
             video_count: videos.len(),
             duration_ms: videos.iter().filter_map(|video| video.duration_ms).sum(),
             unreleased_count: videos.iter().filter(|video| video.is_unreleased).count(),
@@ -91,6 +95,10 @@ impl Visit<'_> {
         if link.is_none_or(|link| link.download) && videos.iter().any(|video| shown.can_manage || !video.downloads_off)
         {
             shown.download = Some(collection_address(app, collection.id, link).await?);
+        }
+        if link.is_none() && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection) {
+            shown.listed_hand_in_links = hand_ins::listed(collection);
+            shown.own_hand_ins = hand_ins::sent_by(app, caller, &collection.hand_in_links).await?;
         }
         if shown.can_manage {
             shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);

@@ -7,6 +7,7 @@
 
 pub(crate) mod collection_view;
 pub(crate) mod entries;
+pub(crate) mod expected;
 pub(crate) mod people;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
@@ -27,6 +28,7 @@ use crate::{
     links::collection_link_key,
     statistics::attendance,
     streams,
+    videos::details::checked_time,
 };
 
 pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
@@ -120,6 +122,9 @@ async fn patched(
         Some(true) | None => {}
     }
     let mut changes = Vec::from_iter(attendance::noted_switch(before, &after));
+    if after.due_at != before.due_at {
+        changes.push(noted("collection-due-changed", after.id));
+    }
     if after.visibility != before.visibility || audience != former_audience {
         let detail = Some(AuditDetail::new(&after.visibility));
         changes.push(NotedChange { detail, ..noted("collection-audience-changed", after.id) });
@@ -149,6 +154,9 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
     if let Some(description) = &patch.description {
         Title::check_description(description).map_err(Refusal::invalid)?;
         after.description.clone_from(description);
+    }
+    if let Some(due_at) = patch.due_at {
+        after.due_at = due_at.map(|time| checked_time("due_at", time)).transpose()?;
     }
     after.order = patch.order.unwrap_or(after.order);
     after.visibility = patch.visibility.unwrap_or(after.visibility);

@@ -203,6 +203,7 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         ended_at: None,
         quota_bytes: None,
         downloads_off: false,
+        is_listed: false,
         all_broadcasts: false,
         broadcast: None,
     })

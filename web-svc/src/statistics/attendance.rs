@@ -7,10 +7,12 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
-use triton_accounts::NotedChange;
+use triton_accounts::{Identity, NotedChange};
 use triton_api::{
-    CollectionId, Page, ProblemType, RecordKind, UnknownFields, UserId, VideoId,
-    rest::statistics::{AttendedVideo, Attendee, FINISHED_PERCENT, PlayReport},
+    CollectionId, ProblemType, RecordKind, UnknownFields, UserId, VideoId, clock,
+    rest::statistics::{
+        AttendancePage, AttendanceQuery, AttendedVideo, Attendee, FINISHED_PERCENT, MissingPerson, PlayReport,
+    },
 };
 use triton_http::ApiError;
 use triton_metadata::{
@@ -20,7 +22,10 @@ use triton_metadata::{
 };
 
 use super::{Played, middle_ms, today};
-use crate::{app::App, collections::noted};
+use crate::{
+    app::App,
+    collections::{expected, noted},
+};
 
 /// The number of videos in one record.
 pub(crate) const VIDEOS_MAX: usize = 500;
@@ -42,6 +47,9 @@ pub(crate) struct AttendanceRecord {
     /// One bit for each part whose middle was played. The parts divide the video as it was then, so a person who has finished
     /// it stays finished after cuts and with a new file.
     parts: BTreeMap<VideoId, u64>,
+    /// The second at which each video was finished. Older versions do not note it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    finished: BTreeMap<VideoId, i64>,
     /// Fields of newer versions.
     #[serde(flatten)]
     rest: UnknownFields,
@@ -61,7 +69,13 @@ impl AttendanceRecord {
         self.last_date = self.last_date.max(later.last_date);
         for (video, parts) in &later.parts {
             if self.parts.len() < VIDEOS_MAX || self.parts.contains_key(video) {
-                *self.parts.entry(*video).or_default() |= parts;
+                let played = self.parts.entry(*video).or_default();
+                let was_finished = is_finished(*played);
+                *played |= parts;
+                if !was_finished && is_finished(*played) {
+                    let second = later.finished.get(video).copied().unwrap_or_else(|| clock::now().as_second());
+                    self.finished.insert(*video, second);
+                }
             }
         }
     }
@@ -72,21 +86,38 @@ impl AttendanceRecord {
 
     pub(super) fn keep_videos(&mut self, kept: &HashSet<VideoId>) {
         self.parts.retain(|video, _| kept.contains(video));
+        self.finished.retain(|video, _| kept.contains(video));
     }
 
     /// Returns true if the record is not larger than those that this version writes.
     pub(crate) fn is_within_limits(&self) -> bool {
-        self.parts.len() <= VIDEOS_MAX
+        self.parts.len().max(self.finished.len()) <= VIDEOS_MAX
+    }
+
+    fn has_finished(&self, videos: &[VideoId]) -> bool {
+        !videos.is_empty() && videos.iter().all(|video| self.parts.get(video).is_some_and(|parts| is_finished(*parts)))
+    }
+
+    /// The time at which the last of these videos was finished. A video without a time was finished before the others.
+    fn finished_at(&self, videos: &[VideoId]) -> Option<Timestamp> {
+        Timestamp::from_second(*videos.iter().filter_map(|video| self.finished.get(video)).max()?).ok()
     }
 
     /// The begun videos that have a place in the collection, in this order.
     fn attended(&self, places: &HashMap<VideoId, usize>) -> Vec<AttendedVideo> {
-        let percent = |parts: u64| u8::try_from((parts.count_ones() as usize * 100 / PARTS).min(100)).unwrap_or(100);
         let present = self.parts.iter().filter(|(id, _)| places.contains_key(id));
         let mut videos: Vec<_> = present.map(|(&id, &parts)| AttendedVideo { id, percent: percent(parts) }).collect();
         videos.sort_by_key(|video| places.get(&video.id));
         videos
     }
+}
+
+pub(crate) fn percent(parts: u64) -> u8 {
+    u8::try_from((parts.count_ones() as usize * 100 / PARTS).min(100)).unwrap_or(100)
+}
+
+fn is_finished(parts: u64) -> bool {
+    percent(parts) >= FINISHED_PERCENT
 }
 
 /// Records a report of a person who may watch the video.
@@ -106,8 +137,10 @@ pub(crate) fn record(
         let middle_ms = middle_ms(*part, PARTS, played.duration_ms);
         played.ranges_ms.iter().any(|range| range.contains(&middle_ms))
     };
-    let parts = [(video.id, (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum())].into();
-    let record = AttendanceRecord { v: 1, since, last_date: today(), parts, rest: UnknownFields::new() };
+    let bits: u64 = (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum();
+    let finished = is_finished(bits).then(|| (video.id, clock::now().as_second())).into_iter().collect();
+    let parts = [(video.id, bits)].into();
+    let record = AttendanceRecord { v: 1, since, last_date: today(), parts, finished, rest: UnknownFields::new() };
     app.reports.pending.add_attendance(collection, person, record);
     Ok(())
 }
@@ -124,22 +157,29 @@ pub(super) struct OpenList {
 /// One page of [`attendees`]. The cursor is the id of the last person on the previous page.
 pub(crate) async fn page(
     app: &App,
+    caller: &Identity,
     collection: &CollectionRecord,
     videos: Vec<VideoId>,
-    cursor: Option<String>,
+    AttendanceQuery { cursor, everybody, .. }: AttendanceQuery,
     limit: usize,
-) -> Result<Page<Attendee>, ApiError> {
+) -> Result<AttendancePage, ApiError> {
     let request = (collection.id, collection.attendance_since, videos);
     let prefix = RecordKey::attendance_prefix(collection.id);
     let is_other = |key: &RecordKey| key.kind() != RecordKind::User && !key.as_str().starts_with(&prefix);
     let kept = app.reports.open_lists.lock().await.extract_if(.., |kept| kept.request == request).next();
     let list = if let Some(mut list) = kept
+        && cursor.is_some()
         && (0..list.changes.len()).all(|_| list.changes.try_recv().is_ok_and(|new| new.keys.iter().all(is_other)))
     {
         list
     } else {
         let changes = app.store.subscribe();
         OpenList { people: attendees(app, collection, &request.2).await?, request, changes }
+    };
+    let not_begun = if everybody && cursor.is_none() {
+        Some(not_begun(app, caller, collection, &list.people).await?)
+    } else {
+        None
     };
     let mut people = list.people.iter();
     if let Some(last) = cursor.map(|cursor| cursor.parse::<UserId>().ok()) {
@@ -153,7 +193,21 @@ pub(crate) async fn page(
         open_lists.insert(0, list);
         open_lists.truncate(OPEN_LISTS_MAX);
     }
-    Ok(Page { items, next_cursor })
+    Ok(AttendancePage { items, next_cursor, not_begun })
+}
+
+/// The people of the audience who are not among the attendees. Without a recording, nobody can be called missing.
+pub(crate) async fn not_begun(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    attendees: &[(UserId, Attendee)],
+) -> Result<Vec<MissingPerson>, StoreError> {
+    if collection.attendance_since.is_none() {
+        return Ok(Vec::new());
+    }
+    let begun: HashSet<UserId> = attendees.iter().map(|(id, _)| *id).collect();
+    Ok(expected::missing(expected::people(app, caller, collection).await?, &begun))
 }
 
 /// The people who have begun any of these videos of a collection, sorted by name.
@@ -163,6 +217,11 @@ pub(crate) async fn attendees(
     videos: &[VideoId],
 ) -> Result<Vec<(UserId, Attendee)>, StoreError> {
     let places: HashMap<VideoId, usize> = videos.iter().copied().zip(0..).collect();
+    let mut playable = Vec::new();
+    for id in videos {
+        let video = app.store.video(*id).await?.map(|video| video.value);
+        playable.extend(video.filter(|video| video.published.is_some() && !video.is_withheld()).map(|video| video.id));
+    }
     let mut attendees = Vec::new();
     for (key, Stored { value: record, .. }) in records_of(app, collection.id).await? {
         let videos = record.attended(&places);
@@ -170,8 +229,11 @@ pub(crate) async fn attendees(
         let Some((_, person)) = key.attendee().filter(|_| is_shown) else { continue };
         let Some(user) = app.accounts.user(person).await? else { continue };
         let finished = videos.iter().filter(|video| video.percent >= FINISHED_PERCENT).count();
+        let finished_all = record.has_finished(&playable);
+        let finished_at = if finished_all { record.finished_at(&playable) } else { None };
         let (name, display_name, last_date) = (user.name, user.display_name, record.last_date);
-        attendees.push((person, Attendee { name, display_name, last_date, finished, videos }));
+        let attendee = Attendee { name, display_name, last_date, finished, finished_at, finished_all, videos };
+        attendees.push((person, attendee));
     }
     attendees.sort_by_cached_key(|(_, attendee)| attendee.display_name.to_lowercase());
     Ok(attendees)

@@ -8,7 +8,7 @@ use serde::Serialize;
 use triton_api::{
     LinkId,
     rest::{
-        hand_in::{HandInLink, NewHandInLink},
+        hand_in::{HandInLink, MissingHandIns, MissingQuery, NewHandInLink},
         share::{NewShareLink, ShareLink},
     },
 };
@@ -57,6 +57,17 @@ pub(crate) enum LinkCommand {
         /// Turn downloads off for the videos that arrive. Files from phones often say where they were recorded
         #[arg(long)]
         no_download: bool,
+        /// Show the link in the collection, to everybody who is signed in and can watch it
+        #[arg(long)]
+        listed: bool,
+    },
+    /// List who has not handed in, for each hand-in link that nobody has ended
+    Missing {
+        #[command(flatten)]
+        collection: Chosen,
+        /// One of the groups with which the collection is shared [default: its whole audience]
+        #[arg(long, value_name = "NAME")]
+        group: Option<String>,
     },
     /// List the guest links and the hand-in links
     Links(Chosen),
@@ -80,6 +91,19 @@ struct Links {
     hand_in_links: Vec<HandInLink>,
 }
 
+#[derive(Debug, Serialize)]
+struct Assignment {
+    id: LinkId,
+    name: Option<String>,
+    #[serde(flatten)]
+    people: MissingHandIns,
+}
+
+#[derive(Debug, Serialize)]
+struct Assignments {
+    items: Vec<Assignment>,
+}
+
 pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), Failure> {
     let client = &session.client;
     let end = |expires: Option<SignedDuration>| expires.map(|time| Timestamp::now() + time);
@@ -89,14 +113,23 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             let new = NewShareLink { name, expires_at: end(expires), password, download };
             session.output.show(&client.share_collection(collection.id, &new).await?, |link| link.url.clone())
         }
-        LinkCommand::HandIn { collection, name, expires, quota, no_download } => {
+        LinkCommand::HandIn { collection, name, expires, quota, no_download, listed } => {
             let new = NewHandInLink {
                 name,
                 expires_at: end(expires),
                 quota_bytes: quota,
                 allow_download: no_download.then_some(false),
+                listed,
             };
             session.output.show(&client.create_hand_in_link(collection.id, &new).await?, |link| link.url.clone())
+        }
+        LinkCommand::Missing { collection: Chosen { id }, group } => {
+            let (query, mut items) = (MissingQuery { group }, Vec::new());
+            for link in client.hand_in_links_with_expired(id).await?.items {
+                let people = client.missing_hand_ins(id, link.id, &query).await?;
+                items.push(Assignment { id: link.id, name: link.name, people });
+            }
+            session.output.show(&Assignments { items }, render_missing)
         }
         LinkCommand::Links(Chosen { id }) => {
             let (guests, hand_ins) = (client.collection_links(id).await?, client.hand_in_links(id).await?);
@@ -112,6 +145,22 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             Ok(())
         }
     }
+}
+
+fn render_missing(assignments: &Assignments) -> String {
+    let mut rows = table::with_headings(&["~LINK", "USER", "~NAME", "NOTE"]);
+    for Assignment { id, name, people } in &assignments.items {
+        let link = name.clone().unwrap_or_else(|| id.to_string());
+        for person in &people.missing {
+            let note = "has not handed in".to_owned();
+            table::add(&mut rows, [link.clone(), person.name.clone(), person.display_name.clone(), note]);
+        }
+        for typed in &people.typed_names {
+            let note = "has handed in without signing in".to_owned();
+            table::add(&mut rows, [link.clone(), String::new(), typed.clone(), note]);
+        }
+    }
+    table::render(&rows, "Nobody is missing.")
 }
 
 fn render(links: &Links) -> String {

@@ -46,6 +46,7 @@ pub(super) fn details(session: &Session, collection: &Collection) -> String {
         ("Lack role", names(collection.editors_without_role.as_ref())),
         ("Order", enum_name(&collection.order)),
         ("Attendance", if collection.takes_attendance { "recorded".to_owned() } else { String::new() }),
+        ("Due", collection.due_at.map(|time| time.strftime("%F %R UTC").to_string()).unwrap_or_default()),
         ("Videos", collection.video_count.to_string()),
         ("Not released", unreleased.map(|count| count.to_string()).unwrap_or_default()),
         ("Page", session.link(&format!("/c/{}", collection.id))),

@@ -19,6 +19,7 @@ use self::collection_links::LinkCommand;
 use super::{
     audience_flags::{AudienceFlags, people},
     download_command::Target,
+    video_edit_command::{NewTime, or_none},
 };
 use crate::{
     connection::Session,
@@ -36,6 +37,9 @@ pub(crate) enum CollectionCommand {
         /// List only collections that you own or edit
         #[arg(long)]
         mine: bool,
+        /// List only collections that are due, or were due within the last 7 days
+        #[arg(long)]
+        due: bool,
         /// Show all pages instead of only the first
         #[arg(long)]
         all: bool,
@@ -64,11 +68,20 @@ pub(crate) enum CollectionCommand {
         /// With `on`, it records who watches its videos, and tells them. `off` deletes these records
         #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
         attendance: Option<String>,
+        /// The time by which people should have watched, such as 2026-07-12 or "2026-07-12 14:30", or `none`
+        #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
+        due: Option<NewTime>,
     },
     /// Show the views and the time watched of its videos
     Statistics(Chosen),
     /// List who has watched its videos
-    Attendance(Chosen),
+    Attendance {
+        #[command(flatten)]
+        collection: Chosen,
+        /// Also list the people of the audience who have not begun
+        #[arg(long)]
+        everybody: bool,
+    },
     /// Delete a collection and end its links. Its videos stay, with only their own audience
     Delete(Chosen),
     /// Add shortcuts, which grant nothing. To move videos in, use `video edit --collection`
@@ -174,8 +187,8 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
     let show =
         |collection: Collection| session.output.show(&collection, |shown| collection_text::details(session, shown));
     match command {
-        CollectionCommand::List { query, mine, all } => {
-            list(session, CollectionQuery { q: query, mine, all: true, ..CollectionQuery::default() }, all).await
+        CollectionCommand::List { query, mine, due, all } => {
+            list(session, CollectionQuery { q: query, mine, due, all: true, ..CollectionQuery::default() }, all).await
         }
         CollectionCommand::Show(Chosen { id }) => show_with_videos(session, id).await,
         CollectionCommand::Create { title, details } => {
@@ -183,16 +196,19 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             let new = NewCollection { title, description, visibility, shared_with, editors, order };
             show(client.create_collection(&new).await?)
         }
-        CollectionCommand::Edit { collection, title, details, owner, attendance } => {
+        CollectionCommand::Edit { collection, title, details, owner, attendance, due } => {
             let takes_attendance = attendance.map(|state| state == "on");
-            let patch = CollectionPatch { title, owner, takes_attendance, ..details.into() };
+            let due_at = due.map(|time| time.0);
+            let patch = CollectionPatch { title, owner, takes_attendance, due_at, ..details.into() };
             if patch == CollectionPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl collection edit --help` lists them.".to_owned()));
             }
             show(client.edit_collection(collection.id, &patch).await?)
         }
         CollectionCommand::Statistics(Chosen { id }) => statistics_commands::of_collection(session, id).await,
-        CollectionCommand::Attendance(Chosen { id }) => statistics_commands::attendance(session, id).await,
+        CollectionCommand::Attendance { collection, everybody } => {
+            statistics_commands::attendance(session, collection.id, everybody).await
+        }
         CollectionCommand::Delete(Chosen { id }) => {
             client.delete_collection(id).await?;
             session.output.note(&format!("Deleted {id}. Its videos stay, with only their own audience."));

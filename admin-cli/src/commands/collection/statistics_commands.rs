@@ -1,8 +1,8 @@
 //! `tritonctl video statistics`, `collection statistics` and `collection attendance`.
 
 use triton_api::{
-    CollectionId, Page, VideoId,
-    rest::statistics::{AttendanceQuery, Attendee, CURVE_VIEWERS_MIN, Period, Statistics},
+    CollectionId, VideoId,
+    rest::statistics::{AttendancePage, AttendanceQuery, Attendee, CURVE_VIEWERS_MIN, Period, Statistics},
 };
 
 use crate::{
@@ -26,14 +26,20 @@ pub(super) async fn of_collection(session: &Session, id: CollectionId) -> Result
     session.output.show(&statistics, |statistics| format!("{}\n\n{}", render(statistics), videos(statistics)))
 }
 
-pub(super) async fn attendance(session: &Session, id: CollectionId) -> Result<(), Failure> {
-    let page = async |cursor| session.client.attendance(id, &AttendanceQuery { cursor, limit: Some(100) }).await;
-    let first = page(None).await?;
+pub(super) async fn attendance(session: &Session, id: CollectionId, everybody: bool) -> Result<(), Failure> {
+    let mut query = AttendanceQuery { cursor: None, limit: Some(100), everybody };
+    let mut list = session.client.attendance(id, &query).await?;
+    while let Some(cursor) = list.next_cursor.take() {
+        query.cursor = Some(cursor);
+        let page = session.client.attendance(id, &query).await?;
+        list.items.extend(page.items);
+        list.next_cursor = page.next_cursor;
+    }
     if !session.client.collection(id).await?.takes_attendance {
         let hint = format!("Nothing is recorded until you run `tritonctl collection edit {id} --attendance on`.");
         session.output.note(&hint);
     }
-    session.output.show_pages(first, true, async |cursor| page(Some(cursor)).await, attendees).await
+    session.output.show(&list, attendees)
 }
 
 fn render(statistics: &Statistics) -> String {
@@ -80,14 +86,22 @@ fn videos(statistics: &Statistics) -> String {
     table::render(&rows, "No videos.")
 }
 
-fn attendees(page: &Page<Attendee>) -> String {
-    let mut rows = table::with_headings(&["USER", "~NAME", ">BEGUN", ">FINISHED", "LAST DAY"]);
-    for Attendee { name, display_name, last_date, finished, videos } in &page.items {
-        let counts = [videos.len(), *finished].map(|count| count.to_string());
-        table::add(
-            &mut rows,
-            [name.clone(), display_name.clone()].into_iter().chain(counts).chain([last_date.to_string()]),
-        );
+fn attendees(list: &AttendancePage) -> String {
+    let mut rows = table::with_headings(&["USER", "~NAME", ">BEGUN", ">FINISHED", "LAST DAY", "ALL FINISHED"]);
+    for person in list.not_begun.iter().flatten() {
+        let cells = [person.name.as_str(), person.display_name.as_str(), "0", "0", "never", ""];
+        table::add(&mut rows, cells.map(str::to_owned));
+    }
+    for Attendee { name, display_name, last_date, finished, finished_at, videos, .. } in &list.items {
+        let cells = [
+            name.clone(),
+            display_name.clone(),
+            videos.len().to_string(),
+            finished.to_string(),
+            last_date.to_string(),
+            finished_at.map(|time| time.strftime("%F %R UTC").to_string()).unwrap_or_default(),
+        ];
+        table::add(&mut rows, cells);
     }
     table::render(&rows, "Nobody has watched yet.")
 }

@@ -37,6 +37,8 @@ pub struct Admitted<'a> {
     pub editors: Vec<Who<'a>>,
     pub withheld: Option<&'static str>,
     pub wider_than_home: bool,
+    /// The person who has handed in the video. They can watch it even while it is withheld.
+    pub sender: Option<UserId>,
 }
 
 /// Computes the whole audience at this time. Ignores `deleted_at`.
@@ -63,6 +65,10 @@ pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
         home: home.map(|home| home.beyond(own.visibility, now)).unwrap_or_default(),
         editors,
         withheld,
+        sender: match watchable {
+            Watchable::Video(video, _) => video.watching_sender(),
+            Watchable::Collection(_) => None,
+        },
         wider_than_home: home.is_some_and(|home| {
             reaches_further((own.visibility, &People::of(own.access)), (home.visibility, &People::of(home.access)))
         }),

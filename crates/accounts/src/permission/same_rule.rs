@@ -17,7 +17,7 @@ use triton_metadata::{
     store::{CollectionListing, Durability, EntryListing, ListViewer, MediaAudience, Store, VideoListing},
 };
 
-use super::{Action, is_visible, list_viewer, may, may_collection};
+use super::{Action, is_visible, list_viewer, may, may_collection, may_download};
 use crate::{Admitted, Identity, Person, Watchable, Who, who_can_watch};
 
 const SEED: u64 = 1;
@@ -114,6 +114,26 @@ fn audience_names_exactly_the_people_who_may_watch() {
     }
 }
 
+#[test]
+fn sender_gains_only_the_right_to_watch_and_nobody_else_gains_anything() {
+    let (mut random, mut gains) = (Random::new(), 0);
+    for _ in 0..VIDEOS * 20 {
+        let (video, caller) = (random.video(), random.person());
+        let home = video.collection.map(|id| random.collection(id));
+        let mut unsigned = video.clone();
+        let sender = unsigned.hand_in.as_mut().and_then(|hand_in| hand_in.sender.take());
+        let rights = |video: &VideoRecord| {
+            let may = |action| may(&caller, action, video, home.as_ref());
+            (may(Action::Watch), [may(Action::Manage), may(Action::Own), may_download(&caller, video, home.as_ref())])
+        };
+        let (watched_before, others) = rights(&unsigned);
+        let is_sender = sender.is_some() && sender == caller.viewer_id();
+        assert_eq!(rights(&video), (watched_before || is_sender, others), "{caller:?} {video:?}");
+        gains += usize::from(is_sender && !watched_before);
+    }
+    assert!(gains > 0);
+}
+
 /// Reads an audience as a person would.
 fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     let includes = |who: &Who<'_>| match (*who, caller) {
@@ -125,6 +145,7 @@ fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     let can_edit = matches!(caller, Identity::Person(person) if person.role != Role::Viewer);
     let home_owner = admitted.editors.iter().filter(|who| matches!(who, Who::Owner(_)));
     (can_edit && admitted.editors.iter().any(includes))
+        || admitted.sender.is_some_and(|id| includes(&Who::Person(id)))
         || (admitted.withheld.is_none() && admitted.own.iter().chain(&admitted.home).chain(home_owner).any(includes))
 }
 
@@ -136,7 +157,7 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&C
     }
     // Only the owner, the editors and the administrators may watch a withheld video.
     let mut withheld = video.clone();
-    withheld.available_from = Some(Timestamp::MAX);
+    (withheld.available_from, withheld.hand_in) = (Some(Timestamp::MAX), None);
     let is_in_charge = may(caller, Action::Watch, &withheld, home);
     if all && is_in_charge {
         return true;
@@ -201,7 +222,9 @@ impl Random {
         video.collection = self.rng.random_bool(0.7).then(|| self.one_of(&collections));
         video.available_from = self.one_of(&[None, None, None, Some(Timestamp::UNIX_EPOCH), Some(Timestamp::MAX)]);
         let is_released = self.rng.random_bool(0.5);
-        let hand_in = HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender: None, is_released };
+        let sender = self.rng.random_bool(0.7).then(|| self.one_of(&ids));
+        let hand_in =
+            HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender, assignment: None, is_released };
         video.hand_in = self.rng.random_bool(0.2).then_some(hand_in);
         video.is_released = self.one_of(&[None, None, None, None, Some(true), Some(false)]);
         let mut json = serde_json::json!(video);

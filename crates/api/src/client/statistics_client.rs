@@ -2,8 +2,8 @@
 
 use super::{ClientError, WebClient, web_client::query_string};
 use crate::{
-    CollectionId, Page, VideoId,
-    rest::statistics::{AttendanceQuery, Attendee, Statistics, route},
+    CollectionId, VideoId,
+    rest::statistics::{AttendancePage, AttendanceQuery, Statistics, route},
 };
 
 impl WebClient {
@@ -18,7 +18,7 @@ impl WebClient {
     }
 
     /// One page of the people who have watched the videos of a collection.
-    pub async fn attendance(&self, id: CollectionId, query: &AttendanceQuery) -> Result<Page<Attendee>, ClientError> {
+    pub async fn attendance(&self, id: CollectionId, query: &AttendanceQuery) -> Result<AttendancePage, ClientError> {
         self.get(&format!("{}?{}", route::ATTENDANCE.replace("{id}", &id.to_string()), query_string(query))).await
     }
 }

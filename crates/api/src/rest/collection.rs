@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::{
+    account::present,
+    hand_in::{ListedHandInLink, OwnHandIn},
     schema::Name,
     video::{Audience, SharedWith, Video, Visibility},
 };
@@ -101,6 +103,15 @@ pub struct Collection {
     #[serde(default)]
     #[schema(required)]
     pub takes_attendance: bool,
+    /// The time by which the audience should have watched the videos. It ends no access.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due_at: Option<Timestamp>,
+    /// The open hand-in links that the collection shows to people who are signed in. Absent in lists of collections.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub listed_hand_in_links: Vec<ListedHandInLink>,
+    /// The videos that the caller has handed in, the earliest first. Absent in lists of collections.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub own_hand_ins: Vec<OwnHandIn>,
     /// The number of videos, including shortcuts.
     pub video_count: usize,
     /// The length of all videos, in milliseconds.
@@ -195,6 +206,10 @@ pub struct CollectionPatch {
     /// True records who watches its videos from now on. False deletes these records, which cannot be undone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub takes_attendance: Option<bool>,
+    /// The time by which the audience should have watched the videos, in the years 1800 to 2200. Null for none.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Timestamp>)]
+    pub due_at: Option<Option<Timestamp>>,
 }
 
 impl From<NewCollection> for CollectionPatch {
@@ -207,6 +222,7 @@ impl From<NewCollection> for CollectionPatch {
 /// Parameters of the list of collections.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent parameters of the API")]
 pub struct CollectionQuery {
     /// List only collections whose title contains all these words.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -224,6 +240,9 @@ pub struct CollectionQuery {
     /// List only collections that you own or edit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub mine: bool,
+    /// List only collections whose `due_at` is to come, or has passed within the last 7 days.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub due: bool,
     /// Instead, list all collections that you have pinned, on one page.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,

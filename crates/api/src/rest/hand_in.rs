@@ -2,9 +2,10 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 
-use crate::LinkId;
+use super::statistics::MissingPerson;
+use crate::{LinkId, VideoId};
 
 /// Paths of the API for hand-in links.
 pub mod route {
@@ -12,6 +13,8 @@ pub mod route {
     pub const LINKS: &str = "/api/v1/collections/{id}/hand-in-links";
     /// One hand-in link.
     pub const LINK: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}";
+    /// The people who have not handed in through a link.
+    pub const MISSING: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}/missing";
     /// Open a hand-in link.
     pub const OPEN_LINK: &str = "/api/v1/hand-in-links/{token}";
 }
@@ -41,6 +44,9 @@ pub struct HandInLink {
     /// False if its videos begin with downloads off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// True if people who are signed in find the link in the collection.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub listed: bool,
     /// The time at which the link was created.
     pub created_at: Timestamp,
 }
@@ -63,6 +69,64 @@ pub struct NewHandInLink {
     /// False if its videos begin with downloads off. Files from phones often contain a location. The default is true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// True shows the link in the collection, to everybody who is signed in and can watch it. The default is false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub listed: bool,
+}
+
+/// Parameters of the list of hand-in links.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct HandInLinkQuery {
+    /// Also list the links whose time is over, unless somebody has ended them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expired: bool,
+}
+
+/// The choice of the people who should hand in.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct MissingQuery {
+    /// One of the groups with which the collection is shared. The default is its whole audience.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+}
+
+/// The people who have not handed in through a link.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MissingHandIns {
+    /// The number of people who should hand in.
+    pub expected: usize,
+    /// Those from whose account no video has arrived, sorted by name.
+    pub missing: Vec<MissingPerson>,
+    /// The names that senders without an account have typed. They prove nothing, so they take nobody off the list.
+    pub typed_names: Vec<String>,
+}
+
+/// An open hand-in link that a collection shows to its audience.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ListedHandInLink {
+    /// The name, such as the assignment.
+    #[schema(required)]
+    pub name: Option<String>,
+    /// The path of the page for uploading.
+    pub path: String,
+    /// The time at which the link ends.
+    pub expires_at: Timestamp,
+}
+
+/// A video that the caller has handed in while signed in. They can watch it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct OwnHandIn {
+    /// The id of the video.
+    pub id: VideoId,
+    /// The name of the file.
+    pub file_name: String,
+    /// The name of the link.
+    #[schema(required)]
+    pub assignment: Option<String>,
+    /// The time at which the upload began.
+    pub created_at: Timestamp,
 }
 
 /// A hand-in link, as the people who upload see it.
@@ -83,6 +147,9 @@ pub struct OpenHandInLink {
     /// False if its videos begin with downloads off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// The videos that the caller has handed in through this link, the earliest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub own_hand_ins: Vec<OwnHandIn>,
 }
 
 /// The origin of a handed-in video.
@@ -93,6 +160,10 @@ pub struct HandedIn {
     pub from: Option<String>,
     /// True if the sender was signed in. Otherwise, they have typed the name.
     pub was_signed_in: bool,
-    /// While this is false, only the owner, the editors of its home and administrators can watch the video.
+    /// The name of the link through which it arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<String>,
+    /// While this is false, only the owner, the editors of its home, administrators and a sender who was signed in can watch
+    /// the video.
     pub released: bool,
 }

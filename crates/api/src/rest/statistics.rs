@@ -1,6 +1,6 @@
 //! The REST types of statistics and of attendance.
 
-use jiff::civil::Date;
+use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -169,6 +169,40 @@ pub struct AttendanceQuery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 100)]
     pub limit: Option<u32>,
+    /// Also list the people of the audience who have not begun, in `not_begun`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub everybody: bool,
+}
+
+/// The choice of the people in the attendance table.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct EverybodyQuery {
+    /// Also list the people of the audience who have not begun, and add the columns `Status` and `Finished at`.
+    #[serde(default)]
+    pub everybody: bool,
+}
+
+/// A page of the attendance list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct AttendancePage {
+    /// The people who have begun.
+    pub items: Vec<Attendee>,
+    /// Pass this value as `cursor` to get the next page. Null on the last page.
+    #[schema(required)]
+    pub next_cursor: Option<String>,
+    /// All people of the audience who have not begun, sorted by name. Only on the first page, and only with `everybody`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_begun: Option<Vec<MissingPerson>>,
+}
+
+/// A person of a collection's audience who has not begun to watch, or has not handed in.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MissingPerson {
+    /// The user name.
+    pub name: String,
+    /// The name that others see.
+    pub display_name: String,
 }
 
 /// A person who has watched videos of a collection.
@@ -182,6 +216,13 @@ pub struct Attendee {
     pub last_date: Date,
     /// The number of videos of which the person has played at least 90 per cent.
     pub finished: usize,
+    /// The time at which the person had finished all videos that the audience can play now. Absent if they have not, or if
+    /// an older version has recorded it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finished_at: Option<Timestamp>,
+    /// True if the person has finished all videos that the audience can play now.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub finished_all: bool,
     /// The videos that the person has begun, in the order of the collection.
     pub videos: Vec<AttendedVideo>,
 }

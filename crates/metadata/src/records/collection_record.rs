@@ -33,6 +33,9 @@ pub struct CollectionRecord {
     /// The time since which it records who has watched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attendance_since: Option<Timestamp>,
+    /// The time by which the audience should have watched.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due_at: Option<Timestamp>,
     pub created_at: Timestamp,
     /// Fields of newer versions.
     #[serde(skip)]
@@ -56,6 +59,7 @@ impl CollectionRecord {
             links: Vec::new(),
             hand_in_links: Vec::new(),
             attendance_since: None,
+            due_at: None,
             created_at: clock::now(),
             rest: UnknownFields::new(),
         }

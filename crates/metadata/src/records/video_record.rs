@@ -112,11 +112,15 @@ pub struct HandIn {
     pub from: Option<String>,
     /// The sender, if they were signed in.
     pub sender: Option<UserId>,
+    /// The name of the link. The video keeps it when it moves, and when the link is gone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<String>,
     pub is_released: bool,
 }
 
 /// A link with which people without an account can watch a video, a collection or a stream, or hand in videos.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent settings")]
 pub struct LinkRecord {
     pub id: LinkId,
     /// The secret in its address.
@@ -147,6 +151,9 @@ pub struct LinkRecord {
     /// For a hand-in link, true if its videos begin with downloads off.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub downloads_off: bool,
+    /// For a hand-in link, true if the audience finds it in the collection.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_listed: bool,
     /// For a link of a stream, true if it covers more than one broadcast.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub all_broadcasts: bool,
@@ -282,6 +289,12 @@ impl VideoRecord {
     /// Returns true if it was handed in, and waits for its release.
     pub fn is_unreleased(&self) -> bool {
         self.hand_in.as_ref().is_some_and(|hand_in| !hand_in.is_released)
+    }
+
+    /// The person who has handed it in, and so may watch it. That ends if somebody replaces the file. A recovered
+    /// video waits for its review even for them.
+    pub fn watching_sender(&self) -> Option<UserId> {
+        self.hand_in.as_ref()?.sender.filter(|_| !self.needs_review && self.original.upload.is_none())
     }
 
     /// Changes its media. A refused event changes nothing.

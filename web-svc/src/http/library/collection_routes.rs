@@ -2,9 +2,10 @@
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
+use jiff::SignedDuration;
 use triton_accounts::{Action, Identity, Unaudited, list_viewer, may_collection};
 use triton_api::{
-    CollectionId, Language, Page, Problem,
+    CollectionId, Language, Page, Problem, clock,
     rest::{
         collection::{Collection, CollectionPatch, CollectionQuery, NewCollection, route},
         video::VideoSort,
@@ -25,6 +26,9 @@ use crate::{
     collections::{self, collection_view::Visit, entries},
     http::video_list::{cursor, language, page_limit, position},
 };
+
+/// The time for which a collection stays in the list of due ones after its date.
+const OVERDUE_LISTED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// List collections.
 ///
@@ -49,10 +53,11 @@ pub(super) async fn list(
         let viewer = list_viewer(&caller, (query.all && !query.mine) || matches!(caller, Identity::Operator { .. }));
         let after = query.cursor.as_deref().map(|cursor| position(cursor, VideoSort::Title)).transpose()?;
         let (mine, search, language) = (query.mine, query.q.unwrap_or_default(), language.clone());
+        let due_after = query.due.then(|| clock::now() - OVERDUE_LISTED_FOR);
         // Ask for one more entry than needed, to find out if there is a next page.
         let found = app
             .store
-            .collections(&CollectionListing { viewer, mine, search, language, after, limit: limit + 1 })
+            .collections(&CollectionListing { viewer, mine, due_after, search, language, after, limit: limit + 1 })
             .await?;
         let last = found.get(limit - 1).filter(|_| found.len() > limit);
         let ids = found.iter().take(limit).filter_map(|position| position.id.parse().ok()).collect();

@@ -3,14 +3,15 @@
 use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
+use triton_accounts::Identity;
 use triton_api::{
     CollectionId, LinkId, Page, Problem, clock,
-    rest::hand_in::{HandInLink, NewHandInLink, OpenHandInLink, route},
+    rest::hand_in::{HandInLink, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink, route},
 };
 use triton_http::{
     ApiError,
     public_url::page_address,
-    request::extract::{Json, Path},
+    request::extract::{Json, Path, Query},
 };
 use triton_metadata::records::LinkRecord;
 
@@ -25,20 +26,21 @@ async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandI
     Ok(HandInLink {
         id: link.id,
         name: link.name.clone(),
-        url: page_address(app.public_url.as_deref(), headers, &format!("/hand-in/{}", link.token)),
+        url: page_address(app.public_url.as_deref(), headers, &hand_ins::page_path(link)),
         expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
         quota_bytes: link.quota_bytes.unwrap_or_default(),
         used_bytes: app.store.handed_in_bytes(link.id).await?,
         allow_download: Some(!link.downloads_off),
+        listed: link.is_listed,
         created_at: link.created_at,
     })
 }
 
 /// List the hand-in links of a collection.
 ///
-/// Ended and expired links are not included.
+/// Ended links are not included, and expired ones only on request.
 #[utoipa::path(
-    get, path = route::LINKS, tag = "collections", operation_id = "listHandInLinks", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    get, path = route::LINKS, tag = "collections", operation_id = "listHandInLinks", params(("id" = CollectionId, Path, description = "The id of the collection."), HandInLinkQuery),
     responses(
         (status = 200, description = "The links, oldest first.", body = Page<HandInLink>),
         (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
@@ -47,11 +49,12 @@ async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandI
 pub(super) async fn list(
     State(app): State<App>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
+    Query(query): Query<HandInLinkQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Page<HandInLink>>, ApiError> {
     let mut items = Vec::new();
     for link in &collection.hand_in_links {
-        if link.is_live(clock::now()) {
+        if link.is_live(clock::now()) || (query.expired && link.ended_at.is_none()) {
             items.push(view(&app, &headers, link).await?);
         }
     }
@@ -61,7 +64,7 @@ pub(super) async fn list(
 /// Create a hand-in link.
 ///
 /// Everybody who has the link can upload into the collection, and nothing else. The videos belong to the collection's owner.
-/// Only the owner and the editors see them until one of them sets `released`.
+/// Only the owner, the editors and a sender who was signed in see them until one of them sets `released`.
 #[utoipa::path(
     post, path = route::LINKS, tag = "collections", operation_id = "createHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     request_body = NewHandInLink,
@@ -103,6 +106,27 @@ pub(super) async fn delete(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// List the people who have not handed in.
+///
+/// The list covers the people and groups with whom the collection is shared, without its editors. For administrators, an
+/// internal collection covers all accounts. It also works after the link has expired.
+#[utoipa::path(
+    get, path = route::MISSING, tag = "collections", operation_id = "listMissingHandIns", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link."), MissingQuery),
+    responses(
+        (status = 200, description = "The people.", body = MissingHandIns),
+        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The collection is not shared with the group.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn missing(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+    Query(MissingQuery { group }): Query<MissingQuery>,
+) -> Result<Json<MissingHandIns>, ApiError> {
+    hand_ins::missing(&app, &caller, &collection, link_id, group).await.map(Json)
+}
+
 /// Open a hand-in link.
 ///
 /// To hand in a file, send a resumable upload whose requests have the token in the header `Hand-In-Token`.
@@ -114,8 +138,13 @@ pub(super) async fn delete(
         (status = 404, description = "The link does not exist or has ended.", body = Problem, content_type = "application/problem+json"),
     )
 )]
-pub(super) async fn open(State(app): State<App>, Path(token): Path<String>) -> Result<Json<OpenHandInLink>, ApiError> {
+pub(super) async fn open(
+    State(app): State<App>,
+    caller: Identity,
+    Path(token): Path<String>,
+) -> Result<Json<OpenHandInLink>, ApiError> {
     let open = hand_ins::open(&app, &token).await?;
+    let own_hand_ins = hand_ins::sent_by(&app, &caller, std::slice::from_ref(&open.link)).await?;
     let owner = match open.collection.access.owner {
         Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
         None => None,
@@ -129,5 +158,6 @@ pub(super) async fn open(State(app): State<App>, Path(token): Path<String>) -> R
         expires_at,
         bytes_left,
         allow_download,
+        own_hand_ins,
     }))
 }

@@ -8,8 +8,8 @@ use axum::{
 use http::StatusCode;
 use triton_accounts::Unaudited;
 use triton_api::{
-    CollectionId, Page, Problem, VideoId,
-    rest::statistics::{AttendanceQuery, Attendee, CsvQuery, PlayReport, route},
+    CollectionId, Problem, VideoId,
+    rest::statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
 };
 use triton_http::{
     ApiError,
@@ -53,10 +53,13 @@ pub(super) async fn attend(
 /// List the people who have watched the videos of a collection.
 ///
 /// The list is sorted by name. It is empty unless the collection's `takes_attendance` is true.
+///
+/// With `everybody`, the audience means the people and groups with whom the collection is shared, without its editors and
+/// without disabled accounts. For administrators, an internal collection covers all accounts.
 #[utoipa::path(
     get, path = route::ATTENDANCE, tag = "collections", operation_id = "listAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), AttendanceQuery),
     responses(
-        (status = 200, description = "A page of people.", body = Page<Attendee>),
+        (status = 200, description = "A page of people.", body = AttendancePage),
         (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
     )
 )]
@@ -64,17 +67,17 @@ pub(super) async fn list(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Query(query): Query<AttendanceQuery>,
-) -> Result<Json<Page<Attendee>>, ApiError> {
+) -> Result<Json<AttendancePage>, ApiError> {
     let limit = page_limit(query.limit)? as usize;
     let videos = videos_of(&app, &caller, &collection).await?;
-    Ok(Json(attendance::page(&app, &collection, videos, query.cursor, limit).await?))
+    Ok(Json(attendance::page(&app, &caller, &collection, videos, query, limit).await?))
 }
 
 /// Download the people who have watched the videos of a collection.
 ///
 /// The table has a column for each of the first 500 videos, with the share that each person has played, in per cent.
 #[utoipa::path(
-    get, path = route::ATTENDANCE_CSV, tag = "collections", operation_id = "downloadAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), CsvQuery),
+    get, path = route::ATTENDANCE_CSV, tag = "collections", operation_id = "downloadAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), CsvQuery, EverybodyQuery),
     responses(
         (status = 200, description = "The table.", content_type = "text/csv", body = String),
         (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
@@ -84,6 +87,7 @@ pub(super) async fn list_as_csv(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Query(CsvQuery { separator }): Query<CsvQuery>,
+    Query(EverybodyQuery { everybody }): Query<EverybodyQuery>,
 ) -> Result<Response, ApiError> {
     let videos = videos_of(&app, &caller, &collection).await?;
     let attendees = attendance::attendees(&app, &collection, &videos).await?;
@@ -91,6 +95,13 @@ pub(super) async fn list_as_csv(
     for id in videos.into_iter().take(attendance::VIDEOS_MAX) {
         columns.extend(app.store.video(id).await?.map(|video| (id, video.value.title)));
     }
+    let missing =
+        if everybody { attendance::not_begun(&app, &caller, &collection, &attendees).await? } else { Vec::new() };
     let attendees = attendees.into_iter().map(|(_, attendee)| attendee);
-    Table::of_attendance(attendees, &columns).into_download(&collection.title, separator)
+    let table = if everybody {
+        Table::of_everybody(missing, attendees, &columns, collection.due_at)
+    } else {
+        Table::of_attendance(attendees, &columns)
+    };
+    table.into_download(&collection.title, separator)
 }

@@ -4,10 +4,11 @@ use std::collections::HashMap;
 
 use axum::response::{IntoResponse as _, Response};
 use http::{HeaderValue, header};
+use jiff::Timestamp;
 use triton_accounts::text_cell;
 use triton_api::{
     VideoId,
-    rest::statistics::{Attendee, Separator, Statistics, StatisticsTable},
+    rest::statistics::{Attendee, MissingPerson, Separator, Statistics, StatisticsTable},
 };
 use triton_http::ApiError;
 
@@ -15,6 +16,8 @@ use crate::http::attachment::attachment;
 
 /// The characters of a title that a file name keeps.
 const TITLE_CHARS_MAX: usize = 50;
+
+const PERSON_HEADINGS: [&str; 4] = ["User name", "Name", "Last day", "Videos finished"];
 
 /// A table whose rows are made while it is written.
 pub(super) struct Table<'a> {
@@ -58,13 +61,36 @@ impl<'a> Table<'a> {
 
     /// `videos` are the ids and the titles of the columns.
     pub(super) fn of_attendance(people: impl Iterator<Item = Attendee> + 'a, videos: &'a [(VideoId, String)]) -> Self {
-        let rows = people.map(|Attendee { name, display_name, last_date, finished, videos: begun }| {
-            let begun: HashMap<VideoId, u8> = begun.iter().map(|video| (video.id, video.percent)).collect();
-            let shares = videos.iter().map(|(id, _)| begun.get(id).map(u8::to_string).unwrap_or_default());
-            let person = [text(&name), text(&display_name), last_date.to_string(), finished.to_string()];
-            person.into_iter().chain(shares).collect()
+        let rows = people.map(|person| person_cells(&person).into_iter().chain(shares(&person, videos)).collect());
+        let mut table = Self::new("attendance", &PERSON_HEADINGS, rows);
+        table.headings.extend(videos.iter().map(|(_, title)| text(title)));
+        table
+    }
+
+    /// Like [`Self::of_attendance`], with a status for each person. The people who have not begun come first.
+    pub(super) fn of_everybody(
+        missing: Vec<MissingPerson>,
+        people: impl Iterator<Item = Attendee> + 'a,
+        videos: &'a [(VideoId, String)],
+        due_at: Option<Timestamp>,
+    ) -> Self {
+        let missing = missing.into_iter().map(|person| {
+            let mut row = vec![text(&person.name), text(&person.display_name)];
+            row.extend(["", "0", "not begun", ""].map(str::to_owned));
+            row.resize(row.len() + videos.len(), String::new());
+            row
         });
-        let mut table = Self::new("attendance", &["User name", "Name", "Last day", "Videos finished"], rows);
+        let begun = people.map(move |person| {
+            let status = match person.finished_at.zip(due_at) {
+                Some((finished_at, due_at)) if finished_at > due_at => "finished late",
+                _ if person.finished_all => "finished",
+                _ => "begun",
+            };
+            let end = [status.to_owned(), person.finished_at.map(|time| time.to_string()).unwrap_or_default()];
+            person_cells(&person).into_iter().chain(end).chain(shares(&person, videos)).collect::<Vec<_>>()
+        });
+        let mut table = Self::new("attendance", &PERSON_HEADINGS, missing.chain(begun));
+        table.headings.extend(["Status", "Finished at"].map(str::to_owned));
         table.headings.extend(videos.iter().map(|(_, title)| text(title)));
         table
     }
@@ -92,6 +118,15 @@ impl<'a> Table<'a> {
     fn new(name: &'static str, headings: &[&str], rows: impl Iterator<Item = Vec<String>> + 'a) -> Self {
         Self { name, headings: headings.iter().map(ToString::to_string).collect(), rows: Box::new(rows) }
     }
+}
+
+fn person_cells(person: &Attendee) -> [String; 4] {
+    [text(&person.name), text(&person.display_name), person.last_date.to_string(), person.finished.to_string()]
+}
+
+fn shares(person: &Attendee, videos: &[(VideoId, String)]) -> Vec<String> {
+    let begun: HashMap<VideoId, u8> = person.videos.iter().map(|video| (video.id, video.percent)).collect();
+    videos.iter().map(|(id, _)| begun.get(id).map(u8::to_string).unwrap_or_default()).collect()
 }
 
 /// A cell that stays text. A spreadsheet that expects another separator ignores the quotes and splits the cell, so its parts

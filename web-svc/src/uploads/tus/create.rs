@@ -109,7 +109,8 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
         video.downloads_off = new.hand_in.as_ref().is_some_and(|open| open.link.downloads_off);
         video.hand_in = record.hand_in_link.map(|link| {
             let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));
-            HandIn { link, len_bytes, from, sender, is_released: false }
+            let assignment = new.hand_in.as_ref().and_then(|open| open.link.name.clone());
+            HandIn { link, len_bytes, from, sender, assignment, is_released: false }
         });
         change = change.put(RecordKey::video(id), Expect::Absent, &video)?;
     }

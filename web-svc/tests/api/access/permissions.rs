@@ -9,6 +9,7 @@ use tokio::{
 
 use crate::{
     NO_ENCODING,
+    api::accounts::many_people::user_id,
     support::{
         callers::{Caller, People},
         test_app::TestApp,
@@ -32,6 +33,8 @@ enum Access {
     SignedIn,
     /// Only the person in the path.
     Oneself,
+    /// Administrators and the leaders of a group. The tests in `accounts/group_leaders.rs` check how far they reach.
+    GroupLeaders,
     /// Administrators.
     Admins,
 }
@@ -114,10 +117,12 @@ fn access(operation: &str) -> Option<Access> {
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
         | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
         | "listStreams" => Access::SignedIn,
-        "listInvitations" | "createInvitation" | "deleteInvitation" | "createUser" | "showUser" | "editUser"
-        | "deleteUser" | "linkIdentity" | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers"
-        | "importUsers" | "createPasswordLink" | "createGroup" | "renameGroup" | "deleteGroup" | "endGroupShares"
-        | "showBelongings" | "handOver" | "deleteSecondFactor" => Access::Admins,
+        "listInvitations" | "createInvitation" | "deleteInvitation" | "createPasswordLink" | "listGroupMembers"
+        | "removeGroupMember" => Access::GroupLeaders,
+        "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity" | "listActivity"
+        | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup" | "renameGroup"
+        | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser" | "removeUser"
+        | "deleteSecondFactor" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => return access_in_library(operation),
     })
@@ -144,6 +149,7 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "listAttendance"
         | "downloadAttendance"
         | "listHandInLinks"
+        | "listMissingHandIns"
         | "createHandInLink"
         | "deleteHandInLink"
         | "showStream"
@@ -168,8 +174,11 @@ fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
         Access::OfVideo | Access::OfCollection if is_revoked => sign_in,
         Access::OfVideo | Access::OfCollection | Access::Media => Some(StatusCode::NOT_FOUND),
         Access::SignedIn => sign_in,
-        Access::Uploaders | Access::Oneself | Access::Admins => {
-            let is_allowed = access == Access::Uploaders && caller.name == "creator";
+        Access::Uploaders | Access::Oneself | Access::GroupLeaders | Access::Admins => {
+            let is_allowed = matches!(
+                (access, caller.name),
+                (Access::Uploaders, "creator" | "leader") | (Access::GroupLeaders, "leader")
+            );
             sign_in.or((!is_allowed).then_some(StatusCode::FORBIDDEN))
         }
     }
@@ -188,7 +197,7 @@ async fn every_operation_refuses_callers_without_permission() {
     let signed_out = anonymous.sign_in("viewer").await;
     assert_eq!(signed_out.status(Method::DELETE, "/api/v1/session").await, 204);
     let signed_out = signed_out.named("expired session");
-    let revoked = revoked_token(&owner).await;
+    let (revoked, leader) = (revoked_token(&owner).await, leader_of_everybody(&admin).await);
     let internal = web.video().of(&owner).visibility("internal").create().await;
     let upload = owner.request(Method::POST, "/api/v1/uploads").header("tus-resumable", "1.0.0");
     let upload = upload.header("upload-length", "1000").send().await.unwrap();
@@ -236,13 +245,14 @@ async fn every_operation_refuses_callers_without_permission() {
                     crawled += 1;
                 }
             }
-            for caller in [&anonymous, &signed_out, &revoked, &viewer, &creator] {
+            for caller in [&anonymous, &signed_out, &revoked, &viewer, &creator, &leader] {
                 // The sessions are still needed.
                 if name == "signOut" {
                     continue;
                 }
                 // An upload of somebody else does not exist.
-                let is_hidden = access == Access::Uploaders && path.contains("/uploads/") && caller.name == "creator";
+                let is_hidden =
+                    access == Access::Uploaders && path.contains("/uploads/") && refusal(access, caller).is_none();
                 let expected = if is_hidden { Some(StatusCode::NOT_FOUND) } else { refusal(access, caller) };
                 let Some(expected) = expected else { continue };
                 let request = caller.request(method.clone(), &target).header("tus-resumable", "1.0.0");
@@ -276,6 +286,15 @@ async fn every_operation_refuses_callers_without_permission() {
     assert!(joined.status().is_client_error(), "{}", joined.status());
     assert_eq!(creator.status(Method::HEAD, &part).await, 412, "a request without the protocol's version");
     assert!(owner.json("/api/v1/videos?all=true").await.to_string().contains(&id), "nothing was changed");
+}
+
+/// A creator who leads a group with the owner and the viewer in it.
+async fn leader_of_everybody(admin: &Caller) -> Caller {
+    let leader = admin.add_person("leader", "creator", &[]).await;
+    let ids = [user_id(admin, "owner").await, user_id(admin, "viewer").await];
+    admin.send(Method::PATCH, "/api/v1/users", json!({"ids": ids, "add_groups": ["7b"]}), 200).await;
+    admin.send(Method::PUT, "/api/v1/groups/leaders?name=7b", json!({"users": ["leader"]}), 200).await;
+    leader
 }
 
 /// A program whose API token, with which it could do everything that `person` may, has just been revoked.

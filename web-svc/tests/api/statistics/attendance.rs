@@ -81,6 +81,38 @@ async fn attendance_begins_with_its_switch_and_ends_with_the_switch_the_person_o
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn list_of_everybody_shows_who_has_not_begun_and_who_finished_late() {
+    let mut course = Course::on(TestApp::start(&[]).await, "private").await;
+    let (admin, owner) = (course.people.admin.clone(), course.people.owner.clone());
+    let ben = admin.add_person("ben", "viewer", &["7b"]).await;
+    admin.add_person("cem", "viewer", &["7b"]).await;
+    let patch = json!({"shared_with": {"users": ["creator"], "groups": ["7b"]}, "editors": {"users": ["creator"]}});
+    owner.send(Method::PATCH, &course.collection, patch, 200).await;
+    let due = async |caller: &Caller| caller.json("/api/v1/collections?due=true").await["items"][0]["due_at"].clone();
+    for (hours_ago, is_listed) in [(8 * 24, false), (1, true)] {
+        let due_at = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(hours_ago);
+        owner.send(Method::PATCH, &course.collection, json!({"due_at": due_at, "takes_attendance": true}), 200).await;
+        assert_eq!(due(&ben).await == json!(due_at), is_listed);
+    }
+    assert!(due(&course.people.viewer).await.is_null());
+
+    course.attend(&ben, &[[0, 5000]], 204).await;
+    course.attend(&ben, &[[5000, 10_000]], 204).await;
+    course.restart().await;
+    let list = course.attendance("everybody=true").await;
+    assert_eq!(list["not_begun"], json!([{"name": "cem", "display_name": "cem"}]));
+    assert!(list["items"][0]["finished_at"].is_string() && course.attendance("").await["not_begun"].is_null());
+    let file = text_at(&owner, &format!("{}/attendance.csv?everybody=true", course.collection)).await;
+    assert!(file.contains("\r\ncem,cem,,0,not begun,,\r\nben,") && file.contains(",1,finished late,"), "{file}");
+
+    // Only administrators may list all accounts.
+    owner.send(Method::PATCH, &course.collection, json!({"visibility": "internal", "due_at": null}), 200).await;
+    assert!(due(&ben).await.is_null());
+    assert_eq!(course.attendance("everybody=true").await["not_begun"], list["not_begun"]);
+    assert!(course.tritonctl("collection attendance COLLECTION --everybody").await.contains("viewer"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn later_pages_read_the_people_again_only_after_a_change() {
     let mut course = Course::on(TestApp::start(&[]).await, "public").await;
     course.take_attendance(true).await;

@@ -14,6 +14,9 @@ export type CollectionPatch = Schemas['CollectionPatch'];
 export type NewCollection = Schemas['NewCollection'];
 export type ChangedVideos = Schemas['ChangedVideos'];
 export type HandInLink = Schemas['HandInLink'];
+export type MissingHandIns = Schemas['MissingHandIns'];
+export type MissingPerson = Schemas['MissingPerson'];
+export type OwnHandIn = Schemas['OwnHandIn'];
 export type NewHandInLink = Schemas['NewHandInLink'];
 export type CollectionQuery = NonNullable<paths['/api/v1/collections']['get']['parameters']['query']>;
 export type EntryQuery = NonNullable<paths['/api/v1/collections/{id}/videos']['get']['parameters']['query']>;
@@ -100,8 +103,15 @@ export async function changeAllVideos(videos: { id: string }[], set: VideoPatch)
   for (let start = 0; start < ids.length; start += SELECTION_MAX) await changeVideos(ids.slice(start, start + SELECTION_MAX), set);
 }
 
+/** Includes expired links, because people ask who is missing after the deadline. */
 export async function listHandInLinks(id: string): Promise<HandInLink[]> {
-  return (await bodyOf(api.GET('/api/v1/collections/{id}/hand-in-links', { params: { path: { id } } }))).items;
+  return (await bodyOf(api.GET('/api/v1/collections/{id}/hand-in-links', { params: { path: { id }, query: { expired: true } } }))).items;
+}
+
+export function listMissingHandIns(id: string, link_id: string, group?: string): Promise<MissingHandIns> {
+  return bodyOf(
+    api.GET('/api/v1/collections/{id}/hand-in-links/{link_id}/missing', { params: { path: { id, link_id }, query: { group } } }),
+  );
 }
 
 export function addHandInLink(id: string, link: NewHandInLink): Promise<HandInLink> {

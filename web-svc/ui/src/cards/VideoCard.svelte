@@ -9,6 +9,7 @@
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
   import CardAudience from './CardAudience.svelte';
+  import { originOf } from './origin';
   import StoryboardPreview from './StoryboardPreview.svelte';
   import Thumbnail from './Thumbnail.svelte';
 
@@ -30,7 +31,8 @@
   const title = $derived(video.title || m.shell_untitled());
   const isAtHome = $derived(collection !== undefined && collection.id === video.collection);
   // A handed-in video belongs to the collection's owner, but people look for its sender.
-  const person = $derived(video.hand_in?.from ?? (session.open || isAtHome ? null : video.owner));
+  const origin = $derived(originOf(video));
+  const person = $derived(origin || session.open || isAtHome ? null : video.owner);
   let hovered = $state(false);
 </script>
 
@@ -43,9 +45,12 @@
     <svelte:element this={`h${level}`} class="card-title" title={video.title}>{title}</svelte:element>
     <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>
   </a>
+  {#if origin}<p class="origin muted">{origin}</p>{/if}
   <p class="card-meta">
     {#if collection && !collection.is_saved && !isAtHome}
-      <span class="audience" title={m.collections_shortcut()}><Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span></span>
+      <span class="audience" title={m.collections_shortcut()}>
+        <Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span>
+      </span>
     {/if}
     <CardAudience shared={video} {isAtHome} />
     {#if person}<span class="owner">{person}</span>{/if}
@@ -61,5 +66,10 @@
   .picture {
     position: relative;
     display: block;
+  }
+
+  .origin {
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
   }
 </style>

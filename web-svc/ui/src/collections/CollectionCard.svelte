@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Collection } from '../api/collections';
   import CardAudience from '../cards/CardAudience.svelte';
+  import { formatMoment } from '../lib/format';
   import { collectionPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import Cover from './Cover.svelte';
@@ -18,6 +19,7 @@
     <Cover {collection} />
     <svelte:element this={`h${level}`} class="card-title" title={collection.title}>{collection.title}</svelte:element>
   </a>
+  {#if collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   <p class="card-meta">
     <CardAudience shared={collection} />
     <span class="count">{m.collections_count({ count: collection.video_count })}</span>
@@ -38,6 +40,10 @@
     background: var(--line-strong);
     content: '';
     opacity: 0.5;
+  }
+
+  .due {
+    font-size: var(--text-s);
   }
 
   .count {

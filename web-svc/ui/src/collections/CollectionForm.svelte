@@ -3,6 +3,7 @@
   import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
+  import TimeField from '../edit/TimeField.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
 
@@ -19,6 +20,8 @@
   let open = $state(true);
   // svelte-ignore state_referenced_locally
   const draft = $state({ title: collection?.title ?? '', description: collection?.description ?? '' });
+  // svelte-ignore state_referenced_locally
+  let due_at = $state(collection?.due_at ?? null);
 
   $effect(() => {
     if (!open) onClose();
@@ -27,7 +30,7 @@
   function submit(event: SubmitEvent): void {
     event.preventDefault();
     void attempt.run(async () => {
-      onSave(await (collection ? changeCollection(collection.id, draft) : createCollection(draft)));
+      onSave(await (collection ? changeCollection(collection.id, { ...draft, due_at }) : createCollection(draft)));
       open = false;
     });
   }
@@ -43,7 +46,11 @@
       {m.edit_description()}
       <textarea class="input" rows="4" maxlength={DESCRIPTION_CHARS_MAX} bind:value={draft.description}></textarea>
     </label>
-    {#if !collection}<p class="muted">{m.collections_new_hint()}</p>{/if}
+    {#if collection}
+      <TimeField label={m.collections_due_field()} hint={m.collections_due_hint()} value={due_at} onChange={(time) => (due_at = time)} />
+    {:else}
+      <p class="muted">{m.collections_new_hint()}</p>
+    {/if}
     {#if attempt.error}<Notice error={attempt.error} />{/if}
   </form>
   {#snippet footer()}

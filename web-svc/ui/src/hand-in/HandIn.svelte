@@ -11,6 +11,7 @@
   import { VIDEO_TYPES } from '../upload/dropped-files';
   import type { HandedFile } from './handed-file.svelte';
   import HandedRow from './HandedRow.svelte';
+  import OwnHandIns from './OwnHandIns.svelte';
   import { submissionFor } from './submission.svelte';
 
   const { token }: { token: string } = $props();
@@ -123,6 +124,7 @@
         {#if files.length === 0}<p class="muted">{m.hand_in_space({ size: formatBytes(link.bytes_left) })}</p>{/if}
       </div>
     {/if}
+    {#if link.own_hand_ins}<OwnHandIns handIns={link.own_hand_ins} />{/if}
   </form>
 {:else if hasEnded}
   <EmptyState title={m.hand_in_ended()} icon={Link2Off}><p>{m.hand_in_ended_hint()}</p></EmptyState>

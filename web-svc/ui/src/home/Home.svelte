@@ -41,7 +41,8 @@
     },
   };
 
-  /** The home page is useful without this row. */
+  /** The home page is useful without these rows. */
+  const loadDue = () => import('./DueCollections.svelte').catch(() => null);
   const loadCollections = () => import('../collections/CollectionRow.svelte').catch(() => null);
 
   function begunEntries(seen: SeenVideo): MenuEntry[] {
@@ -52,6 +53,12 @@
 <svelte:head><title>{site.current.name}</title></svelte:head>
 
 <h1 class="visually-hidden">{m.shell_home()}</h1>
+
+{#if session.hasAccount}
+  {#await loadDue() then row}
+    {#if row}<row.default />{/if}
+  {/await}
+{/if}
 
 {#if !lists?.ready}
   <div aria-busy="true">

@@ -16,6 +16,11 @@ const WORDS: Record<string, (() => string) | undefined> = {
 
 /** For example "You, and Biology 101 through the collection". */
 export function whoCanWatch(shared: Shared): string {
+  const who = describeWithTime(shared);
+  return shared.audience?.includes_sender ? m.sharing_who_sender({ who }) : who;
+}
+
+function describeWithTime(shared: Shared): string {
   const who = describeAudience(shared);
   if (awaitsRelease(shared)) return m.sharing_who_unreleased({ who });
   const until = withheldUntil(shared);

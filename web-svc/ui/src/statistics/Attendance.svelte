@@ -1,16 +1,19 @@
 <!-- "Who has watched": its switch, and the people with the videos that they have played. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { changeCollection, type Collection } from '../api/collections';
+  import { changeCollection, type Collection, type MissingPerson } from '../api/collections';
   import { api, bodyOf } from '../api/operations';
   import LoadMore from '../cards/LoadMore.svelte';
   import { PagedList } from '../cards/paged-list.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { formatMoment } from '../lib/format';
+  import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import CsvLink from './CsvLink.svelte';
   import { formatPeriod, formatShare, progressOf, type Statistics } from './figures';
+  import MissingPeople from './MissingPeople.svelte';
 
   interface Props {
     collection: Collection;
@@ -24,9 +27,15 @@
   let isOn = $derived(collection.takes_attendance);
   let isAsking = $state(false);
   let opened: Record<string, boolean> = $state({});
+  let notBegun: MissingPerson[] = $state.raw([]);
+  const namesEverybody = $derived(collection.visibility === 'private' || (collection.visibility === 'internal' && session.isAdmin));
 
-  const loadPage = (cursor: string | undefined, signal: AbortSignal) =>
-    bodyOf(api.GET('/api/v1/collections/{id}/attendance', { params: { path: { id }, query: { cursor, limit: PAGE_SIZE } }, signal }));
+  async function loadPage(cursor: string | undefined, signal: AbortSignal) {
+    const query = { cursor, limit: PAGE_SIZE, everybody: true };
+    const page = await bodyOf(api.GET('/api/v1/collections/{id}/attendance', { params: { path: { id }, query }, signal }));
+    notBegun = page.not_begun ?? notBegun;
+    return page;
+  }
   const people = $derived(isOn ? new PagedList(loadPage, ({ name }) => name) : null);
 
   $effect(() => {
@@ -45,12 +54,19 @@
     await saving.run(async () => void (isOn = (await changeCollection(id, { takes_attendance })).takes_attendance));
     [isAsking, opened] = [false, {}];
   }
+
+  function describeFinish(finished_at: string): string {
+    const time = formatMoment(finished_at);
+    const isLate = Date.parse(finished_at) > Date.parse(collection.due_at ?? '');
+    return isLate ? m.statistics_finished_late({ time }) : m.statistics_finished_at({ time });
+  }
 </script>
 
 <section>
   <div class="section-head">
     <h2>{m.statistics_attendance()}</h2>
-    {#if people?.items.length}<CsvLink
+    {#if people && people.items.length + notBegun.length > 0}<CsvLink
+        everybody
         path="/api/v1/collections/{encodeURIComponent(id)}/attendance.csv"
         name={m.statistics_attendance()}
       />{/if}
@@ -60,6 +76,14 @@
   </label>
   <p class="muted">{m.statistics_record_hint()}</p>
   {#if saving.error}<Notice error={saving.error} />{/if}
+  {#if isOn && collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
+  {#if isOn && !namesEverybody}<p class="muted">{m.statistics_named_only()}</p>{/if}
+  {#if isOn && notBegun.length > 0}
+    {@const label = m.statistics_not_begun({ count: notBegun.length })}
+    <h3>{label}</h3>
+    <MissingPeople people={notBegun} {label} />
+    <h3>{m.statistics_begun()}</h3>
+  {/if}
   {#if people?.empty}
     <p>{m.statistics_no_attendees()}</p>
   {:else if people?.items.length}
@@ -84,6 +108,7 @@
                   </dl>
                 {/if}
               </details>
+              {#if person.finished_at}<span class="muted finish">{describeFinish(person.finished_at)}</span>{/if}
             </td>
             <td class="figure">{m.shell_done_of(progressOf(person.videos, videos))}</td>
             <td class="figure">{formatPeriod(person.last_date)}</td>
@@ -108,6 +133,18 @@
 <style>
   p.muted {
     margin: var(--space-1) 0 var(--space-4);
+  }
+
+  h3 {
+    margin: var(--space-5) 0 var(--space-2);
+  }
+
+  .due {
+    font-weight: 600;
+  }
+
+  .finish {
+    font-size: var(--text-s);
   }
 
   td {

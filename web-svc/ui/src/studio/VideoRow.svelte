@@ -4,6 +4,7 @@
   import { AUDIENCES } from '../api/audiences';
   import { explainFailure } from '../api/problem';
   import { isActive, isPlayable, pendingEdit, TITLE_CHARS_MAX, type Video } from '../api/video';
+  import { originOf } from '../cards/origin';
   import Thumbnail from '../cards/Thumbnail.svelte';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
@@ -35,7 +36,7 @@
   const title = $derived(video.title || m.shell_untitled());
   const edit = $derived(pendingEdit(video));
   const who = $derived(whoCanWatch(video));
-  const about = $derived([video.home?.title, video.tags.join(', ')].filter(Boolean).join(' · '));
+  const about = $derived([originOf(video), video.home?.title, video.tags.join(', ')].filter(Boolean).join(' · '));
   const menu: MenuEntry[] = $derived([
     { label: m.studio_select(), icon: SquareCheck, onSelect: () => onToggle(false) },
     // The menu returns the focus to its button first.

@@ -39,6 +39,7 @@
   <Icon icon={Inbox} />
   <div>
     <strong>{heading}</strong>
+    {#if video.hand_in?.assignment}<p>{video.hand_in.assignment}</p>{/if}
     {#if !isReleased}<p>{m.collections_unreleased()}</p>{/if}
     {#if mustWait}<p>{m.collections_release_later()}</p>{/if}
   </div>

@@ -224,6 +224,7 @@ describe('collections', () => {
     const { page } = owner;
     await owner.visit(`/c/${id}`);
     await pick('More', 'Collect videos');
+    await page.getByLabel('Show in the collection').check();
     await button('Create the link').click();
     await page.getByRole('img', { name: /QR code/ }).waitFor();
     await owner.picture('collection-hand-in');
@@ -240,8 +241,13 @@ describe('collections', () => {
       body: clip.buffer,
     });
 
+    await button('Who is missing').click();
+    await page.getByText('so not counted: Ben').waitFor();
+    await owner.picture('collection-missing');
     await page.reload();
     await page.getByText('Not released').waitFor();
+    await page.getByText('“Ben” (not signed in)').waitFor();
+    assert.equal(await page.getByRole('link', { name: 'Hand in', exact: true }).getAttribute('href'), `/hand-in/${token}`);
     await owner.picture('collection-release');
     await button('Release all').click();
     await page.getByText('1 video is released.').waitFor();

@@ -131,6 +131,27 @@ describe('statistics', () => {
     await owner.picture('statistics');
   });
 
+  test('a due course is on the home page, and its list names who has not begun', async () => {
+    const path = `/collections/${course.id}`;
+    await send('PATCH', path, { takes_attendance: true, shared_with: { users: [PUPIL.name] } });
+    await owner.visit(`/c/${course.id}`);
+    await owner.page.getByRole('main').getByRole('button', { name: 'More', exact: true }).click();
+    await owner.page.getByRole('menuitem', { name: /^Edit/ }).click();
+    await owner.page.getByLabel('Due date').fill('2199-01-15T12:00');
+    await owner.page.getByRole('button', { name: 'Save', exact: true }).click();
+    await owner.page.getByText(/Due .*2199/).waitFor();
+    await owner.visit('/');
+    await owner.page.getByRole('heading', { name: 'Due dates' }).waitFor();
+    await owner.picture('due-home');
+    await openStatistics(`/c/${course.id}`);
+    await owner.page
+      .getByRole('list', { name: /^Not begun/ })
+      .getByText('Ada Lovelace')
+      .scrollIntoViewIfNeeded();
+    await owner.picture('not-begun');
+    await send('PATCH', path, { takes_attendance: false, due_at: null, shared_with: { users: [] } });
+  });
+
   test('a person is recorded only while a note beside the video says so', async () => {
     const note = visitor.page.getByRole('note').filter({ hasText: 'see your name' });
     const record = owner.page.getByRole('switch', { name: 'Record who has watched' });

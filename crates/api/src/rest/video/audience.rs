@@ -25,6 +25,9 @@ pub struct Audience {
     pub withheld: Option<String>,
     /// True if `visibility` or `shared_with` of the video reaches further than its home.
     pub wider_than_home: bool,
+    /// True if the person who has handed in the video can watch it too, also while it is withheld.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub includes_sender: bool,
 }
 
 /// A part of an audience.

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use jiff::Timestamp;
 use sqlx::{QueryBuilder, Row as _};
 use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::collection::CollectionOrder};
 
@@ -23,6 +24,8 @@ pub struct CollectionListing {
     pub viewer: ListViewer,
     /// Only collections that the viewer owns or edits.
     pub mine: bool,
+    /// Only collections that are due after this time.
+    pub due_after: Option<Timestamp>,
     /// Words that the title contains.
     pub search: String,
     /// The language whose alphabet decides the order.
@@ -72,13 +75,19 @@ impl Store {
 
     /// The positions of a page of collections. Their keys are titles.
     pub async fn collections(&self, listing: &CollectionListing) -> Result<Vec<VideoPosition>, StoreError> {
-        let mut query = QueryBuilder::new("SELECT json_group_array(json_array(title, id)) FROM collections");
+        let mut query = QueryBuilder::new("SELECT json_group_array(json_array(title, id)) FROM collections WHERE TRUE");
         if listing.viewer != ListViewer::Administrator {
             let can_edit = matches!(listing.viewer, ListViewer::Person { can_edit: true, .. });
             let roles = [(!listing.mine).then_some("finder"), can_edit.then_some("editor")];
-            query.push(" WHERE id IN (SELECT collection FROM collection_shares WHERE principal IN (SELECT value FROM json_each(");
+            query.push(
+                " AND id IN (SELECT collection FROM collection_shares WHERE principal IN (SELECT value FROM json_each(",
+            );
             query.push_bind(listing.viewer.principals()).push(")) AND role IN (SELECT value FROM json_each(");
             query.push_bind(json_list(roles.into_iter().flatten())).push(")))");
+        }
+        if let Some(time) = listing.due_after {
+            query.push(" AND (SELECT unixepoch(r.value ->> '$.due_at') FROM records r");
+            query.push(" WHERE r.key = 'collection/' || collections.id) > ").push_bind(time.as_second());
         }
         let all: Vec<(String, String)> = self.json_rows(query, "listing collections").await?;
         let search = folded_tag(&listing.search);
@@ -153,6 +162,24 @@ impl Store {
         );
         let rows = query.bind(person.to_string()).fetch_all(&self.readers).await.during("looking for attendance")?;
         Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+
+    /// The videos that have arrived through a hand-in link, with the account and the name of their senders, the earliest
+    /// first. Unfinished, failed and deleted ones do not count.
+    pub async fn handed_in_through(
+        &self,
+        link: LinkId,
+    ) -> Result<Vec<(VideoId, Option<UserId>, Option<String>)>, StoreError> {
+        let mut query = QueryBuilder::new(
+            "SELECT json_group_array(json_array(v.id, r.value ->> '$.hand_in.sender', r.value ->> '$.hand_in.from'))
+             FROM videos v JOIN records r ON r.key = v.record_key WHERE v.hand_in_link = ",
+        );
+        query.push_bind(link.to_string()).push(" AND +v.state NOT IN ('uploading', 'failed', ");
+        query.push_bind(DELETED).push(")");
+        let mut videos: Vec<(VideoId, Option<UserId>, Option<String>)> =
+            self.json_rows(query, "listing handed-in videos").await?;
+        videos.sort_unstable_by_key(|video| video.0);
+        Ok(videos)
     }
 
     /// The size of the files that have arrived or are arriving through a hand-in link, in bytes.

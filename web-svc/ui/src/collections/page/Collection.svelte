@@ -19,6 +19,7 @@
   import { uploadStatus } from '../../upload/upload-status.svelte';
   import FindField from '../FindField.svelte';
   import Arrange from './Arrange.svelte';
+  import Assignments from './Assignments.svelte';
   import CollectionHead from './CollectionHead.svelte';
   import CollectionResults from './CollectionResults.svelte';
   import { entryActions, releaseAll } from './entry-actions';
@@ -96,6 +97,7 @@
 {:else}
   <CollectionHead {collection} {title} {page} {share} />
   {#if page.error}<Notice error={page.error} />{/if}
+  <Assignments {collection} />
   {#if collection.unreleased_count > 0}
     <div class="notice">
       <Icon icon={Inbox} />

@@ -24,7 +24,7 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { copyText } from '../../lib/clipboard';
-  import { formatRough } from '../../lib/format';
+  import { formatMoment, formatRough } from '../../lib/format';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/navigation.svelte';
   import { collectionPath, statisticsPath, uploadPath, watchPath } from '../../lib/route';
@@ -67,6 +67,7 @@
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());
     else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
+    if (collection.due_at) parts.push(m.collections_due({ time: formatMoment(collection.due_at) }));
     return parts.join(' · ');
   });
 
@@ -106,6 +107,12 @@
     const [code, current] = await Promise.all([loading, getCollection(id)]);
     page.show(current);
     ShareCollection = code?.default ?? null;
+  }
+
+  /** The page shows some of the links. */
+  function closeHandInLinks(): void {
+    dialog = null;
+    untrack(() => void page.load());
   }
 
   async function togglePin(): Promise<void> {
@@ -174,7 +181,7 @@
 {#if dialog === 'edit'}
   <CollectionForm {collection} onSave={(saved) => page.show(saved)} onClose={() => (dialog = null)} />
 {:else if dialog === 'hand-in'}
-  <HandInLinks {collection} onClose={() => (dialog = null)} />
+  <HandInLinks {collection} onClose={closeHandInLinks} />
 {/if}
 {#if isAsking}
   <Dialog title={m.collections_delete_title({ title })} bind:open={isAsking}>

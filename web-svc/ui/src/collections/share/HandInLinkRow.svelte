@@ -1,6 +1,6 @@
 <script lang="ts">
   import { QrCode as QrIcon } from 'lucide';
-  import type { HandInLink } from '../../api/collections';
+  import type { Collection, HandInLink } from '../../api/collections';
   import CopyField from '../../components/CopyField.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/Notice.svelte';
@@ -8,17 +8,20 @@
   import { Attempt } from '../../lib/attempt.svelte';
   import { formatMoment, formatQuota } from '../../lib/format';
   import { m } from '../../paraglide/messages';
+  import MissingHandIns from './MissingHandIns.svelte';
 
   interface Props {
+    collection: Collection;
     link: HandInLink;
     /** A new link shows its QR code at once. */
     isNew: boolean;
     onEnd(): Promise<void>;
   }
-  const { link, isNew, onEnd }: Props = $props();
+  const { collection, link, isNew, onEnd }: Props = $props();
 
   const ending = new Attempt();
   let showsCode = $derived(isNew);
+  let showsMissing = $state(false);
   let isAsking = $state(false);
 
   const name = $derived(link.name || m.collections_hand_in_link());
@@ -31,7 +34,12 @@
 <li {@attach (row) => void (isNew && row.scrollIntoView({ block: 'nearest' }))}>
   <CopyField label={name} value={link.url} />
   <div class="chips">
-    <span class="muted">{formatQuota(link.used_bytes, link.quota_bytes)} · {until}</span>
+    <span class="muted">
+      {formatQuota(link.used_bytes, link.quota_bytes)} · {until}{link.listed ? ` · ${m.collections_hand_in_is_listed()}` : ''}
+    </span>
+    <button class="button" type="button" aria-expanded={showsMissing} onclick={() => (showsMissing = !showsMissing)}>
+      {m.collections_missing()}
+    </button>
     <button class="button" type="button" aria-expanded={showsCode} onclick={() => (showsCode = !showsCode)}>
       <Icon icon={QrIcon} />{m.collections_hand_in_qr()}
     </button>
@@ -54,6 +62,7 @@
     </div>
   {/if}
   {#if ending.error}<Notice error={ending.error} />{/if}
+  {#if showsMissing}<MissingHandIns {collection} linkId={link.id} />{/if}
   {#if showsCode}<QrCode text={link.url} />{/if}
 </li>
 

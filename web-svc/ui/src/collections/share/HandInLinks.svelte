@@ -23,6 +23,7 @@
   let links: HandInLink[] = $state.raw([]);
   let newest: string | null = $state(null);
   let name = $state('');
+  let listed = $state(false);
   let days = $state(14);
   let quota_gb: number | null = $state(20);
 
@@ -40,6 +41,7 @@
         expires_at: endsInDays(days, Date.now()),
         quota_bytes: gigabytesToBytes(quota_gb),
         allow_download: false,
+        listed,
       });
       links = [added, ...links];
       newest = added.id;
@@ -57,7 +59,7 @@
   <p class="muted">{m.collections_hand_in_hint()} {m.collections_hand_in_downloads()}</p>
   {#if links.length > 0}
     <ul>
-      {#each links as link (link.id)}<HandInLinkRow {link} isNew={link.id === newest} onEnd={() => end(link.id)} />{/each}
+      {#each links as link (link.id)}<HandInLinkRow {collection} {link} isNew={link.id === newest} onEnd={() => end(link.id)} />{/each}
     </ul>
   {/if}
   <form class="panel" aria-label={m.collections_hand_in_new()} onsubmit={submit}>
@@ -78,6 +80,7 @@
       {m.collections_hand_in_quota()}
       <input class="input" type="number" min="0.1" max="1000000" step="0.1" required bind:value={quota_gb} />
     </label>
+    <label class="check-row whole"><input class="check" type="checkbox" bind:checked={listed} />{m.collections_hand_in_listed()}</label>
     {#if attempt.error}<div class="whole"><Notice error={attempt.error} /></div>{/if}
     <div class="form-buttons whole">
       <button class="button primary" type="submit" disabled={attempt.busy}>
