@@ -48,9 +48,7 @@
   {#if origin}<p class="origin muted">{origin}</p>{/if}
   <p class="card-meta">
     {#if collection && !collection.is_saved && !isAtHome}
-      <span class="audience" title={m.collections_shortcut()}>
-        <Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span>
-      </span>
+      <span class="audience" title={m.collections_shortcut()}><Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span></span>
     {/if}
     <CardAudience shared={video} {isAtHome} />
     {#if person}<span class="owner">{person}</span>{/if}

@@ -68,18 +68,14 @@
     <Thumbnail {video} />
     {#if isHovered && video.playback?.storyboard}<StoryboardPreview storyboard={video.playback.storyboard} />{/if}
     {#if found.match_times_ms.length > 0}
-      <span class="marks">
-        {#each found.match_times_ms as time_ms, i (i)}<i style:left={position(time_ms)}></i>{/each}
-      </span>
+      <span class="marks">{#each found.match_times_ms as time_ms, i (i)}<i style:left={position(time_ms)}></i>{/each}</span>
     {/if}
   </a>
   <div class="what">
     <h2><a href={path}><Marked parts={markMatched(title, found.matched_words)} /></a></h2>
     <p class="muted">{[originOf(video) || (session.open ? null : video.owner), formatVideoDate(video)].filter(Boolean).join(' · ')}</p>
     {#if video.description}<p class="muted about"><Marked parts={markMatched(video.description, found.matched_words)} /></p>{/if}
-    <div class="more">
-      <Menu label={m.shell_more_about({ title })} entries={videoEntries(video, cardList)}><Icon icon={EllipsisVertical} /></Menu>
-    </div>
+    <div class="more"><Menu label={m.shell_more_about({ title })} entries={videoEntries(video, cardList)}><Icon icon={EllipsisVertical} /></Menu></div>
   </div>
   {#if hits.length > 0}
     <ul class="sentences" aria-label={m.search_moments_in({ title })}>
@@ -90,9 +86,7 @@
             <span class="hit">
               {#if hit.picture}<img loading="lazy" src={hit.picture} alt="" />{/if}
               <span>
-                {#if hit.source !== 'speech'}<span class="muted">
-                    {hit.source === 'slide' ? m.search_slide() : m.search_chapter()}
-                  </span>{/if}
+                {#if hit.source !== 'speech'}<span class="muted">{hit.source === 'slide' ? m.search_slide() : m.search_chapter()}</span>{/if}
                 <bdi lang={hit.language}><Marked parts={hit.parts} /></bdi>
               </span>
             </span>
@@ -101,12 +95,7 @@
       {/each}
       {#if hiddenCount > 0}
         <li>
-          <button
-            class="link-button"
-            type="button"
-            disabled={loading.busy}
-            onclick={() => (isUnfolded ? (isUnfolded = false) : void unfold())}
-          >
+          <button class="link-button" type="button" disabled={loading.busy} onclick={() => (isUnfolded ? (isUnfolded = false) : void unfold())}>
             {#if isUnfolded}
               {m.search_fewer_sentences()}
             {:else if loading.error}
