@@ -147,6 +147,31 @@ test('a person can sign in although the invitation cannot be added to the accoun
   assert.equal((await greta.user()).groups.length, 500);
 });
 
+test('the leader of a group neither adds existing accounts nor overrules the provider', async () => {
+  const person = (name, claims) => (PEOPLE[name] = { name, preferred_username: name, ...claims });
+  const [leader, member, other] = [site.browser(), site.browser(), site.browser()];
+  person('ines', { groups: ['staff', '5c'] });
+  await member.signIn('ines');
+  person('jan', { groups: [] });
+  const first = await (await admin.post('/api/v1/invitations', {})).json();
+  await other.signIn('jan', `?invitation=${first.url.split('/').pop()}`);
+  const credentials = { name: 'lena', password: 'correct horse battery' };
+  await admin.post('/api/v1/users', { ...credentials, role: 'creator' });
+  await admin.post('/api/v1/groups/leaders?name=5c', { users: ['lena'] }, 'PUT');
+  await leader.post('/api/v1/session', credentials);
+
+  const { id } = await member.user();
+  assert.equal((await leader.fetch(`/api/v1/groups/members/${id}?name=5c`, { method: 'DELETE' })).status, 409);
+  assert.equal((await leader.post(`/api/v1/users/${id}/password-link`, {})).status, 403);
+  const { url } = await (await leader.post('/api/v1/invitations', { groups: ['5c'] })).json();
+  const invitation = `?invitation=${url.split('/').pop()}`;
+  person('jan', GROUPS_LEFT_OUT);
+  assert.equal(await site.browser().signIn('jan', invitation), '/');
+  assert.deepEqual((await other.user()).groups, []);
+  person('kim', { groups: ['parents'] });
+  assert.match(await site.browser().signIn('kim', invitation), /^\/login\?problem=no-account/);
+});
+
 test('a sign-in that began in another browser is refused', async () => {
   const begun = await site.browser().fetch(`${origin}/api/v1/session/oidc`);
   const state = new URL(begun.headers.get('location')).searchParams.get('state');

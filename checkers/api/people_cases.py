@@ -21,7 +21,7 @@ def new_person() -> str:
 def existing(operation: str) -> dict[str, str] | None:
     """Path parameters for a new person, or for their password link. None for other operations."""
     match operation:
-        case "createPasswordLink" | "showBelongings" | "handOver" | "deleteSecondFactor":
+        case "createPasswordLink" | "showBelongings" | "handOver" | "exportUser" | "removeUser" | "deleteSecondFactor":
             return {"id": new_person()}
         case "showPasswordLink" | "usePasswordLink":
             return {"token": api.post(f"/api/v1/users/{new_person()}/password-link")["url"].rsplit("/", 1)[1]}
@@ -33,8 +33,15 @@ def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
     """Replaces invented ids, names and files."""
     if operation in ("createGroup", "renameGroup"):
         case.body["name"] = new_name()
-    if operation in ("renameGroup", "deleteGroup", "endGroupShares"):
+    if operation in ("renameGroup", "deleteGroup", "endGroupShares", "setGroupLeaders"):
         case.query["name"] = api.post("/api/v1/groups", json={"name": new_name()})["name"]
+    if operation == "setGroupLeaders":
+        case.body["users"] = [api.post("/api/v1/users", json={"name": new_name(), "role": "creator"})["name"]]
+    if operation in ("listGroupMembers", "removeGroupMember"):
+        case.query["name"] = new_name()
+        member = api.post("/api/v1/users", json={"name": new_name(), "groups": [case.query["name"]]})
+        if operation == "removeGroupMember":
+            case.path_parameters["id"] = member["id"]
     if operation == "editUsers":
         case.body["ids"] = [new_person()]
         case.body["add_groups"] = [new_name() for _ in case.body.get("add_groups", [])]

@@ -4,8 +4,10 @@
 
 use std::{str::FromStr, sync::Arc};
 
-use jiff::Timestamp;
-use triton_api::{CollectionId, ProblemType, StreamId, UserId, VideoId, clock, rest::account::Scope};
+use triton_api::{
+    CollectionId, ProblemType, StreamId, UserId, VideoId, clock,
+    rest::account::{Role, Scope},
+};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -13,7 +15,12 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use crate::{Accounts, Action, Identity, Person, may, may_collection, may_manage_stream, records::UserRecord, secrets};
+use crate::{
+    Accounts, Action, Identity, Person, may, may_collection, may_manage_stream,
+    records::{InvitationRecord, UserRecord},
+    routes::users,
+    secrets,
+};
 
 const ID_CHARS: usize = 22;
 pub(crate) const SECRET_CHARS: usize = 32;
@@ -45,12 +52,34 @@ impl Accounts {
         Ok(self.user(id).await?.filter(|user| !user.disabled).map(identity))
     }
 
-    /// Returns true if an invitation or a password link still works. People who are no longer administrators cannot let
-    /// anybody in, not even themselves.
-    pub(crate) async fn link_admits(&self, maker: Option<UserId>, expires_at: Timestamp) -> Result<bool, StoreError> {
-        let is_live = expires_at > clock::now();
-        let Some(maker) = maker else { return Ok(is_live) };
-        Ok(is_live && self.user(maker).await?.is_some_and(|maker| maker.is_active_admin()))
+    /// Returns true if an invitation still works.
+    pub(crate) async fn invitation_works(&self, invitation: &InvitationRecord) -> Result<bool, StoreError> {
+        let InvitationRecord { created_by, appointment, role, groups, expires_at, .. } = invitation;
+        let covers = |group: &String| *role == Role::Viewer && groups.len() == 1 && groups.contains(group);
+        Ok(*expires_at > clock::now() && self.may_admit(*created_by, appointment.as_deref(), covers).await?)
+    }
+
+    /// Returns true if a person has a password link that has not ended.
+    pub(crate) async fn password_link_works(&self, user: &UserRecord) -> Result<bool, StoreError> {
+        let Some(link) = &user.password_link else { return Ok(false) };
+        let covers = |group: &String| user.allows_link_of_leader() && user.groups.contains(group);
+        let is_live = !user.disabled && link.expires_at > clock::now();
+        Ok(is_live && self.may_admit(link.created_by, link.appointment.as_deref(), covers).await?)
+    }
+
+    /// Returns true if the maker of a link still has the right with which they made it: as an administrator, or as the
+    /// leader of a group that `covers` the link. Others cannot let anybody in, not even themselves.
+    async fn may_admit(
+        &self,
+        maker: Option<UserId>,
+        appointment: Option<&str>,
+        covers: impl Fn(&String) -> bool,
+    ) -> Result<bool, StoreError> {
+        let Some(maker) = maker else { return Ok(appointment.is_none()) };
+        Ok(self.user(maker).await?.is_some_and(|maker| match appointment {
+            Some(id) => maker.appointments().iter().any(|held| held.id == id && covers(&held.group)),
+            None => maker.is_active_admin(),
+        }))
     }
 
     /// Returns true if the maker of a link has an account here, and `has_right` is false for it. Links from an import
@@ -92,7 +121,25 @@ impl Accounts {
 
     /// Call this after a person has lost a role or a group, or was disabled.
     pub(crate) async fn end_unentitled_links_of(&self, maker: UserId) -> Result<(), ApiError> {
+        self.end_lapsed_leading(maker).await?;
         self.end_in_records_of(maker, None).await
+    }
+
+    /// Deletes the appointments of a person who can no longer lead, and a leader's password link that no longer covers
+    /// the person. Both have stopped working already, but must not return with the role or the group.
+    async fn end_lapsed_leading(&self, id: UserId) -> Result<(), ApiError> {
+        let Some(seen) = self.user(id).await? else { return Ok(()) };
+        let is_of_leader = seen.password_link.as_ref().is_some_and(|link| link.appointment.is_some());
+        let has_lapsed_link = is_of_leader && !self.password_link_works(&seen).await?;
+        let ids = [id];
+        let ended = users::edit_many(self, &ids, |user| {
+            user.leads = user.appointments().to_vec();
+            if has_lapsed_link && user.password_link == seen.password_link {
+                user.password_link = None;
+            }
+            Ok(())
+        });
+        ended.await.map(drop)
     }
 
     /// Ends all links of a person.

@@ -25,6 +25,9 @@ pub struct UserRecord {
     /// The groups of the person.
     #[serde(default)]
     pub groups: Vec<String>,
+    /// The groups that the person leads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leads: Vec<Appointment>,
     /// The hash of the password in the PHC format. Without one, the person cannot sign in with a password.
     #[serde(default)]
     pub password_hash: Option<String>,
@@ -66,6 +69,7 @@ impl UserRecord {
             display_name,
             role,
             groups,
+            leads: Vec::new(),
             password_hash: None,
             quota_bytes: None,
             disabled: false,
@@ -108,6 +112,27 @@ impl UserRecord {
         self.role == Role::Admin && !self.disabled
     }
 
+    /// Returns true if the person can be the leader of a group.
+    pub(crate) fn may_lead(&self) -> bool {
+        self.role >= Role::Creator && !self.disabled
+    }
+
+    /// The appointments that are in force.
+    pub(crate) fn appointments(&self) -> &[Appointment] {
+        if self.may_lead() { &self.leads } else { &[] }
+    }
+
+    /// The appointment with which the person leads this group.
+    pub(crate) fn appointment_to(&self, group: &str) -> Option<&Appointment> {
+        self.appointments().iter().find(|appointment| appointment.group == group)
+    }
+
+    /// Returns true if the leaders of the person's groups may create a password link. A first password would let people
+    /// of the identity provider in after they have left the organisation.
+    pub(crate) fn allows_link_of_leader(&self) -> bool {
+        self.role == Role::Viewer && self.password_hash.is_some() && !self.disabled
+    }
+
     /// Converts it to the API type. `used_bytes` is the size of the person's original files.
     pub(crate) fn view(&self, used_bytes: u64) -> User {
         User {
@@ -118,6 +143,7 @@ impl UserRecord {
             display_name: self.display_name.clone(),
             role: self.role,
             groups: self.groups.clone(),
+            leads: self.appointments().iter().map(|appointment| appointment.group.clone()).collect(),
             disabled: self.disabled,
             has_password: self.password_hash.is_some(),
             second_factor: self.second_factor.as_ref().and_then(SecondFactorRecord::view),
@@ -129,6 +155,7 @@ impl UserRecord {
     pub(crate) fn view_of_names(&self) -> User {
         User {
             role: Role::default(),
+            leads: Vec::new(),
             quota_bytes: None,
             has_password: false,
             second_factor: None,
@@ -138,13 +165,34 @@ impl UserRecord {
     }
 }
 
+/// Makes a person the leader of a group.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Appointment {
+    /// The leader's links name this id. So they survive a renaming, and do not return with a later appointment.
+    pub id: String,
+    /// The name of the group.
+    pub group: String,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    pub rest: UnknownFields,
+}
+
+impl Appointment {
+    pub(crate) fn new(group: &str) -> Self {
+        Self { id: uuid::Uuid::now_v7().simple().to_string(), group: group.to_owned(), rest: UnknownFields::new() }
+    }
+}
+
 /// A link with which a person chooses a password. Its secret cannot be derived without the installation's key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PasswordLinkRecord {
     /// Makes the secret differ from those of earlier links.
     pub salt: String,
-    /// The administrator who created it.
+    /// The person who created it.
     pub created_by: Option<UserId>,
+    /// The id of the [`Appointment`], if the leader of a group created it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub appointment: Option<String>,
     /// The time at which it expires.
     pub expires_at: Timestamp,
     /// Fields of newer versions.
@@ -157,7 +205,7 @@ impl PasswordLinkRecord {
 
     pub(crate) fn new(created_by: Option<UserId>) -> Self {
         let expires_at = clock::now() + Self::VALID_FOR;
-        Self { salt: crate::secrets::generate(), created_by, expires_at, rest: UnknownFields::new() }
+        Self { salt: crate::secrets::generate(), created_by, appointment: None, expires_at, rest: UnknownFields::new() }
     }
 }
 
@@ -296,6 +344,9 @@ pub struct InvitationRecord {
     /// The person who created it.
     #[serde(default)]
     pub created_by: Option<UserId>,
+    /// The id of the [`Appointment`], if the leader of a group created it. It only admits new accounts then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub appointment: Option<String>,
     /// The time at which it expires.
     pub expires_at: Timestamp,
     /// The time at which it was created.

@@ -109,6 +109,9 @@ pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
     }
     if is_of_people(&record.key) {
         let user = serde_json::from_str::<UserRecord>(record.value.get());
+        if user.as_ref().is_ok_and(|user| !user.leads.is_empty()) {
+            return Some(Feature::GroupLeaders);
+        }
         let has_second_factor = user.is_ok_and(|user| user.has_second_factor());
         return Some(if has_second_factor { Feature::SecondFactor } else { Feature::Accounts });
     }

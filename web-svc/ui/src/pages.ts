@@ -30,6 +30,7 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   'guest-stream': () => import('./streams/page/GuestStream.svelte'),
   machines: () => import('./machines/Machines.svelte'),
   people: () => import('./people/People.svelte'),
+  classes: () => import('./people/classes/Classes.svelte'),
   activity: () => import('./people/Activity.svelte'),
   settings: () => import('./site/Settings.svelte'),
   account: () => import('./account/Account.svelte'),

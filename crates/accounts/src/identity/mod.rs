@@ -1,6 +1,7 @@
 //! The person or service behind a request.
 
 pub(crate) mod credentials;
+pub(crate) mod group_authority;
 pub(crate) mod new_session;
 pub(crate) mod open_mode;
 mod signed_requests;
@@ -155,7 +156,7 @@ impl Identity {
     }
 
     /// Checks that the request was not sent with a limited API token. Otherwise a token could create a stronger one.
-    pub(crate) fn require_full_access(&self) -> Result<(), ApiError> {
+    pub fn require_full_access(&self) -> Result<(), ApiError> {
         match self {
             Self::Person(person) if !Scope::ALL.iter().all(|scope| person.scopes.contains(scope)) => {
                 Err(self.refusal("This needs a token with all scopes. Or sign in with your password."))
@@ -189,6 +190,7 @@ impl Identity {
             display_name: "Administrator".to_owned(),
             role: Role::Admin,
             groups: Vec::new(),
+            leads: Vec::new(),
             quota_bytes: None,
             used_bytes: 0,
             disabled: false,

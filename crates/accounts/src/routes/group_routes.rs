@@ -10,7 +10,7 @@ use http::StatusCode;
 use triton_api::{
     Page, Problem, ProblemType, clock,
     rest::{
-        account::{Group, route},
+        account::{Group, GroupLeader, route},
         people::{self, GroupQuery, NewGroup},
     },
 };
@@ -61,6 +61,10 @@ pub(super) async fn list_groups(
                 group.shares = group_references::shares(&accounts, &group.name).await?;
             }
         }
+    } else {
+        for group in groups.values_mut() {
+            group.leaders.clear();
+        }
     }
     Ok(Json(Page { items: groups.into_values().collect(), next_cursor: None }))
 }
@@ -90,7 +94,7 @@ pub(super) async fn create_group(
 
 /// Rename a group.
 ///
-/// Its members, its invitations, and the videos and collections that name it get the new name. The old name grants
+/// Its members, its leaders, its invitations, and the videos and collections that name it get the new name. The old name grants
 /// nothing afterwards. If the request is interrupted, repeat it.
 #[utoipa::path(
     patch, path = route::GROUPS, tag = "accounts", operation_id = "renameGroup", params(GroupQuery), request_body = NewGroup,
@@ -150,7 +154,7 @@ async fn begin_renaming(accounts: &Accounts, group: &Group, new: &str) -> Result
 
 /// Delete a group that has no members.
 ///
-/// Invitations, videos and collections no longer name it afterwards.
+/// Invitations, videos and collections no longer name it afterwards, and nobody leads it.
 #[utoipa::path(
     delete, path = route::GROUPS, tag = "accounts", operation_id = "deleteGroup", params(GroupQuery),
     responses(
@@ -179,7 +183,7 @@ pub(super) async fn delete_group(
 
 /// End the shares of a group that has no active members.
 ///
-/// Do this before a new class gets the name of an earlier one. Invitations and disabled members keep the group.
+/// Do this before a new class gets the name of an earlier one. Invitations, leaders and disabled members keep the group.
 #[utoipa::path(
     delete, path = people::route::GROUP_SHARES, tag = "accounts", operation_id = "endGroupShares", params(GroupQuery),
     responses(
@@ -204,7 +208,7 @@ pub(super) async fn end_group_shares(
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 
-/// The groups that have a record, members or an open invitation.
+/// The groups that have a record, members, leaders or an open invitation.
 async fn all(accounts: &Accounts) -> Result<BTreeMap<String, Group>, ApiError> {
     groups_with(accounts, |_| true).await
 }
@@ -222,6 +226,10 @@ async fn groups_with(
     let mut groups: BTreeMap<String, Group> = names.map(|name| (name.clone(), empty(name))).collect();
     let provider_sets_groups = accounts.provider().is_some_and(Provider::sets_groups);
     for user in users::all(accounts).await? {
+        for held in user.appointments() {
+            let group = groups.entry(held.group.clone()).or_insert_with_key(|name| empty(name.clone()));
+            group.leaders.push(GroupLeader { name: user.name.clone(), display_name: user.display_name.clone() });
+        }
         for name in user.groups {
             let group = groups.entry(name).or_insert_with_key(|name| empty(name.clone()));
             group.members += usize::from(!user.disabled);
@@ -231,14 +239,14 @@ async fn groups_with(
     Ok(groups)
 }
 
-async fn find(accounts: &Accounts, name: &str) -> Result<Group, ApiError> {
+pub(super) async fn find(accounts: &Accounts, name: &str) -> Result<Group, ApiError> {
     let has_shares = !accounts.store().records_shared_with(name, 1).await?.is_empty();
     let group = all(accounts).await?.remove(name).or_else(|| has_shares.then(|| empty(name.to_owned())));
     group.ok_or_else(|| ApiError::not_found("There is no group with this name."))
 }
 
 fn empty(name: String) -> Group {
-    Group { name, members: 0, from_provider: false, shares: None }
+    Group { name, members: 0, from_provider: false, shares: None, leaders: Vec::new() }
 }
 
 async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
@@ -263,7 +271,7 @@ async fn check_free(accounts: &Accounts, name: &str, renamed: Option<&str>) -> R
 }
 
 /// Refuses a group that is the source or the target of an unfinished renaming.
-async fn check_settled(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
+pub(super) async fn check_settled(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     for GroupRecord { name: old, renamed_to, .. } in records(accounts).await? {
         if let Some(new) = renamed_to.filter(|new| old == name || new == name) {
             return Err(conflict(format!("Renaming \"{old}\" to \"{new}\" has not finished. Repeat that first.")));

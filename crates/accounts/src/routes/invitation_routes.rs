@@ -13,7 +13,8 @@ use serde::Deserialize;
 use triton_api::{
     InvitationId, Page, Problem, ProblemType, UnknownFields, UserId, clock,
     rest::{
-        account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, SessionInfo, route},
+        account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, Role, SessionInfo, route},
+        activity::ActivityKind,
         feature::Feature,
         people::INVITATION_USES_MAX,
     },
@@ -31,11 +32,11 @@ use utoipa::IntoParams;
 use super::{
     names::checked_groups,
     session_routes::signed_in,
-    users::{self, all, create_with, free_name},
+    users::{self, create_with, free_name},
 };
 use crate::{
-    Accounts, AuditDetail, Identity, Person, Unaudited,
-    identity::Admin,
+    Accounts, AuditDetail, Identity, NotedChange, Person, Unaudited,
+    identity::group_authority::GroupAuthority,
     links,
     records::{InvitationRecord, UserRecord},
 };
@@ -46,6 +47,10 @@ const VALID_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 const VALID_FOR_MAX: SignedDuration = SignedDuration::from_hours(90 * 24);
 /// The maximum number of open invitations.
 pub(super) const INVITATIONS_MAX: u32 = 1_000;
+/// The maximum number of open invitations of one group leader, so that some are left for others.
+const LEADER_INVITATIONS_MAX: usize = 20;
+/// The maximum number of people who can accept the invitation of a group leader.
+const LEADER_USES_MAX: u32 = 100;
 /// The number of conflicts that an acceptance survives, in addition to one for each use of the invitation.
 const OTHER_CONFLICTS_MAX: u32 = 8;
 
@@ -63,46 +68,90 @@ fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> 
 }
 
 /// List the open invitations.
+///
+/// The leaders of groups get only their own.
 #[utoipa::path(
     get, path = route::INVITATIONS, tag = "accounts", operation_id = "listInvitations",
     responses(
         (status = 200, description = "The invitations, oldest first.", body = Page<Invitation>),
-        (status = 403, description = "Only administrators can invite people.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of a group can invite people.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn list_invitations(
     State(accounts): State<Accounts>,
-    _: Admin,
+    authority: GroupAuthority,
     headers: HeaderMap,
 ) -> Result<Json<Page<Invitation>>, ApiError> {
-    let now = clock::now();
-    let records = accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
-    let users = all(&accounts).await?;
-    let is_authorized = |id: UserId| users.iter().any(|user| user.id == id && user.is_active_admin());
-    let open = records.iter().map(|(_, record)| &record.value);
-    let open = open.filter(|record| record.expires_at > now && record.created_by.is_none_or(&is_authorized));
-    Ok(Json(Page { items: open.map(|record| view(&accounts, &headers, record)).collect(), next_cursor: None }))
+    let open = open_invitations(&accounts, &authority).await?;
+    Ok(Json(Page { items: open.iter().map(|record| view(&accounts, &headers, record)).collect(), next_cursor: None }))
+}
+
+async fn open_invitations(accounts: &Accounts, authority: &GroupAuthority) -> Result<Vec<InvitationRecord>, ApiError> {
+    let mut open = Vec::new();
+    for (_, Stored { value, .. }) in accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await? {
+        if is_in_charge(authority, &value) && accounts.invitation_works(&value).await? {
+            open.push(value);
+        }
+    }
+    Ok(open)
+}
+
+/// Leaders must not see the invitation of an administrator, because it also adds existing accounts.
+fn is_in_charge(authority: &GroupAuthority, invitation: &InvitationRecord) -> bool {
+    match authority {
+        GroupAuthority::Admin => true,
+        GroupAuthority::Leader(held) => held.iter().any(|held| invitation.appointment.as_ref() == Some(&held.id)),
+    }
+}
+
+/// Checks the invitation of a leader, and returns the id of their appointment. Administrators need none.
+async fn appointment_for(
+    accounts: &Accounts,
+    authority: &GroupAuthority,
+    new: &NewInvitation,
+    groups: &[String],
+) -> Result<Option<String>, ApiError> {
+    if matches!(authority, GroupAuthority::Admin) {
+        return Ok(None);
+    }
+    let (Role::Viewer, [group]) = (new.role, groups) else {
+        return Err(ApiError::new(ProblemType::Forbidden, "You can invite only viewers, to one group that you lead."));
+    };
+    let appointment = authority.over_group(group)?.map(|appointment| appointment.id.clone());
+    if new.uses_max > Some(LEADER_USES_MAX) {
+        let detail = format!("You can invite at most {LEADER_USES_MAX} people with one link.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    let count = open_invitations(accounts, authority).await?.len();
+    links::check_limit(count, LEADER_INVITATIONS_MAX, false, "open invitations of yours", "Withdraw some first.")?;
+    Ok(appointment)
+}
+
+/// The entry in the list of changes for a leader's invitation. It names the group.
+fn of_leader(event: &'static str, kind: ActivityKind, invitation: &InvitationRecord) -> Vec<NotedChange> {
+    vec![NotedChange { kind, ..NotedChange::of_people(event, None, invitation.groups.first().map(AuditDetail::new)) }]
 }
 
 /// Invite people.
 ///
-/// Send the address in the answer to the people. `uses_max` of them can create an account with it.
+/// Send the address in the answer to the people. `uses_max` of them can create an account with it. The invitation of a
+/// group's leader never changes an existing account.
 #[utoipa::path(
     post, path = route::INVITATIONS, tag = "accounts", operation_id = "createInvitation", request_body = NewInvitation,
     responses(
         (status = 201, description = "The new invitation.", body = Invitation),
-        (status = 403, description = "Only administrators can invite people.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can invite anybody. Leaders can invite viewers to one of their groups.", body = Problem, content_type = "application/problem+json"),
         (status = 409, description = "There is no administrator yet, there are too many open invitations, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "A group, the end or the number of uses is not allowed.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn create_invitation(
     State(accounts): State<Accounts>,
-    _: Admin,
+    authority: GroupAuthority,
     identity: Identity,
     headers: HeaderMap,
     Json(new): Json<NewInvitation>,
-) -> Result<impl IntoResponse, ApiError> {
+) -> Result<Response, ApiError> {
     let now = clock::now();
     let expires_at = new.expires_at.unwrap_or(now + VALID_FOR);
     if expires_at <= now || expires_at > now + VALID_FOR_MAX {
@@ -122,6 +171,7 @@ pub(super) async fn create_invitation(
         }
     }
     let groups = accounts.meant_groups(&new.groups, &[]).await?;
+    let appointment = appointment_for(&accounts, &authority, &new, &groups).await?;
     let record = InvitationRecord {
         v: 1,
         id: InvitationId::generate(),
@@ -131,6 +181,7 @@ pub(super) async fn create_invitation(
         uses_max: new.uses_max,
         uses: 0,
         created_by: identity.user_id(),
+        appointment,
         expires_at,
         created_at: now,
         rest: UnknownFields::new(),
@@ -144,8 +195,12 @@ pub(super) async fn create_invitation(
         change = change.delete(key.clone(), Expect::Anything);
     }
     accounts.journal().commit(change).await?;
-    let role = Extension(AuditDetail::new(&record.role));
-    Ok((StatusCode::CREATED, role, Json(view(&accounts, &headers, &record))))
+    let invitation = Json(view(&accounts, &headers, &record));
+    if record.appointment.is_some() {
+        accounts.note(&identity, of_leader("group-invitation-created", ActivityKind::InvitationCreated, &record)).await;
+        return Ok((StatusCode::CREATED, Extension(Unaudited), invitation).into_response());
+    }
+    Ok((StatusCode::CREATED, Extension(AuditDetail::new(&record.role)), invitation).into_response())
 }
 
 /// Parameters of a request for an invitation.
@@ -233,6 +288,10 @@ pub(super) async fn accept_with_account(
     invitation: &InvitationRecord,
     is_allowed: bool,
 ) -> Result<(), ApiError> {
+    // Otherwise, a leader could draw any viewer into their group, and then open the account with a password link.
+    if invitation.appointment.is_some() {
+        return Ok(());
+    }
     let accepted = with_one_use(accounts, Some(invitation), |invited_groups| async move {
         let Some(Stored { value: before, revision }) = users::find(accounts, id).await? else {
             return Ok((None, None));
@@ -278,6 +337,11 @@ where
             Some(key) => Some((key, accounts.store().get::<InvitationRecord>(key).await?.ok_or_else(absent)?)),
             None => None,
         };
+        if let Some((_, stored)) = &present
+            && !accounts.invitation_works(&stored.value).await?
+        {
+            return Err(absent());
+        }
         let groups = present.as_ref().filter(|_| has_groups).map(|(_, stored)| stored.value.groups.clone());
         let (answer, change) = decision(groups).await?;
         let Some(mut change) = change else { return Ok(answer) };
@@ -318,20 +382,23 @@ pub(super) async fn audit_acceptance(accounts: &Accounts, user: &UserRecord, cre
     params(("token" = String, Path, description = "The id of the invitation.")),
     responses(
         (status = 204, description = "Nobody can accept the invitation any more."),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The invitation does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of a group can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The invitation does not exist, or the leader did not create it.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn delete_invitation(
     State(accounts): State<Accounts>,
-    _: Admin,
+    authority: GroupAuthority,
+    identity: Identity,
     Path(id): Path<String>,
 ) -> Result<StatusCode, ApiError> {
     let key = RecordKey::invitation(id.parse().map_err(|_| absent())?);
-    if accounts.store().get::<InvitationRecord>(&key).await?.is_none() {
-        return Err(absent());
-    }
+    let stored = accounts.store().get::<InvitationRecord>(&key).await?;
+    let record = stored.filter(|stored| is_in_charge(&authority, &stored.value)).ok_or_else(absent)?.value;
     accounts.journal().commit(Change::new().delete(key, Expect::Anything)).await?;
+    if record.appointment.is_some() {
+        accounts.note(&identity, of_leader("group-invitation-withdrawn", ActivityKind::PersonChanged, &record)).await;
+    }
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -339,8 +406,8 @@ pub(super) async fn delete_invitation(
 pub(super) async fn find(accounts: &Accounts, token: &str) -> Result<Stored<InvitationRecord>, ApiError> {
     let (id, given) = links::split_token(token).ok_or_else(absent)?;
     let invitation = accounts.store().get::<InvitationRecord>(&RecordKey::invitation(id)).await?.ok_or_else(absent)?;
-    let InvitationRecord { secret, created_by, expires_at, .. } = &invitation.value;
-    let is_open = accounts.link_admits(*created_by, *expires_at).await? && links::is_same_secret(given, secret);
+    let is_open =
+        links::is_same_secret(given, &invitation.value.secret) && accounts.invitation_works(&invitation.value).await?;
     if is_open { Ok(invitation) } else { Err(absent()) }
 }
 

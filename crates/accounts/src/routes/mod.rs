@@ -6,6 +6,7 @@ pub(crate) mod end_access;
 mod group_routes;
 mod identity_routes;
 mod invitation_routes;
+mod leader_routes;
 mod names;
 mod provider_routes;
 mod session_routes;
@@ -49,6 +50,9 @@ pub fn routes() -> OpenApiRouter<Accounts> {
             group_routes::delete_group
         ))
         .routes(routes!(group_routes::end_group_shares))
+        .routes(routes!(leader_routes::set_leaders))
+        .routes(routes!(leader_routes::list_members))
+        .routes(routes!(leader_routes::remove_member))
         .routes(routes!(invitation_routes::list_invitations, invitation_routes::create_invitation))
         .routes(routes!(
             invitation_routes::show_invitation,

@@ -232,6 +232,8 @@ async fn account(
         Some(token) => invitation_routes::find(accounts, token).await.ok(),
         None => None,
     };
+    // A leader may only add people to their group, which the groups of the provider would replace.
+    invitation.take_if(|invitation| groups.is_some() && invitation.value.appointment.is_some());
     if groups.is_some()
         && let Some(invitation) = &mut invitation
     {

@@ -185,7 +185,7 @@ fn check_first(accounts: &Accounts, role: Role) -> Result<(), ApiError> {
 }
 
 /// Changes a person. `patch.current_password` marks their own change, and the caller has to check it.
-pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> Result<UserRecord, ApiError> {
+pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> Result<UserRecord, ApiError> {
     let display_name = patch.display_name.as_deref().map(cleaned_name).transpose()?;
     let groups = patch.groups.as_deref().map(checked_groups).transpose()?;
     let password_hash = match &patch.password {
@@ -228,7 +228,7 @@ pub(super) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
 }
 
 /// Changes up to [`PEOPLE_PER_CHANGE`] people in one commit, and returns those who still exist.
-pub(super) async fn edit_many(
+pub(crate) async fn edit_many(
     accounts: &Accounts,
     ids: &[UserId],
     edit: impl Fn(&mut UserRecord) -> Result<(), ApiError>,
@@ -254,15 +254,16 @@ pub(super) async fn edit_many(
 }
 
 /// Deletes a person, and ends their share links. Their videos belong to the administrators from then on.
-pub(super) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
+pub(crate) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
     let is_active_admin = find(accounts, id).await?.is_some_and(|user| user.value.is_active_admin());
     if is_active_admin {
         // Check this before anything is changed.
         require_other_admin(accounts, &[id], Change::new()).await?;
     }
-    // End the links and delete the history before the person, so that a failed request can be repeated. The second
-    // calls concern links and positions that were created meanwhile.
+    // End the links and delete history and attendance before the person, so that a failed request can be repeated. The
+    // second calls concern those that were created meanwhile.
     accounts.end_links_of(id).await?;
+    delete_attendance(accounts, id).await?;
     delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
     decide(accounts.journal(), || async {
         let Stored { value: user, revision } = find(accounts, id).await?.ok_or_else(|| not_found(id))?;

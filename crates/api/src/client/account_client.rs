@@ -5,7 +5,7 @@ use std::time::Duration;
 use http::{Method, header};
 
 use super::{
-    ClientError, WebClient,
+    ClientError, Download, WebClient,
     web_client::{ANSWER_TIMEOUT, query_string},
 };
 use crate::{
@@ -16,7 +16,10 @@ use crate::{
             SessionInfo, Token, User, UserPatch, route,
         },
         activity::{self, ActivityPage, ActivityQuery},
-        people::{self, Belongings, GroupQuery, Handover, NewGroup, PasswordLink, PeopleImport, PeoplePatch},
+        people::{
+            self, Belongings, GroupMember, GroupQuery, Handover, NewGroup, NewLeaders, PasswordLink, PeopleImport,
+            PeoplePatch,
+        },
         second_factor,
         site::{self, Site, SitePatch},
     },
@@ -104,14 +107,29 @@ impl WebClient {
 
     /// Renames a group.
     pub async fn rename_group(&self, name: &str, new_name: &str) -> Result<Group, ClientError> {
-        let url = format!("{}{}", self.origin, group_path(name));
+        let url = format!("{}{}", self.origin, group_path(route::GROUPS, name));
         let request = self.caller.request(Method::PATCH, &url).timeout(BULK_TIMEOUT);
         self.caller.json(&url, request.json(&NewGroup { name: new_name.to_owned() })).await
     }
 
     /// Deletes a group without members.
     pub async fn delete_group(&self, name: &str) -> Result<(), ClientError> {
-        self.send_delete(&group_path(name)).await
+        self.send_delete(&group_path(route::GROUPS, name)).await
+    }
+
+    /// Replaces the leaders of a group.
+    pub async fn set_group_leaders(&self, name: &str, leaders: &NewLeaders) -> Result<Group, ClientError> {
+        self.call(Method::PUT, &group_path(people::route::GROUP_LEADERS, name), Some(leaders)).await
+    }
+
+    /// The members of a group who can sign in.
+    pub async fn group_members(&self, name: &str) -> Result<Page<GroupMember>, ClientError> {
+        self.get(&group_path(people::route::GROUP_MEMBERS, name)).await
+    }
+
+    /// Takes a member out of a group.
+    pub async fn remove_group_member(&self, name: &str, id: UserId) -> Result<(), ClientError> {
+        self.send_delete(&group_path(&people::route::GROUP_MEMBER.replace("{id}", &id.to_string()), name)).await
     }
 
     /// Gives a person the identity that another account has at the identity provider.
@@ -128,6 +146,18 @@ impl WebClient {
     /// Deletes a person.
     pub async fn delete_user(&self, id: UserId) -> Result<(), ClientError> {
         self.send_delete(&route::USER.replace("{id}", &id.to_string())).await
+    }
+
+    /// Deletes a person after these steps.
+    pub async fn remove_user(&self, id: UserId, removal: people::Removal) -> Result<(), ClientError> {
+        let url = format!("{}{}", self.origin, people::route::REMOVAL.replace("{id}", &id.to_string()));
+        let request = self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT).json(&removal);
+        self.caller.send(&url, request).await.map(drop)
+    }
+
+    /// Downloads the data of a person as a ZIP file.
+    pub async fn export_user(&self, id: UserId) -> Result<Download, ClientError> {
+        self.download(&people::route::EXPORT.replace("{id}", &id.to_string())).await
     }
 
     /// The API tokens of the person who sends the request.
@@ -156,6 +186,6 @@ impl WebClient {
     }
 }
 
-fn group_path(name: &str) -> String {
-    format!("{}?{}", route::GROUPS, query_string(&GroupQuery { name: name.to_owned() }))
+fn group_path(path: &str, name: &str) -> String {
+    format!("{path}?{}", query_string(&GroupQuery { name: name.to_owned() }))
 }

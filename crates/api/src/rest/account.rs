@@ -116,6 +116,9 @@ pub struct User {
     pub role: Role,
     /// The groups of the person, such as a school class. Videos can be shared with groups.
     pub groups: Vec<String>,
+    /// The groups that the person leads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leads: Vec<String>,
     /// The maximum size of all the person's original files, in bytes. Null for no limit.
     #[serde(default)]
     #[schema(required)]
@@ -151,6 +154,18 @@ pub struct Group {
     /// The shares that the first member would get. Only administrators see them, in the list, for groups without members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shares: Option<GroupShares>,
+    /// The people who lead the group. Only administrators see them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leaders: Vec<GroupLeader>,
+}
+
+/// A person who leads a group.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct GroupLeader {
+    /// The name for signing in.
+    pub name: String,
+    /// The name that others see.
+    pub display_name: String,
 }
 
 /// The videos and collections that name a group in their audience or among their editors.

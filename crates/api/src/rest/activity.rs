@@ -12,6 +12,9 @@ pub mod route {
     pub const ACTIVITY: &str = "/api/v1/activity";
 }
 
+/// Replaces a name that was erased when its person was removed.
+pub const REMOVED_PERSON: &str = "removed person";
+
 /// Parameters of the list of changes.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -75,11 +78,14 @@ pub struct Activity {
     /// `stream-created`, `stream-key-replaced`, `stream-audience-changed`, `stream-deleted`, `stream-link-created` or
     /// `stream-link-ended`. For people: `person-imported`,
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
+    /// `group-leader-added`, `group-leader-removed`, `group-invitation-created`, `group-invitation-withdrawn`,
     /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
+    /// For the data of a person: `data-exported` or `videos-trashed`.
     /// Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The name of the person who made the change, or `cluster secret` or `local` for requests without an account.
+    /// An erased name is `removed person`.
     #[schema(example = "Anna Berg")]
     pub who: String,
     /// The person who made the change. Null for requests without an account.

@@ -35,11 +35,13 @@ pub enum Feature {
     NodeTls,
     /// Streams, and videos that are still being sent.
     Live,
+    /// People who lead a group, and their links.
+    GroupLeaders,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -56,6 +58,7 @@ impl Feature {
         Self::SecondFactor,
         Self::NodeTls,
         Self::Live,
+        Self::GroupLeaders,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -77,6 +80,7 @@ impl Feature {
             Self::SecondFactor => "second-factor",
             Self::NodeTls => "node-tls",
             Self::Live => "live",
+            Self::GroupLeaders => "group-leaders",
         }
     }
 
@@ -99,6 +103,7 @@ impl Feature {
             Self::SecondFactor => "let people sign in without their second factor",
             Self::NodeTls => "send videos to the nodes without encryption",
             Self::Live => "fail to play broadcasts, and delete them",
+            Self::GroupLeaders => "let the leaders of a renamed or deleted group lead the next one with its name",
         }
     }
 
@@ -121,6 +126,7 @@ impl Feature {
             Self::SecondFactor => "Using a second factor",
             Self::NodeTls => "Encrypting the traffic to storage nodes",
             Self::Live => "Live streaming",
+            Self::GroupLeaders => "Naming the leaders of groups",
         }
     }
 }

@@ -14,8 +14,18 @@ use crate::{CollectionId, UserId};
 pub mod route {
     /// End the shares of a group.
     pub const GROUP_SHARES: &str = "/api/v1/group-shares";
+    /// Name the leaders of a group.
+    pub const GROUP_LEADERS: &str = "/api/v1/groups/leaders";
+    /// List the members of a group.
+    pub const GROUP_MEMBERS: &str = "/api/v1/groups/members";
+    /// Take a member out of a group.
+    pub const GROUP_MEMBER: &str = "/api/v1/groups/members/{id}";
     /// Show or hand over the things that depend on an account.
     pub const BELONGINGS: &str = "/api/v1/users/{id}/belongings";
+    /// Export the data of a person.
+    pub const EXPORT: &str = "/api/v1/users/{id}/export";
+    /// Remove a person with more of their data. Older services would ignore parameters of the plain deletion.
+    pub const REMOVAL: &str = "/api/v1/users/{id}/removal";
     /// Create people from a CSV file.
     pub const IMPORT: &str = "/api/v1/user-imports";
     /// Create a link with which a person chooses a password.
@@ -48,6 +58,30 @@ pub struct NewGroup {
 pub struct GroupQuery {
     /// The present name of the group.
     pub name: String,
+}
+
+/// All leaders of a group.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewLeaders {
+    /// The user names of creators or administrators. They replace the present leaders.
+    #[schema(max_items = 20)]
+    pub users: Vec<String>,
+}
+
+/// A member of a group, as its leaders see them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct GroupMember {
+    /// The person's id.
+    pub id: UserId,
+    /// The name for signing in.
+    pub name: String,
+    /// The name that others see.
+    pub display_name: String,
+    /// True for viewers with a password. Leaders can create password links only for them.
+    pub allows_password_link: bool,
+    /// True if the identity provider sets the person's groups. Leaders cannot take them out.
+    pub from_provider: bool,
 }
 
 /// The same change for several people.
@@ -87,6 +121,9 @@ pub struct OpenPasswordLink {
     pub name: String,
     /// The name that others see.
     pub display_name: String,
+    /// The name of the person who created the link, if they have an account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<String>,
 }
 
 /// The password that a person has chosen.
@@ -190,6 +227,12 @@ pub struct Belongings {
     /// The number of their streams.
     #[serde(default)]
     pub streams: usize,
+    /// The number of their videos that a removal with `trash_videos` puts into the trash.
+    #[serde(default)]
+    pub uploaded: usize,
+    /// The number of videos that their account has handed in. Such a removal puts them into the trash, too.
+    #[serde(default)]
+    pub handed_in: usize,
     /// The links that end if the person is disabled or deleted.
     pub links: Vec<PersonalLink>,
     /// The collections that lose the attendance of the person if the person is deleted.
@@ -220,6 +263,19 @@ pub struct AttendedCollection {
     pub id: CollectionId,
     /// The title.
     pub title: String,
+}
+
+/// The optional steps of a person's removal.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Removal {
+    /// Take the name of the person out of the list of changes.
+    #[serde(default)]
+    pub erase_name: bool,
+    /// Put their videos, and those that their account has handed in, into the trash. Videos that others have handed in
+    /// to them stay.
+    #[serde(default)]
+    pub trash_videos: bool,
 }
 
 /// The things that a person leaves to others.

@@ -2,10 +2,12 @@
 
 mod activity_list;
 mod first_administrator;
+mod group_leaders;
 mod groups;
 mod leaving_people;
 pub(crate) mod many_people;
 mod moved_people;
+mod personal_data;
 mod second_factors;
 mod sessions;
 mod site_settings;

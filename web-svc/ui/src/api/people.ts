@@ -9,6 +9,7 @@ type Schemas = components['schemas'];
 
 export type Belongings = Schemas['Belongings'];
 export type Group = Schemas['Group'];
+export type GroupMember = Schemas['Page_GroupMember']['items'][number];
 export type PeoplePatch = Schemas['PeoplePatch'];
 export type PeopleImport = Schemas['PeopleImport'];
 export type ImportNote = Schemas['ImportNote'];
@@ -19,6 +20,8 @@ export type OpenPasswordLink = Schemas['OpenPasswordLink'];
 /** The limits of the server. */
 export const SELECTED_PEOPLE_MAX = 1_000;
 export const INVITATION_USES_MAX = 1_000;
+export const LEADERS_MAX = 20;
+export const LEADER_USES_MAX = 100;
 export const PEOPLE_FILE_BYTES_MAX = 2 * 1024 * 1024;
 
 export async function getGroups(): Promise<Group[]> {
@@ -39,6 +42,18 @@ export async function deleteGroup(name: string): Promise<void> {
 
 export async function endGroupShares(name: string): Promise<void> {
   await api.DELETE('/api/v1/group-shares', { params: { query: { name } }, fetch: patiently });
+}
+
+export async function setLeaders(name: string, users: string[]): Promise<void> {
+  await api.PUT('/api/v1/groups/leaders', { params: { query: { name } }, body: { users } });
+}
+
+export async function getMembers(name: string): Promise<GroupMember[]> {
+  return (await bodyOf(api.GET('/api/v1/groups/members', { params: { query: { name } } }))).items;
+}
+
+export async function removeMember(name: string, id: string): Promise<void> {
+  await api.DELETE('/api/v1/groups/members/{id}', { params: { path: { id }, query: { name } } });
 }
 
 export async function changeUsers(patch: PeoplePatch): Promise<User[]> {

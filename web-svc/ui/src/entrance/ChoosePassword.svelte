@@ -74,6 +74,7 @@
 {:else if person}
   <Entrance title={m.people_choose_password()} hint={m.people_choose_password_hint({ name: person.display_name })} {picture}>
     <form onsubmit={submit} {@attach focusFirstEmpty}>
+      {#if person.created_by}<p>{m.people_link_made_by({ name: person.created_by })}</p>{/if}
       {#if attempt.error}<Notice error={attempt.error} />{/if}
       <label class="field">{m.account_user_name()}<input class="input" autocomplete="username" readonly value={person.name} /></label>
       <PasswordField label={m.account_password()} isNew bind:value={password} />

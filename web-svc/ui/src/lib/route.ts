@@ -33,6 +33,7 @@ export type Route =
   | { page: 'setup' }
   | { page: 'machines' }
   | { page: 'people' }
+  | { page: 'classes' }
   | { page: 'activity'; person?: string }
   | { page: 'settings' }
   | { page: 'account' }
@@ -82,7 +83,7 @@ export interface SearchFilters {
 }
 
 /** Pages whose address is their name. */
-type SimplePage = 'history' | 'collections' | 'streams' | 'trash' | 'machines' | 'people' | 'settings' | 'account' | 'setup';
+type SimplePage = 'history' | 'collections' | 'streams' | 'trash' | 'machines' | 'people' | 'classes' | 'settings' | 'account' | 'setup';
 
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
@@ -136,6 +137,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/trash':
     case '/machines':
     case '/people':
+    case '/classes':
     case '/settings':
     case '/account':
     case '/setup':

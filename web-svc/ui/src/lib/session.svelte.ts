@@ -57,6 +57,11 @@ class Session {
     return this.user !== null && this.user.role !== 'viewer';
   }
 
+  /** The groups that the person leads. */
+  get leads(): string[] {
+    return this.user?.leads ?? [];
+  }
+
   get isAdmin(): boolean {
     return this.user?.role === 'admin';
   }

@@ -226,7 +226,7 @@
   {:else if task === 'import'}
     <ImportPeople onImport={load} onDone={close} />
   {:else if task === 'list'}
-    <GroupList onChange={load} />
+    <GroupList people={people ?? []} onChange={load} />
   {:else if task === 'factor'}
     <DemandFactor people={people ?? []} onDone={close} />
   {:else if task === 'role' || task === 'groups'}

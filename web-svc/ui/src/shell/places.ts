@@ -1,6 +1,6 @@
 /** The links of the sidebar, the tab bar and the account menu. */
 
-import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, Radio, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
+import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, Radio, School, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
 import type { Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { m } from '../paraglide/messages';
@@ -28,6 +28,7 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
       { page: 'history', path: '/history', name: m.shell_history(), icon: History, hasTab: !session.mayUpload },
     );
   }
+  if (session.leads.length > 0) main.push({ page: 'classes', path: '/classes', name: m.people_classes(), icon: School, hasTab: false });
   if (session.mayUpload) {
     main.push(
       { page: 'studio', path: '/studio', name: m.shell_studio(), icon: Clapperboard, hasTab: true },

@@ -310,12 +310,20 @@ test('removing a person asks for a new owner', async () => {
   await send('PATCH', `/collections/${id}`, { data: { owner: 'cem' } });
   await teacher.visit('/people');
   await button('More: Cem Öz').click();
+  const download = teacher.page.waitForEvent('download');
+  await teacher.page.getByRole('menuitem', { name: 'Download data' }).click();
+  assert.equal((await download).suggestedFilename(), 'data of cem.zip');
+  await button('More: Cem Öz').click();
   await teacher.page.getByRole('menuitem', { name: /^Remove/ }).click();
   await dialog().getByLabel('New owner').selectOption(ADMIN.name);
+  await dialog().getByLabel('Take their name out of Activity').check();
+  await teacher.picture('people-remove');
   await teacher.audit('people-remove');
   await button('Remove').click();
   await teacher.page.locator('[data-person=cem]').waitFor({ state: 'detached' });
   assert.equal((await send('GET', `/collections/${id}`)).owner, (await send('GET', '/session')).user.display_name);
+  const [removal] = (await send('GET', '/activity')).items;
+  assert.deepEqual([removal.kind, removal.detail], ['person-removed', null]);
 });
 
 test('one group is found without those whose names contain it', async () => {
@@ -331,4 +339,39 @@ test('one group is found without those whose names contain it', async () => {
   await page.getByLabel('Show one group').selectOption('11a');
   await eventually(shown, ['tom']);
   await page.getByText('Viewer · 11a').waitFor();
+});
+
+test('a teacher leads a class: a password link, an invitation, and a pupil who leaves', async () => {
+  const { password } = ADMIN;
+  await send('POST', '/users', { data: { name: 'lena', display_name: 'Lena Vogt', password, role: 'creator' } });
+  await send('POST', '/users', { data: { name: 'noah', display_name: 'Noah Kaya', password, groups: ['5c'] } });
+  await teacher.visit('/people');
+  await button('Groups').click();
+  await button('Leaders of 5c').click();
+  await dialog().getByText('Such a link opens the account').waitFor();
+  await dialog().getByLabel('Lena Vogt').check();
+  await teacher.audit('people-leaders');
+  await button('Save', dialog()).click();
+  await dialog().getByText('Led by Lena Vogt').waitFor();
+
+  const { page, context } = pupil;
+  await visitAsInvited('about:blank', WIDTHS.desktop);
+  await context.request.post(`${installation.url}/api/v1/session`, { data: { name: 'lena', password } });
+  await pupil.visit('/');
+  await page.getByRole('link', { name: 'My classes' }).click();
+  await button('Invite people', page).click();
+  await button('Create and copy link', page).click();
+  await page.getByRole('img', { name: 'QR code of the link' }).waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByText('0 of 30 have joined').waitFor();
+  await pupil.audit('people-classes');
+  await button('More: Noah Kaya', page).click();
+  await page.getByRole('menuitem', { name: 'Password link' }).click();
+  await page.goto(await page.getByRole('textbox', { name: 'Password link' }).inputValue());
+  await page.getByText('Lena Vogt made this link for you.').waitFor();
+  await pupil.visit('/classes');
+  await button('More: Noah Kaya', page).click();
+  await page.getByRole('menuitem', { name: 'Take out' }).click();
+  await button('Take out', page).click();
+  await page.getByText('0 people').waitFor();
 });

@@ -1,4 +1,4 @@
-//! Changes the name of a group wherever it appears: in people, invitations, videos, collections and streams.
+//! Changes the name of a group wherever it appears: in members, leaders, invitations, videos, collections and streams.
 //!
 //! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
 
@@ -53,6 +53,7 @@ pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<
         }
     })
     .await?;
+    replace_in_appointments(accounts, old, Some(new)).await?;
     replace_in_invitations(accounts, old, Some(new)).await?;
     replace_in_shares(accounts, old, Some(new)).await?;
     edit_members(accounts, old, |groups| replace(groups, old, Some(new))).await
@@ -60,6 +61,7 @@ pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<
 
 /// Removes a group without members, so that a later group with its name inherits nothing.
 pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
+    replace_in_appointments(accounts, name, None).await?;
     replace_in_invitations(accounts, name, None).await?;
     end_shares(accounts, name).await
 }
@@ -87,6 +89,23 @@ async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut Vec<St
             if is_member(&user.groups) {
                 edit(&mut user.groups);
             }
+            Ok(())
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+async fn replace_in_appointments(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
+    let people = users::all(accounts).await?;
+    let leaders: Vec<UserId> =
+        people.iter().filter(|user| user.leads.iter().any(|held| held.group == old)).map(|user| user.id).collect();
+    for ids in leaders.chunks(PEOPLE_PER_CHANGE) {
+        users::edit_many(accounts, ids, |user| {
+            for held in user.leads.iter_mut().filter(|held| held.group == old) {
+                new.unwrap_or(old).clone_into(&mut held.group);
+            }
+            user.leads.retain(|held| held.group != old);
             Ok(())
         })
         .await?;

@@ -169,7 +169,7 @@ async fn update(
     let (mut rows, mut notes) = (HashMap::new(), Vec::new());
     for person in people {
         let Some(user) = existing.get(&folded_name(&person.name)) else { continue };
-        let needs_link = awaits_password(user) && !password_link_routes::works(accounts, user).await?;
+        let needs_link = awaits_password(user) && !accounts.password_link_works(user).await?;
         rows.insert(user.id, (&person.groups, needs_link));
         let joined = AuditDetail::of_groups(&[], &person.added_groups);
         notes.extend(joined.map(|detail| NotedChange::of_groups(user.id, detail)));

@@ -27,7 +27,7 @@ use triton_metadata::{
 
 use crate::{
     Accounts, Identity, NotedChange, Unaudited,
-    identity::Admin,
+    identity::group_authority::GroupAuthority,
     links, passwords,
     records::{PasswordLinkRecord, UserRecord},
     routes::{
@@ -40,19 +40,20 @@ use crate::{
 /// Create a link with which a person chooses a password.
 ///
 /// It works once, for 14 days, and replaces an earlier link. The present password works until the person uses the link.
+/// The leaders of a group can do this for its members who are viewers with a password.
 #[utoipa::path(
     post, path = route::USER_PASSWORD_LINK, tag = "accounts", operation_id = "createPasswordLink",
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 201, description = "The new link.", body = PasswordLink),
-        (status = 403, description = "Only administrators can do this, and only for other people.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the person's group leaders can do this, and only for other people.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
         (status = 409, description = "The person is disabled.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(crate) async fn create_password_link(
     State(accounts): State<Accounts>,
-    _: Admin,
+    authority: GroupAuthority,
     identity: Identity,
     Path(id): Path<UserId>,
     headers: HeaderMap,
@@ -61,12 +62,14 @@ pub(crate) async fn create_password_link(
     if identity.user_id() == Some(id) {
         return Err(ApiError::new(ProblemType::Forbidden, "Change your own password under Your account."));
     }
+    authority.over_password(accounts.user(id).await?.as_ref())?;
     let ids = [id];
     let changed = users::edit_many(&accounts, &ids, |user| {
+        let appointment = authority.over_password(Some(&*user))?.map(|appointment| appointment.id.clone());
         if user.disabled {
             return Err(ApiError::new(ProblemType::Conflict, "This person is disabled. Enable the account first."));
         }
-        user.password_link = Some(PasswordLinkRecord::new(identity.user_id()));
+        user.password_link = Some(PasswordLinkRecord { appointment, ..PasswordLinkRecord::new(identity.user_id()) });
         Ok(())
     });
     let user = changed.await?.pop().ok_or_else(|| users::not_found(id))?;
@@ -87,8 +90,12 @@ pub(crate) async fn show_password_link(
     State(accounts): State<Accounts>,
     Path(token): Path<String>,
 ) -> Result<Json<OpenPasswordLink>, ApiError> {
-    let UserRecord { name, display_name, .. } = find(&accounts, &token).await?.value;
-    Ok(Json(OpenPasswordLink { name, display_name }))
+    let UserRecord { name, display_name, password_link, .. } = find(&accounts, &token).await?.value;
+    let created_by = match password_link.and_then(|link| link.created_by) {
+        Some(id) => accounts.user(id).await?.map(|maker| maker.display_name),
+        None => None,
+    };
+    Ok(Json(OpenPasswordLink { name, display_name, created_by }))
 }
 
 /// Choose a password with a link.
@@ -119,8 +126,11 @@ pub(crate) async fn use_password_link(
     let password_hash = passwords::hash(&chosen.password).await?;
     let user = decide(accounts.journal(), || async {
         let Stored { value: mut user, revision } = find(&accounts, &token).await?;
+        // Otherwise, the leader of a group could guess codes without a limit, with one link after another.
+        if user.password_link.as_ref().is_some_and(|link| link.appointment.is_none()) {
+            user.forget_wrong_codes();
+        }
         user.set_password(password_hash.clone());
-        user.forget_wrong_codes();
         let change = Change::new().put(RecordKey::user(user.id), Expect::At(revision), &user)?;
         let change = with_end_of_sessions(&accounts, user.id, change).await?;
         Ok::<_, ApiError>((user, Some(change)))
@@ -148,12 +158,6 @@ pub(super) async fn view(
     Ok(Some(PasswordLink { url: accounts.page_address(headers, &path), expires_at: link.expires_at }))
 }
 
-/// Returns true if a person has a link that has not ended.
-pub(super) async fn works(accounts: &Accounts, user: &UserRecord) -> Result<bool, ApiError> {
-    let Some(link) = &user.password_link else { return Ok(false) };
-    Ok(!user.disabled && accounts.link_admits(link.created_by, link.expires_at).await?)
-}
-
 async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecord) -> Result<String, ApiError> {
     let facts = format!("{}\n{}\n{}", user.id, link.salt, user.password_hash.as_deref().unwrap_or_default());
     let hash = blake3::keyed_hash(accounts.password_link_key().await?, facts.as_bytes());
@@ -167,5 +171,5 @@ async fn find(accounts: &Accounts, token: &str) -> Result<Stored<UserRecord>, Ap
     let user = users::find(accounts, id).await?.ok_or_else(absent)?;
     let link = user.value.password_link.as_ref().ok_or_else(absent)?;
     let is_right = links::is_same_secret(given, &secret(accounts, &user.value, link).await?);
-    if is_right && works(accounts, &user.value).await? { Ok(user) } else { Err(absent()) }
+    if is_right && accounts.password_link_works(&user.value).await? { Ok(user) } else { Err(absent()) }
 }

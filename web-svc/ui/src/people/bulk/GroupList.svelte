@@ -1,27 +1,33 @@
 <script lang="ts">
-  import { Pencil, Trash2 } from 'lucide';
+  import { Pencil, Trash2, UserCog } from 'lucide';
   import { onMount, tick } from 'svelte';
-  import { foldedName, GROUP_CHARS_MAX } from '../../api/accounts';
+  import { foldedName, GROUP_CHARS_MAX, type User } from '../../api/accounts';
   import { addGroup, deleteGroup, getGroups, renameGroup, type Group } from '../../api/people';
   import { explain, readsServerTexts, RequestFailed, type Explanation } from '../../api/problem';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
+  import { formatList } from '../../lib/format';
   import { m } from '../../paraglide/messages';
+  import NameLeaders from '../classes/NameLeaders.svelte';
   import { aboutShares } from './about-shares';
   import UnusedShares from './UnusedShares.svelte';
 
+  type Action = 'rename' | 'delete' | 'lead';
+
   interface Props {
+    /** Everybody who has an account. */
+    people: User[];
     /** Runs after people or invitations may have changed. */
     onChange(): void;
   }
-  const { onChange }: Props = $props();
+  const { people, onChange }: Props = $props();
 
   const attempt = new Attempt();
   let groups: Group[] = $state.raw([]);
   let name = $state('');
   let nameField: HTMLInputElement | undefined = $state();
-  let opened: { group: string; action: 'rename' | 'delete' } | null = $state.raw(null);
+  let opened: { group: string; action: Action } | null = $state.raw(null);
   let newName = $state('');
   /** An empty group that has the name which another one is about to get. */
   const earlier = $derived.by(() => {
@@ -61,7 +67,17 @@
     await renameGroup(group, wanted);
   }
 
-  function open(group: string, action: 'rename' | 'delete'): void {
+  function aboutLeaders({ leaders = [] }: Group): string {
+    return leaders.length > 0 ? m.people_led_by({ names: formatList(leaders.map((leader) => leader.display_name)) }) : '';
+  }
+
+  async function showLeaders(): Promise<void> {
+    opened = null;
+    await attempt.run(load);
+    nameField?.focus();
+  }
+
+  function open(group: string, action: Action): void {
     opened = { group, action };
     newName = group;
   }
@@ -83,9 +99,12 @@
 {#if attempt.error}<Notice error={attempt.error} />{/if}
 <p class="muted">{m.people_groups_explained()}</p>
 <ul>
-  {#each groups as { name: group, members, from_provider, shares } (group)}
+  {#each groups as entry (entry.name)}
+    {@const { name: group, members, from_provider, shares, leaders = [] } = entry}
     <li>
-      {#if opened?.group === group}
+      {#if opened?.group === group && opened.action === 'lead'}
+        <NameLeaders {group} {people} leaders={leaders.map((leader) => leader.name)} onSave={showLeaders} onCancel={showLeaders} />
+      {:else if opened?.group === group}
         <form
           onsubmit={(event) => save(event, newName, () => (opened?.action === 'rename' ? renameGroup(group, newName) : deleteGroup(group)))}
         >
@@ -128,7 +147,7 @@
         <p>
           <strong>{group}</strong>
           <span class="muted">
-            {[m.people_count({ count: members }), from_provider && m.people_from_provider(), aboutShares(shares)]
+            {[m.people_count({ count: members }), from_provider && m.people_from_provider(), aboutLeaders(entry), aboutShares(shares)]
               .filter(Boolean)
               .join(' · ')}
           </span>
@@ -138,6 +157,15 @@
             <Icon icon={Trash2} />
           </button>
         {/if}
+        <button
+          class="icon-button"
+          type="button"
+          aria-label={m.people_leaders_of({ group })}
+          title={m.people_leaders_of({ group })}
+          onclick={() => open(group, 'lead')}
+        >
+          <Icon icon={UserCog} />
+        </button>
         {#if !from_provider}
           <button class="icon-button" type="button" aria-label={m.people_rename_group({ group })} onclick={() => open(group, 'rename')}>
             <Icon icon={Pencil} />

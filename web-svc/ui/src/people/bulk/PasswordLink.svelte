@@ -10,7 +10,7 @@
   import { m } from '../../paraglide/messages';
 
   interface Props {
-    person: User;
+    person: Pick<User, 'id' | 'display_name'>;
   }
   const { person }: Props = $props();
 
