@@ -137,6 +137,12 @@ async fn pupils_find_the_link_and_their_own_video_and_the_teacher_sees_who_is_mi
     assert_eq!(pupil.status(Method::GET, &format!("{video}/download")).await, 403);
     pupil.send(Method::PATCH, &video, json!({"released": true}), 403).await;
     assert_eq!(classmate.status(Method::GET, &video).await, 404);
+    let store = school.web.running().store();
+    let record = store.video(video.rsplit('/').next().unwrap().parse().unwrap()).await.unwrap().unwrap().value;
+    let replaced = json!({"original": {"len_bytes": 1, "file_name": "other.mp4", "upload": record.id}});
+    assert!(
+        record.watching_sender().is_some() && triton_testkit::patched(&record, replaced).watching_sender().is_none()
+    );
     let released = editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
     assert_eq!(released["audience"]["includes_sender"], true);
 
