@@ -12,6 +12,8 @@ use crate::test_bench::LAUNCHER;
 /// Returns the reason why a shell script in `directory` is refused as ffmpeg.
 async fn refusal(directory: &Path, script: &str, sandbox: Sandbox) -> String {
     let ffmpeg = directory.join("ffmpeg");
+    // A refusal does not wait for the other runs of an earlier script, and Linux refuses writes to a file while it starts it.
+    std::fs::remove_file(&ffmpeg).ok();
     std::fs::write(&ffmpeg, format!("#!/bin/sh\n{script}\n")).unwrap();
     std::fs::set_permissions(&ffmpeg, std::fs::Permissions::from_mode(0o755)).unwrap();
     Pipeline::detect(Settings { ffmpeg, sandbox, ..Settings::default() }).await.unwrap_err().to_string()
