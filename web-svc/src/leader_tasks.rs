@@ -10,6 +10,7 @@ use triton_metadata::journal::Term;
 
 use crate::{
     app::App,
+    collections::deletion_day::DeletionDays,
     jobs::reaper::Reaper,
     live::{Finisher, Silences},
     machines::HealthRecorder,
@@ -63,6 +64,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Finisher::new(app.clone()), ended.clone(), panics.clone()),

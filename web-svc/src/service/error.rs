@@ -44,6 +44,9 @@ pub enum StartError {
     /// The database cannot be opened.
     #[error("--metadata (TRITON_METADATA): {}", error_chain(.0))]
     Store(#[from] StoreError),
+    /// The copy of a catalog cannot be prepared for its use.
+    #[error("--metadata (TRITON_METADATA): {}", error_chain(.0))]
+    Journal(#[from] triton_metadata::journal::JournalError),
     /// The embedded storage node does not start.
     #[error("the embedded storage node: {0}")]
     Node(#[from] storage_svc::StartError),

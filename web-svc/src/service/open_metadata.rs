@@ -6,12 +6,18 @@ use triton_api::rest::cluster::Worker;
 use triton_metadata::{
     journal::{DiskReserve, Etcd, Journal, SqliteJournal},
     membership::Membership,
-    store::{Durability, Store, catalog_copies::CatalogCopies},
+    store::{
+        Durability, Store,
+        catalog_copies::{CatalogCopies, is_unused_copy},
+    },
 };
 use uuid::Uuid;
 
 use super::StartError;
-use crate::config::{self, Config, Role};
+use crate::{
+    collections::deletion_day,
+    config::{self, Config, Role},
+};
 
 /// The parts of this process that need open metadata.
 pub(crate) struct Metadata {
@@ -32,9 +38,13 @@ impl Metadata {
             config::Metadata::Sqlite(path) => {
                 let reserve = DiskReserve::beside(&path);
                 let copies = CatalogCopies::beside(&path);
+                let is_restored = is_unused_copy(&path);
                 copies.before_start().await?;
                 let store = Store::open(&path, Durability::Full).await?;
                 let journal = Arc::new(SqliteJournal::new(store.clone()).with_reserve(reserve));
+                if is_restored {
+                    deletion_day::hold_passed(&store, &*journal).await?;
+                }
                 Ok(Self { store, journal, membership: Membership::alone(own), copies: Some(copies), etcd: None })
             }
             config::Metadata::Etcd(address) => {

@@ -3,7 +3,10 @@
 //! Each batch includes the progress of the import. Jobs come after their videos, because jobs without a video are
 //! deleted.
 
-use serde_json::{Value, json, value::RawValue};
+use serde_json::{
+    Value, json,
+    value::{RawValue, to_raw_value},
+};
 use triton_accounts::{demanded_roles, records::UserRecord};
 use triton_api::{
     NodeUrl, RecordKind,
@@ -19,7 +22,7 @@ use triton_metadata::{
 };
 
 use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
-use crate::{app::App, videos::watch_positions};
+use crate::{app::App, collections::deletion_day, videos::watch_positions};
 
 /// Imports a checked file. The nodes of its layout join unless `nodes` is `None`; `nodes` contains new addresses of
 /// some.
@@ -102,10 +105,30 @@ fn is_of_streaming(record: &MetadataRecord) -> bool {
     kind == RecordKind::Stream || (kind == RecordKind::Video && has_broadcast())
 }
 
+fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
+    match RecordKind::of(&record.key) {
+        RecordKind::Collection => {
+            let one: CollectionRecord = serde_json::from_str(record.value.get()).ok()?;
+            (one.available_until.is_some() || one.is_archived || one.delete_on.is_some()).then_some(Feature::Ends)
+        }
+        RecordKind::Video => {
+            let video: VideoRecord = serde_json::from_str(record.value.get()).ok()?;
+            video.available_until.map(|_| Feature::Ends).or(video.loans.first().map(|_| Feature::Loans))
+        }
+        _ => None,
+    }
+}
+
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if let Some(feature) = feature_of_loans_and_ends(record) {
+        return Some(feature);
+    }
     if is_of_streaming(record) {
         return Some(Feature::Live);
+    }
+    if RecordKind::of(&record.key) == RecordKind::YearEnd {
+        return Some(Feature::YearEnd);
     }
     if is_of_people(&record.key) {
         let user = serde_json::from_str::<UserRecord>(record.value.get());
@@ -168,7 +191,7 @@ enum Presence {
 }
 
 async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presence, ImportError> {
-    let Some(existing) = store.get::<Value>(key).await? else {
+    let Some(mut existing) = store.get::<Value>(key).await? else {
         if let (RecordKind::Track, Some((id, generation))) = (key.kind(), key.generation())
             && store.get::<Value>(&RecordKey::renditions(id, generation)).await?.is_some()
         {
@@ -181,15 +204,34 @@ async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presen
         key.kind(),
         RecordKind::Position | RecordKind::History | RecordKind::Statistics | RecordKind::Attendance
     );
-    if is_of_viewers || matches!(key.kind(), RecordKind::Site | RecordKind::Group) {
+    if is_of_viewers || matches!(key.kind(), RecordKind::Site | RecordKind::Group | RecordKind::YearEnd) {
         // Both installations can have these. The one that is here must not stop the import.
         return Ok(Presence::Same);
+    }
+    if key.kind() == RecordKind::Collection
+        && serde_json::from_str(value.get()).is_ok_and(|imported| deletion_day::is_due(&imported))
+        && let Some(fields) = existing.value.as_object_mut()
+    {
+        // An earlier import has added this field.
+        fields.remove("deletion_waits");
     }
     // Compares the values, because neither the order of fields nor compression matters.
     let (here, imported) = (serde_json::from_value(existing.value), serde_json::from_str(value.get()));
     let same =
         matches!((here, imported), (Ok(Deflated::<Value>(here)), Ok(Deflated::<Value>(imported))) if here == imported);
     Ok(if same { Presence::Same } else { Presence::Other })
+}
+
+/// Lets a day of deletion that has passed wait for a confirmation. Other collections of this installation keep their days.
+fn with_deletion_held(record: MetadataRecord) -> MetadataRecord {
+    let held = || {
+        let collection: CollectionRecord = serde_json::from_str(record.value.get()).ok()?;
+        let mut fields: Value = serde_json::from_str(record.value.get()).ok()?;
+        fields.as_object_mut()?.insert("deletion_waits".to_owned(), true.into());
+        to_raw_value(&fields).ok().filter(|_| deletion_day::is_due(&collection))
+    };
+    let value = (RecordKind::of(&record.key) == RecordKind::Collection).then(held).flatten();
+    MetadataRecord { key: record.key, value: value.unwrap_or(record.value) }
 }
 
 /// Adds imported watch positions to the history that the person already has here.
@@ -256,6 +298,7 @@ impl Importer<'_> {
                 }
                 // If another writer created a different value since the check, the commit reports a conflict.
                 Presence::Absent | Presence::Other => {
+                    let record = with_deletion_held(record);
                     if !self.batch.fits(&record) {
                         self.flush(position - 1).await?;
                     }

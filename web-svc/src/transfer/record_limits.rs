@@ -1,6 +1,8 @@
 //! Limits for imported records. Real records stay far below them. They make sure that the work caused by any record
 //! comes to an end.
 
+use std::collections::HashSet;
+
 use serde::de::DeserializeOwned;
 use triton_accounts::records::UserRecord;
 use triton_api::{
@@ -8,6 +10,7 @@ use triton_api::{
     rest::{
         collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
         hand_in::HAND_IN_LINKS_MAX,
+        loan::LOANS_MAX,
         share::LINKS_MAX,
         stream::STREAM_LINKS_MAX,
         upload::CONCAT_UPLOADS_MAX,
@@ -23,7 +26,10 @@ use triton_metadata::{
     store::{Store, StoreError},
 };
 
-use crate::statistics::{Counters, attendance::AttendanceRecord};
+use crate::{
+    collections::deletion_day,
+    statistics::{Counters, attendance::AttendanceRecord},
+};
 
 /// The maximum number of parts of an original: 8 TB.
 const PARTS_MAX: u64 = 1_000_000;
@@ -47,6 +53,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Collection => read(json, |collection: CollectionRecord| {
             check_key(key, &RecordKey::collection(collection.id))?;
             at_most(collection.links.len(), LINKS_MAX)?;
+            collection.delete_on.map_or(Ok(()), |day| at_most(day.year(), deletion_day::YEAR_MAX))?;
             at_most(collection.hand_in_links.len(), HAND_IN_LINKS_MAX)
         }),
         Kind::Stream => read(json, |stream: StreamRecord| {
@@ -79,6 +86,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         | Kind::UserName
         | Kind::Identity
         | Kind::Group
+        | Kind::YearEnd
         | Kind::Position
         | Kind::History
         | Kind::Invitation
@@ -138,6 +146,10 @@ fn check_video(key: &RecordKey, video: &VideoRecord) -> Result<(), &'static str>
     video.last_generation.map_or(Ok(()), check_generation)?;
     if video.check_received().is_err() {
         at_most(video.next_generation().get(), UPLOAD_GENERATIONS_MAX)?;
+    }
+    at_most(video.loans.len(), LOANS_MAX)?;
+    if video.loans.iter().map(|loan| loan.collection).collect::<HashSet<_>>().len() < video.loans.len() {
+        return Err("it is lent twice to the same collection");
     }
     video.broadcast.iter().try_for_each(check_broadcast)?;
     video.files().try_for_each(|original| at_most(original.parts(), PARTS_MAX))

@@ -3,6 +3,7 @@
 use std::{
     fs::{self, File},
     io,
+    os::unix::fs::FileExt as _,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -184,6 +185,14 @@ impl CatalogCopy {
         let time = DateTime::strptime(TIME_FORMAT, name.strip_suffix(occasion.suffix)?).ok()?;
         Some(Self { taken_at: TimeZone::UTC.to_timestamp(time).ok()?, path, occasion })
     }
+}
+
+/// Returns true if the catalog is a copy that no service has opened yet. Only then does its header name no write-ahead log.
+pub fn is_unused_copy(catalog: &Path) -> bool {
+    const WRITE_VERSION_OFFSET: u64 = 18;
+    let mut version = [0];
+    File::open(catalog).and_then(|file| file.read_exact_at(&mut version, WRITE_VERSION_OFFSET)).is_ok()
+        && version == [1]
 }
 
 /// Reads all pages of a catalog, and compares its indexes with its tables. Returns the version of its schema, unless it

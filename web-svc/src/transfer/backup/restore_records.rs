@@ -23,6 +23,7 @@ use triton_metadata::{
 
 use crate::{
     app::App,
+    collections::deletion_day,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
     videos::lifecycle,
 };
@@ -47,6 +48,7 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
         }
         write(app, &mut batch).await?;
     }
+    deletion_day::hold_passed(&app.store, &*app.journal).await?;
     // This is one change, because the user of a laptop loses the right to restore with it.
     let end = app.accounts.protection().await?.unwrap_or_default();
     let finished = RestoreRecord { finished: true, ..restore };

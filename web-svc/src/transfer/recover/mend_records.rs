@@ -27,6 +27,7 @@ use super::{
     found_files::{Inventory, Place},
     report::{Origin, Report},
 };
+use crate::collections::deletion_day;
 
 /// A withheld video skips this many access epochs, so that the grants from after the copy end, too.
 const LOST_EPOCHS_MAX: u32 = 10_000;
@@ -46,6 +47,7 @@ impl Records<'_> {
             return Err(RecoverError::Restoring);
         }
         self.mend_storage(inventory.place, &mut report).await?;
+        deletion_day::hold_passed(self.store, self.journal).await?;
         if is_outdated {
             self.delete_all("session/").await?;
             // The uploads went on after the copy. Their expiry would delete finished originals.

@@ -7,12 +7,12 @@ use reqwest::Method;
 use serde_json::json;
 use sqlx::ConnectOptions as _;
 use triton_api::{
-    VideoId,
+    CollectionId, VideoId,
     rest::video::{VideoState, Visibility},
 };
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::VideoRecord,
+    records::{CollectionRecord, VideoRecord},
     store::{Durability, Store},
 };
 use triton_testkit::{Etcd, Program, StorageNode, WebService, clips, eventually, patched};
@@ -44,6 +44,20 @@ pub(crate) async fn make_a_copy(web: &mut WebService) {
     let copies = web.data_dir().join("catalog-copies");
     let is_copy = |file: &PathBuf| file.to_str().unwrap().ends_with("-daily.db");
     eventually(READY_DEADLINE, || async { copies.exists() && walk(&copies).iter().any(is_copy) }).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn day_of_deletion_that_has_passed_waits_after_a_recovery() {
+    let (mut web, id) = (WebService::start(NO_ENCODING).await, CollectionId::generate());
+    web.process.kill();
+    let course = patched(&CollectionRecord::new(id, None), json!({"title": "Biology", "delete_on": "2020-01-01"}));
+    let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
+    let change = Change::new().put(RecordKey::collection(id), Expect::Absent, &course).unwrap();
+    SqliteJournal::new(store.clone()).commit(change).await.unwrap();
+    store.close().await;
+    run(&web, &["recover"], 0);
+    web.restart().await;
+    assert!(web.client().collection(id).await.unwrap().deletion_waits);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

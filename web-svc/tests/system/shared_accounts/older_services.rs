@@ -80,6 +80,7 @@ async fn features_wait_until_every_process_knows_them() {
         let refused = owner.send(Method::POST, live, json!({"title": "Hall"}), 409).await;
         assert!(refused["detail"].as_str().unwrap().contains("would fail to play broadcasts"), "{refused}");
     }
+    refuses_loans_and_ends(&owner, &path).await;
     let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");
@@ -113,4 +114,17 @@ async fn features_wait_until_every_process_knows_them() {
     set_default("private", 200).await;
     Authenticator::set_up(&owner).await;
     assert!(warnings().await.is_null());
+}
+
+async fn refuses_loans_and_ends(owner: &Caller, video: &str) {
+    let course = format!("/api/v1/collections/{}", owner.add_collection(json!({"title": "Biology"})).await);
+    let loan = json!({"ids": [video.rsplit('/').next()], "lend": true});
+    let refused = owner.send(Method::POST, &format!("{course}/videos"), loan, 409).await;
+    assert!(refused["detail"].as_str().unwrap().contains("show lent videos"), "{refused}");
+    let end = json!({"available_until": "2199-01-01T00:00:00Z"});
+    let of_course = [end.clone(), json!({"archived": true}), json!({"delete_on": "2199-01-01"})];
+    for (path, patch) in of_course.map(|patch| (course.as_str(), patch)).into_iter().chain([(video, end)]) {
+        let refused = owner.send(Method::PATCH, path, patch, 409).await;
+        assert!(refused["detail"].as_str().unwrap().contains("after their end"), "{refused}");
+    }
 }
