@@ -47,6 +47,11 @@ pub(crate) fn percent(fraction: f32) -> String {
     format!("{:.0}%", f64::from(fraction) * 100.0)
 }
 
+/// `2026-07-12 14:30 UTC`.
+pub(crate) fn utc(time: Timestamp) -> String {
+    time.strftime("%F %R UTC").to_string()
+}
+
 /// `1 video`, `2 videos`.
 pub(crate) fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })

@@ -47,15 +47,19 @@ pub(crate) fn names(people: Option<&SharedWith>) -> String {
 
 /// Says who can watch, and why. Empty if the server does not tell.
 pub(crate) fn who_can_watch(audience: Option<&Audience>) -> String {
-    let Some(Audience { own, home, editors, withheld, includes_sender, .. }) = audience else {
+    let Some(Audience { own, home, lent, editors, withheld, includes_sender, .. }) = audience else {
         return String::new();
     };
-    let lists = [("", own), ("through the collection: ", home), ("editors: ", editors)];
+    let lists = [("", own), ("through the collection: ", home), ("through loans: ", lent), ("editors: ", editors)];
     let parts = lists.into_iter().filter(|(_, list)| !list.is_empty()).map(|(reason, list)| {
         let names: Vec<String> = list.iter().map(viewers).collect();
         format!("{reason}{}", names.join(", "))
     });
-    let wait = withheld.as_ref().map(|reason| format!("withheld ({reason}), then ")).unwrap_or_default();
+    let wait = match withheld.as_deref() {
+        Some("ended") => "ended, until then ".to_owned(),
+        Some(reason) => format!("withheld ({reason}), then "),
+        None => String::new(),
+    };
     let sender = if *includes_sender { "; always its sender" } else { "" };
     format!("{wait}{}{sender}", parts.collect::<Vec<_>>().join("; "))
 }
@@ -83,11 +87,13 @@ mod tests {
         let audience = json!({
             "visibility": "private", "withheld": "draft", "wider_than_home": false, "own": [{"kind": "you"}],
             "home": [{"kind": "group", "name": "7b"}, {"kind": "guests"}], "editors": [{"kind": "person", "name": "ben"}],
+            "lent": [{"kind": "group", "name": "7c"}],
         });
         let audience: Audience = from_value(audience).unwrap();
         assert_eq!(
             who_can_watch(Some(&audience)),
-            "withheld (draft), then you; through the collection: group:7b, guests with a link; editors: ben"
+            "withheld (draft), then you; through the collection: group:7b, guests with a link; through loans: group:7c; \
+             editors: ben"
         );
     }
 }

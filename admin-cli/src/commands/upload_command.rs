@@ -43,6 +43,9 @@ pub(crate) struct UploadCommand {
     /// Keep the videos from their audience until this time, such as "2026-07-12 08:00"
     #[arg(long, value_name = "TIME", value_parser = quantities::start_time)]
     available_from: Option<Timestamp>,
+    /// End the access of their audience at this time. A day alone means its end
+    #[arg(long, value_name = "TIME", value_parser = quantities::end_time)]
+    available_until: Option<Timestamp>,
     /// Return as soon as the upload is complete
     #[arg(long)]
     no_wait: bool,
@@ -51,15 +54,22 @@ pub(crate) struct UploadCommand {
 /// Uploads one file after the other. Continues after a file that is not a video or cannot be processed, and stops at
 /// any other error.
 pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(), Failure> {
-    let UploadCommand { files, title, visibility, collection, tag: tags, recorded_at, available_from, no_wait } =
-        command;
+    let UploadCommand { files, title, visibility, no_wait, .. } = command;
     if title.is_some() && files.len() > 1 {
         return Err(Failure::Usage(
             "--title works with a single file. Without it, each video gets its file's name.".to_owned(),
         ));
     }
-    let visibility = visibility.map(Visibility::from);
-    let details = UploadDetails { title, description: None, visibility, collection, tags, recorded_at, available_from };
+    let details = UploadDetails {
+        title,
+        description: None,
+        visibility: visibility.map(Visibility::from),
+        collection: command.collection,
+        tags: command.tag,
+        recorded_at: command.recorded_at,
+        available_from: command.available_from,
+        available_until: command.available_until,
+    };
     let mut failed = Vec::new();
     for path in &files {
         match upload(session, path, &details, !no_wait).await {

@@ -324,13 +324,14 @@ fn render(page: &Page<User>) -> String {
 }
 
 fn render_belongings(
-    Belongings { videos, collections, streams, handed_in, links, attendance, .. }: &Belongings,
+    Belongings { videos, collections, streams, loans, handed_in, links, attendance, .. }: &Belongings,
 ) -> String {
     let attended: Vec<&str> = attendance.iter().map(|collection| collection.title.as_str()).collect();
     let counts = table::fields(&[
         ("Videos", videos.to_string()),
         ("Collections", collections.to_string()),
         ("Streams", streams.to_string()),
+        ("Loans", loans.to_string()),
         ("Handed in", handed_in.to_string()),
         ("Attendance", attended.join(", ")),
     ]);

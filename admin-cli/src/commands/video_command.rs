@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use clap::{Subcommand, ValueEnum};
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
-    Page, ProblemType, VideoId,
+    CollectionId, Page, ProblemType, VideoId,
     rest::{
         file_notice::kind,
+        loan::Loan,
         share::NewShareLink,
         video::{Video, VideoPatch, VideoQuery, VideoSort, Visibility},
     },
@@ -125,6 +126,15 @@ pub(crate) enum VideoCommand {
         #[arg(long)]
         download: bool,
     },
+    /// Take a video back from a collection to which it is lent
+    EndLoan {
+        /// The video
+        #[arg(value_parser = quantities::id::<VideoId>)]
+        id: VideoId,
+        /// The collection. `video show` lists them
+        #[arg(value_parser = quantities::id::<CollectionId>)]
+        collection: CollectionId,
+    },
     /// Delete a video. It can be restored for 30 days
     Delete {
         /// The video
@@ -238,6 +248,11 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
             }
             session.output.show(&link, |link| link.url.clone())
         }
+        VideoCommand::EndLoan { id, collection } => {
+            session.client.end_loan(id, collection).await?;
+            session.output.note(&format!("{id} is not lent to {collection} any more."));
+            Ok(())
+        }
         VideoCommand::Delete { id, now: true } => {
             session.client.delete_permanently(id).await?;
             session.output.note(&format!("Deleted {id} permanently."));
@@ -326,6 +341,12 @@ fn home(video: &Video) -> String {
     title.zip(video.collection).map(|(title, id)| format!("{title} ({id})")).unwrap_or_default()
 }
 
+fn loan(Loan { collection, title, lent_by, available_from }: &Loan) -> String {
+    let lender = lent_by.as_ref().map(|name| format!(" by {name}")).unwrap_or_default();
+    let start = available_from.map(|time| format!(", from {}", quantities::utc(time))).unwrap_or_default();
+    format!("{title} ({collection}){lender}{start}")
+}
+
 pub(crate) fn state(video: &Video) -> String {
     let done = video.progress > 0.0 && video.progress < 1.0;
     if done { format!("{} {}", enum_name(&video.state), percent(video.progress)) } else { enum_name(&video.state) }
@@ -344,7 +365,9 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         .collect();
     // Only the original has the location.
     let notices = video.notices.iter().filter(|notice| video.allow_download || notice.kind != kind::LOCATION);
-    let time = |time: Option<Timestamp>| time.map(|time| time.strftime("%F %R UTC").to_string()).unwrap_or_default();
+    let time = |time: Option<Timestamp>| time.map(quantities::utc).unwrap_or_default();
+    // Viewers only learn of the loan through which they watch.
+    let loans = if video.loans.is_empty() { video.loan.as_slice() } else { &video.loans };
     fields(&[
         ("Id", video.id.to_string()),
         ("Title", video.title.clone()),
@@ -362,7 +385,9 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Visibility", enum_name(&video.visibility)),
         ("Shared with", names(video.shared_with.as_ref())),
         ("Collection", home(video)),
+        ("Lent to", loans.iter().map(loan).collect::<Vec<_>>().join("; ")),
         ("Available", time(video.available_from)),
+        ("Ends", time(video.available_until)),
         ("Handed in", hand_in(video)),
         ("Tags", video.tags.join(", ")),
         ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),

@@ -64,6 +64,9 @@ pub(crate) struct EditCommand {
     /// Keep the videos from their audience until this time, or `none`
     #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::start_time))]
     available_from: Option<NewTime>,
+    /// End the access of their audience, their loans and their links at this time, or `none`. A day alone means its end
+    #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
+    available_until: Option<NewTime>,
     /// Release recorded, handed-in or recovered videos to their audience
     #[arg(long)]
     release: bool,
@@ -95,6 +98,7 @@ impl EditCommand {
             owner: self.owner.clone(),
             recorded_at: self.recorded_at.map(|time| time.0),
             available_from: self.available_from.map(|time| time.0),
+            available_until: self.available_until.map(|time| time.0),
             released: (self.release || self.withhold).then_some(self.release),
             ..VideoPatch::default()
         }

@@ -6,6 +6,7 @@ mod captions_cli;
 mod connection_loss;
 mod doctor_cli;
 mod lists;
+mod loans_cli;
 mod metadata_cli;
 mod newer_server;
 mod rebalance_cli;

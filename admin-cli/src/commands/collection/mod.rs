@@ -2,9 +2,11 @@
 
 mod collection_links;
 mod collection_text;
+mod loan_commands;
 pub(super) mod statistics_commands;
 
 use clap::{Args, Subcommand, ValueEnum};
+use jiff::civil::Date;
 use serde::Serialize;
 use triton_api::{
     CollectionId, ProblemType, VideoId,
@@ -40,6 +42,9 @@ pub(crate) enum CollectionCommand {
         /// List only collections that are due, or were due within the last 7 days
         #[arg(long)]
         due: bool,
+        /// List only archived collections
+        #[arg(long)]
+        archived: bool,
         /// Show all pages instead of only the first
         #[arg(long)]
         all: bool,
@@ -71,7 +76,24 @@ pub(crate) enum CollectionCommand {
         /// The time by which people should have watched, such as 2026-07-12 or "2026-07-12 14:30", or `none`
         #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
         due: Option<NewTime>,
+        /// End the access of its audience and its links at this time, or `none`. A day alone means its end
+        #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
+        available_until: Option<NewTime>,
+        /// The day on which its own videos go to the trash, except lent ones, and its attendance is deleted, or `none`
+        #[arg(long, value_name = "DAY", value_parser = NewDay::parse)]
+        delete_on: Option<NewDay>,
     },
+    /// Make a private collection to which the same videos are lent, in the same order
+    Copy {
+        #[command(flatten)]
+        collection: Chosen,
+        /// The title of the copy
+        title: String,
+    },
+    /// Take a collection out of its viewers' lists, and close its hand-in links. This deletes nothing and ends no access
+    Archive(Chosen),
+    /// Bring an archived collection back
+    Unarchive(Chosen),
     /// Show the views and the time watched of its videos
     Statistics(Chosen),
     /// List who has watched its videos
@@ -84,15 +106,26 @@ pub(crate) enum CollectionCommand {
     },
     /// Delete a collection and end its links. Its videos stay, with only their own audience
     Delete(Chosen),
-    /// Add shortcuts, which grant nothing. To move videos in, use `video edit --collection`
+    /// Add shortcuts, which grant nothing, or lend videos. To move videos in, use `video edit --collection`
     Add {
         #[command(flatten)]
         selection: Selection,
         /// Put them before this video [default: at the end]
         #[arg(long, value_name = "VIDEO", value_parser = quantities::id::<VideoId>)]
         before: Option<VideoId>,
+        /// Lend the videos, so that the audience and the guests of the collection can watch them. You must manage them
+        #[arg(long)]
+        lend: bool,
     },
-    /// Remove shortcuts. To take videos out of their home, use `video edit --no-collection`
+    /// Give lent videos a later start in this collection
+    Schedule {
+        #[command(flatten)]
+        selection: Selection,
+        /// Keep them from its audience until this time, such as "2026-07-12 08:00", or `none`
+        #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::start_time))]
+        available_from: NewTime,
+    },
+    /// Remove shortcuts and loans. To take videos out of their home, use `video edit --no-collection`
     Remove(Selection),
     /// Put videos of the collection in this order
     Order {
@@ -147,6 +180,17 @@ pub(crate) struct Details {
     order: Option<OrderName>,
 }
 
+/// A day, or its removal.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct NewDay(Option<Date>);
+
+impl NewDay {
+    fn parse(text: &str) -> Result<Self, String> {
+        let day = (text != "none").then(|| Date::strptime("%F", text)).transpose();
+        day.map(Self).map_err(|_| format!("`{text}` is neither a day such as 2026-07-12, nor `none`"))
+    }
+}
+
 #[derive(Debug, Clone, Copy, ValueEnum)]
 enum OrderName {
     /// As you arrange them
@@ -187,8 +231,10 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
     let show =
         |collection: Collection| session.output.show(&collection, |shown| collection_text::details(session, shown));
     match command {
-        CollectionCommand::List { query, mine, due, all } => {
-            list(session, CollectionQuery { q: query, mine, due, all: true, ..CollectionQuery::default() }, all).await
+        CollectionCommand::List { query, mine, due, archived, all } => {
+            let archived = archived.then_some(true);
+            let query = CollectionQuery { q: query, mine, due, archived, all: true, ..CollectionQuery::default() };
+            list(session, query, all).await
         }
         CollectionCommand::Show(Chosen { id }) => show_with_videos(session, id).await,
         CollectionCommand::Create { title, details } => {
@@ -196,14 +242,29 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             let new = NewCollection { title, description, visibility, shared_with, editors, order };
             show(client.create_collection(&new).await?)
         }
-        CollectionCommand::Edit { collection, title, details, owner, attendance, due } => {
+        CollectionCommand::Edit { collection, title, details, owner, attendance, due, available_until, delete_on } => {
             let takes_attendance = attendance.map(|state| state == "on");
             let due_at = due.map(|time| time.0);
-            let patch = CollectionPatch { title, owner, takes_attendance, due_at, ..details.into() };
+            let (available_until, delete_on) = (available_until.map(|time| time.0), delete_on.map(|day| day.0));
+            let patch = CollectionPatch {
+                title,
+                owner,
+                takes_attendance,
+                due_at,
+                available_until,
+                delete_on,
+                ..details.into()
+            };
             if patch == CollectionPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl collection edit --help` lists them.".to_owned()));
             }
             show(client.edit_collection(collection.id, &patch).await?)
+        }
+        CollectionCommand::Copy { collection, title } => loan_commands::copy(session, collection.id, title).await,
+        CollectionCommand::Archive(Chosen { id }) => show(client.edit_collection(id, &archiving(true)).await?),
+        CollectionCommand::Unarchive(Chosen { id }) => show(client.edit_collection(id, &archiving(false)).await?),
+        CollectionCommand::Schedule { selection, available_from } => {
+            loan_commands::schedule(session, selection, available_from).await
         }
         CollectionCommand::Statistics(Chosen { id }) => statistics_commands::of_collection(session, id).await,
         CollectionCommand::Attendance { collection, everybody } => {
@@ -214,8 +275,8 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             session.output.note(&format!("Deleted {id}. Its videos stay, with only their own audience."));
             Ok(())
         }
-        CollectionCommand::Add { selection: Selection { collection, videos }, before } => {
-            let hidden = client.place(collection.id, &NewPlaces { ids: videos, before }).await?.hidden;
+        CollectionCommand::Add { selection: Selection { collection, videos }, before, lend } => {
+            let hidden = client.place(collection.id, &NewPlaces { ids: videos, before, lend }).await?.hidden;
             if !hidden.is_empty() {
                 let count = counted(hidden.len(), "shortcut");
                 session
@@ -236,6 +297,10 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             target.save(session, client.download_collection(collection.id).await?).await
         }
     }
+}
+
+fn archiving(archived: bool) -> CollectionPatch {
+    CollectionPatch { archived: Some(archived), ..CollectionPatch::default() }
 }
 
 async fn list(session: &Session, mut query: CollectionQuery, all: bool) -> Result<(), Failure> {
@@ -272,6 +337,6 @@ async fn order(session: &Session, selection: Selection, before: Option<VideoId>)
         return Err(Failure::NotFound(format!("The video {stranger} is not in this collection.")));
     }
     let before = before.or_else(|| members.into_iter().find(|video| !ids.contains(video)));
-    session.client.place(id, &NewPlaces { ids, before }).await?;
+    session.client.place(id, &NewPlaces { ids, before, lend: false }).await?;
     show_with_videos(session, id).await
 }

@@ -217,7 +217,7 @@ fn places(entries: &[&Entry], due: &HashSet<VideoId>, members: &HashSet<VideoId>
     for run in ids.split_inclusive(|id| !due.contains(id)) {
         let before = run.last().copied().filter(|id| !due.contains(id));
         let new = &run[..run.len() - usize::from(before.is_some())];
-        places.extend(new.chunks(SELECTION_MAX).map(|ids| NewPlaces { ids: ids.to_vec(), before }));
+        places.extend(new.chunks(SELECTION_MAX).map(|ids| NewPlaces { ids: ids.to_vec(), before, lend: false }));
     }
     places
 }
