@@ -53,6 +53,8 @@ pub(crate) const TOPICS: &[Topic] = &[
     SEARCH,
     QUESTIONS,
     LIBRARY,
+    LOANS,
+    ATTENDANCE,
     ZIP,
     UNIVERSITY,
     GROWTH,
@@ -296,6 +298,38 @@ const LIBRARY: Topic = Topic {
         "An index has the order of titles for English, German and a few other languages. For the rest, each request \
                 sorts all titles that the person finds, which takes longer than the goal at this size.",
     ],
+};
+
+const LOANS: Topic = Topic {
+    title: "Loans",
+    method: "The large library, but with only 25 public videos, runs with and without loans. Every third video is lent, \
+             about 17 to each collection. The pupil is in 10 groups, the teacher in 200, and the newcomer in none. In a \
+             third installation, 10,000 of the loans go to one internal collection. The sides take turns with each \
+             request. A figure is the median time with loans / without, for the kind of request with the highest ratio.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("loans-pupil-list", "lists of the pupil", AtMost(1.3)),
+        ratio("loans-pupil-search", "searches of the pupil", AtMost(1.3)),
+        ratio("loans-newcomer-list", "lists of the newcomer, who finds almost nothing", AtMost(1.3)),
+        ratio("loans-newcomer-search", "searches of the newcomer", AtMost(1.3)),
+        ratio("loans-teacher-list", "lists of the teacher", AtMost(1.3)),
+        ratio("loans-teacher-search", "searches of the teacher", AtMost(1.3)),
+        ratio("loans-internal-list", "lists of the pupil, with the internal collection", AtMost(1.3)),
+        ratio("loans-internal-search", "searches of the pupil, with the internal collection", AtMost(1.3)),
+    ],
+    remarks: &["People find more videos with loans than without, so a part of each ratio is the larger result."],
+};
+
+const ATTENDANCE: Topic = Topic {
+    title: "Attendance",
+    method: "A collection has 100 videos. Four of five people in its audience have watched them all, and the others have \
+             not begun. The owner lists everybody. With linear growth, the time per person stays the same.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("attendance-pages", "time per person for all pages: 5,000 people / 500", AtMost(1.3)),
+        ratio("attendance-csv", "time per person for the CSV file: 5,000 people / 500", AtMost(1.3)),
+    ],
+    remarks: &[],
 };
 
 const ZIP: Topic = Topic {

@@ -49,6 +49,8 @@ pub(crate) const REPORTED: &[&str] = &[
     "search",
     "questions-1m",
     "library",
+    "loans",
+    "attendance",
     "etcd-university",
 ];
 
@@ -121,6 +123,8 @@ pub(crate) const CASES: &[Case] = &[
         what: "lists and searches in 100,000 videos and 2,000 collections",
         run: large_library::lists,
     },
+    Case { name: "loans", what: "100,000 videos with and without a third lent", run: large_library::loans::a_third },
+    Case { name: "attendance", what: "the attendance of 500 and 5,000 people", run: large_library::attendance::growth },
     Case { name: "etcd-growth", what: "a hundredth and a tenth of a university in etcd", run: university::growth },
     Case { name: "etcd-university", what: "100,000 videos and 20,000 people in etcd", run: university::full_size },
     Case { name: "statistics", what: "commits for the reports of 2,000 viewers", run: viewer_reports::two_thousand },

@@ -1,5 +1,8 @@
 //! Measures lists and searches of a person in many groups, and the memory of a large ZIP file.
 
+pub(super) mod attendance;
+pub(super) mod loans;
+
 use std::{
     fs::File,
     io::Write as _,
@@ -36,6 +39,7 @@ const GROUP_STEP: u32 = 5;
 const REQUESTS: u32 = 300;
 const RECORDS_PER_COMMIT: usize = 100;
 const ORIGINAL_BYTES: u64 = 5_000_000_000;
+const PASSWORD: &str = "a password for the benchmark";
 const NO_ENCODING: &[&str] = &["--transcode-slots", "0"];
 
 pub(super) fn lists(bench: &Bench) -> anyhow::Result<Outcome> {
@@ -87,37 +91,58 @@ fn searched_words(video: u32) -> String {
 
 /// Creates an administrator and the person. Returns the person, their cookie, and the administrator's cookie.
 pub(super) async fn sign_up(origin: &str) -> anyhow::Result<(UserId, String, String)> {
-    let post = async |path: &str, cookie: &str, body: &Value| {
-        let request = Client::new().post(format!("{origin}/api/v1/{path}")).header("cookie", cookie).json(body);
-        let answer = request.send().await?.error_for_status()?;
-        let cookie = answer.headers().get("set-cookie").and_then(|cookie| cookie.to_str().ok()?.split(';').next());
-        anyhow::Ok((cookie.unwrap_or_default().to_owned(), answer.json::<Value>().await?))
-    };
-    let password = "a password for the benchmark";
-    let (admin, _) = post("setup", "", &json!({"name": "admin", "password": password})).await?;
-    let groups: Vec<String> = (0..GROUPS / GROUP_STEP).map(|number| group(number * GROUP_STEP)).collect();
-    let new = json!({"name": "teacher", "password": password, "role": "creator", "groups": groups});
-    let person = serde_json::from_value(post("users", &admin, &new).await?.1["id"].take())?;
-    Ok((person, post("session", "", &json!({"name": "teacher", "password": password})).await?.0, admin))
+    let (admin, _) = post(origin, "setup", "", &json!({"name": "admin", "password": PASSWORD})).await?;
+    let groups = (0..GROUPS / GROUP_STEP).map(|number| group(number * GROUP_STEP)).collect();
+    let (person, cookie) = add_person(origin, &admin, "teacher", "creator", groups).await?;
+    Ok((person, cookie, admin))
+}
+
+/// Returns the new person and their cookie.
+async fn add_person(
+    origin: &str,
+    admin: &str,
+    name: &str,
+    role: &str,
+    groups: Vec<String>,
+) -> anyhow::Result<(UserId, String)> {
+    let new = json!({"name": name, "password": PASSWORD, "role": role, "groups": groups});
+    let person = serde_json::from_value(post(origin, "users", admin, &new).await?.1["id"].take())?;
+    Ok((person, post(origin, "session", "", &json!({"name": name, "password": PASSWORD})).await?.0))
+}
+
+/// Returns the cookie and the body of the answer.
+async fn post(origin: &str, path: &str, cookie: &str, body: &Value) -> anyhow::Result<(String, Value)> {
+    let request = Client::new().post(format!("{origin}/api/v1/{path}")).header("cookie", cookie).json(body);
+    let answer = request.send().await?.error_for_status()?;
+    let cookie = answer.headers().get("set-cookie").and_then(|cookie| cookie.to_str().ok()?.split(';').next());
+    Ok((cookie.unwrap_or_default().to_owned(), answer.json().await?))
 }
 
 fn group(number: u32) -> String {
     format!("course {}", number % GROUPS)
 }
 
-/// Writes the records while the service is stopped. Returns the collections.
+/// Returns the collections.
 async fn fill(web: &mut WebService, person: UserId) -> anyhow::Result<Vec<CollectionId>> {
-    web.process.kill();
-    let store = Store::open(&web.data_dir().join("catalog.db"), Durability::EtcdCopy).await?;
-    let (journal, began) = (SqliteJournal::new(store.clone()), Instant::now());
     let ids: Vec<CollectionId> = (0..COLLECTIONS).map(|_| CollectionId::generate()).collect();
-    let collections = ids.iter().zip(0..).map(|(id, number)| {
+    write_records(web, collections(&ids, person).chain((0..VIDEOS).map(|number| video(number, &ids, person)))).await?;
+    Ok(ids)
+}
+
+fn collections(ids: &[CollectionId], person: UserId) -> impl Iterator<Item = (RecordKey, Value)> {
+    ids.iter().zip(0..).map(move |(id, number)| {
         let mut collection = CollectionRecord::new(*id, (number % 100 == 0).then_some(person));
         (collection.title, collection.access.groups) =
             (speech::lines(VIDEOS + number, 1).concat(), vec![group(number)]);
         (RecordKey::collection(*id), json!(collection))
-    });
-    let mut records = collections.chain((0..VIDEOS).map(|number| video(number, &ids, person))).peekable();
+    })
+}
+
+/// Writes the records while the service is stopped.
+async fn write_records(web: &mut WebService, records: impl Iterator<Item = (RecordKey, Value)>) -> anyhow::Result<()> {
+    web.process.kill();
+    let store = Store::open(&web.data_dir().join("catalog.db"), Durability::EtcdCopy).await?;
+    let (journal, began, mut records) = (SqliteJournal::new(store.clone()), Instant::now(), records.peekable());
     while records.peek().is_some() {
         let mut batch = records.by_ref().take(RECORDS_PER_COMMIT);
         journal
@@ -125,11 +150,11 @@ async fn fill(web: &mut WebService, person: UserId) -> anyhow::Result<Vec<Collec
             .await?;
     }
     store.close().await;
-    println!("{VIDEOS} videos after {:.0?}", began.elapsed());
+    println!("the records are written after {:.0?}", began.elapsed());
     let began = Instant::now();
     web.restart().await;
     println!("the service starts in {:.1?}", began.elapsed());
-    Ok(ids)
+    Ok(())
 }
 
 /// Of 20 videos in a row, the first is public, three are shared with a group, and the others have the same home.
@@ -141,7 +166,7 @@ fn video(number: u32, collections: &[CollectionId], person: UserId) -> (RecordKe
         "v": 1, "id": id, "title": speech::lines(number, 1).concat(), "description": lines[1..].join("\n"),
         "visibility": if number.is_multiple_of(20) { "public" } else { "private" }, "state": "ready", "generation": 1,
         "created_at": ago(VIDEOS - number), "recorded_at": ago(number * 7919 % VIDEOS), "tags": [format!("topic {}", block % 50)],
-        "collection": (number % 20 >= 4).then(|| collections[(block % COLLECTIONS) as usize]),
+        "collection": (number % 20 >= 4).then(|| collections[block as usize % collections.len()]),
         "access": {"owner": if block.is_multiple_of(100) { person } else { UserId::LOCAL }, "groups": groups},
         "original": {"len_bytes": number + 1, "file_name": "lecture.mp4"},
         "published": {"generation": 1, "duration_ms": 60_000, "width": 1280, "height": 720, "renditions": [], "poster": true, "storyboard": false},
