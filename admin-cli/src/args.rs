@@ -11,7 +11,7 @@ use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
     job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
     search_command::SearchCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
-    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
 
@@ -95,6 +95,9 @@ pub(crate) enum Command {
     /// Manage groups: list, add, rename, join, leave, remove
     #[command(subcommand)]
     Group(GroupCommand),
+    /// End the school year: propose, end, status, continue, cancel
+    #[command(subcommand)]
+    Year(YearCommand),
     /// Manage your API tokens: list, create, revoke
     #[command(subcommand)]
     Token(TokenCommand),

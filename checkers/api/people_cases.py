@@ -42,6 +42,16 @@ def complete(operation: str, case: Any, kwargs: dict[str, Any]) -> None:
         member = api.post("/api/v1/users", json={"name": new_name(), "groups": [case.query["name"]]})
         if operation == "removeGroupMember":
             case.path_parameters["id"] = member["id"]
+    if operation in ("previewYearEnd", "endYear"):
+        group = api.post("/api/v1/groups", json={"name": new_name()})["name"]
+        number = api.get("/api/v1/year-end")["proposal"]["number"]
+        case.body.update(
+            number=number, moves=[{"from": group, "to": new_name()}], leaving=[], end_shares=[], archive=[]
+        )
+    if operation == "continueYearEnd":
+        group = api.post("/api/v1/groups", json={"name": new_name()})["name"]
+        number = api.get("/api/v1/year-end")["proposal"]["number"]
+        api.post("/api/v1/year-end", json={"number": number, "leaving": [group]})
     if operation == "editUsers":
         case.body["ids"] = [new_person()]
         case.body["add_groups"] = [new_name() for _ in case.body.get("add_groups", [])]

@@ -23,3 +23,4 @@ pub mod transfer;
 mod upkeep;
 pub mod uploads;
 pub mod videos;
+mod year_end;

@@ -25,6 +25,7 @@ pub(crate) mod user_command;
 mod user_import;
 pub(crate) mod video_command;
 mod video_edit_command;
+pub(crate) mod year_command;
 
 use crate::{args::Command, backup, completions, connection::Session, failure::Failure, import};
 
@@ -45,6 +46,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Group(command) => group_command::run(session, command).await,
+        Command::Year(command) => year_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,
         Command::Activity { all } => activity_command::run(session, all).await,
         Command::Login { name, password_file, code } => {

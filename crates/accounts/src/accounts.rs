@@ -45,6 +45,7 @@ use crate::{
     routes::users,
     secrets,
     single_sign_on::Provider,
+    year_end::lock::YearFence,
 };
 
 /// The maximum length of a body from somebody who is not signed in. The service keeps a body in memory until it is
@@ -67,7 +68,7 @@ pub struct AccountsConfig {
 
 /// The accounts of an installation. Cloning is cheap.
 #[derive(Clone)]
-pub struct Accounts(Arc<Inner>);
+pub struct Accounts(Arc<Inner>, Option<Arc<dyn Journal>>);
 
 struct Inner {
     store: Store,
@@ -92,7 +93,7 @@ impl Accounts {
     /// The accounts in this metadata.
     pub fn new(store: Store, journal: Arc<dyn Journal>, membership: Membership, config: AccountsConfig) -> Self {
         let signature_check = config.secret.clone().map(SignatureCheck::of_website);
-        Self(Arc::new(Inner {
+        let inner = Inner {
             store,
             journal,
             membership,
@@ -101,7 +102,8 @@ impl Accounts {
             keys: OnceCell::new(),
             login_limits: LoginLimits::default(),
             signature_check,
-        }))
+        };
+        Self(Arc::new(inner), None)
     }
 
     pub(crate) fn store(&self) -> &Store {
@@ -109,7 +111,17 @@ impl Accounts {
     }
 
     pub(crate) fn journal(&self) -> &dyn Journal {
+        self.1.as_deref().unwrap_or(&*self.0.journal)
+    }
+
+    /// The journal without the condition of [`Self::fenced`].
+    pub(crate) fn unfenced_journal(&self) -> &dyn Journal {
         &*self.0.journal
+    }
+
+    /// A copy whose changes are only committed while the record of the year's end meets this condition.
+    pub(crate) fn fenced(&self, expect: Expect) -> Self {
+        Self(Arc::clone(&self.0), Some(Arc::new(YearFence { journal: Arc::clone(&self.0.journal), expect })))
     }
 
     /// The absolute address of a page.

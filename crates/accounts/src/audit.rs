@@ -187,7 +187,7 @@ impl Accounts {
         let surplus = self.store().surplus_activities(ACTIVITIES_MAX, SURPLUS).await;
         let surplus = surplus.map_err(JournalError::Unavailable)?;
         let delete = |change: Change, key| change.delete(key, Expect::Anything);
-        self.journal().commit(surplus.into_iter().fold(change, delete)).await.map(drop)
+        self.unfenced_journal().commit(surplus.into_iter().fold(change, delete)).await.map(drop)
     }
 }
 

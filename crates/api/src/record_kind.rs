@@ -40,6 +40,8 @@ pub enum RecordKind {
     Identity,
     /// A group that an administrator has created or renamed.
     Group,
+    /// The plan and the progress of the last end of a year.
+    YearEnd,
     /// A watch position.
     Position,
     /// The older watch positions of a person, packed.
@@ -129,6 +131,7 @@ impl RecordKind {
         UserName = "user-name",
         Identity = "identity",
         Group = "group",
+        YearEnd = "year-end",
         Position = "position",
         History = "history",
         Statistics = "statistics",
@@ -152,7 +155,7 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
             | Stream | Site | Unknown => Exported::Always,
-            User | UserName | Identity | Group | Saved => Exported::WithPeople,
+            User | UserName | Identity | Group | YearEnd | Saved => Exported::WithPeople,
             Position | History | Attendance => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
             | BackupFile => Exported::Never,
@@ -165,7 +168,7 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
             | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site | Stream
-            | BackupFile | Unknown => true,
+            | YearEnd | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
         }
@@ -178,7 +181,7 @@ impl RecordKind {
             User | UserName | Identity | Invitation | Token | Session => true,
             Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
             | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
-            | Stream | Cluster | Worker | BackupFile | Unknown => false,
+            | Stream | YearEnd | Cluster | Worker | BackupFile | Unknown => false,
         }
     }
 
@@ -190,7 +193,7 @@ impl RecordKind {
             Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker => true,
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
             | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
-            | Stream | BackupFile | Unknown => false,
+            | Stream | YearEnd | BackupFile | Unknown => false,
         }
     }
 
@@ -201,7 +204,8 @@ impl RecordKind {
         match self {
             Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
             | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
-            | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | BackupFile | Unknown => 0,
+            | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | YearEnd | BackupFile
+            | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

@@ -58,6 +58,9 @@ pub(super) enum ImportError {
          people, or import it before you create accounts here."
     )]
     PersonExists,
+    /// The file may name a group whose name is about to pass to another class.
+    #[error("The end of the year is changing the groups here. Finish or cancel it, and repeat the import.")]
+    YearEnding,
     /// A service would show the videos of these people to everybody.
     #[error(transparent)]
     OlderService(#[from] OlderServiceError),
@@ -122,6 +125,7 @@ impl From<ImportError> for ApiError {
             ImportError::TooLarge { .. } => ProblemType::TooLarge,
             ImportError::Differs { .. }
             | ImportError::PersonExists
+            | ImportError::YearEnding
             | ImportError::OlderService(_)
             | ImportError::ConcurrentChange { .. }
             | ImportError::ImportRunning => ProblemType::Conflict,

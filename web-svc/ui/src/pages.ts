@@ -31,6 +31,7 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   machines: () => import('./machines/Machines.svelte'),
   people: () => import('./people/People.svelte'),
   classes: () => import('./people/classes/Classes.svelte'),
+  'year-end': () => import('./people/year-end/YearEnd.svelte'),
   activity: () => import('./people/Activity.svelte'),
   settings: () => import('./site/Settings.svelte'),
   account: () => import('./account/Account.svelte'),

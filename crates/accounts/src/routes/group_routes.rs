@@ -85,6 +85,7 @@ pub(super) async fn create_group(
     identity: Identity,
     Json(new): Json<NewGroup>,
 ) -> Result<impl IntoResponse, ApiError> {
+    let accounts = accounts.between_years().await?;
     let name = cleaned_group(&new.name)?;
     check_free(&accounts, &name, None).await?;
     accounts.journal().commit(Change::new().put(key(&name), Expect::Absent, &record(&name, None))?).await?;
@@ -113,18 +114,22 @@ pub(super) async fn rename_group(
     Query(GroupQuery { name: old }): Query<GroupQuery>,
     Json(new): Json<NewGroup>,
 ) -> Result<impl IntoResponse, ApiError> {
+    let accounts = accounts.between_years().await?;
     let new = cleaned_group(&new.name)?;
     let group = find(&accounts, &old).await?;
     if new != old {
-        decide(accounts.journal(), || async {
-            Ok::<_, ApiError>(((), begin_renaming(&accounts, &group, &new).await?))
-        })
-        .await?;
-        group_references::rename(&accounts, &old, &new).await?;
+        rename(&accounts, &group, &new).await?;
         accounts.journal().commit(Change::new().delete(key(&old), Expect::Anything)).await?;
         note(&accounts, &identity, "group-renamed", &format!("{old} → {new}")).await;
     }
     Ok((Extension(Unaudited), Json(Group { name: new, ..group })))
+}
+
+/// Gives a group another name. The caller deletes the record of the old one, which marks the renaming as unfinished.
+pub(crate) async fn rename(accounts: &Accounts, group: &Group, new: &str) -> Result<(), ApiError> {
+    decide(accounts.journal(), || async { Ok::<_, ApiError>(((), begin_renaming(accounts, group, new).await?)) })
+        .await?;
+    group_references::rename(accounts, &group.name, new).await
 }
 
 /// The change that reserves the new name. Returns `None` if an interrupted request has done that.
@@ -139,7 +144,7 @@ async fn begin_renaming(accounts: &Accounts, group: &Group, new: &str) -> Result
             "The group \"{old}\" comes from the identity provider, so it cannot be renamed here."
         )));
     }
-    check_settled(accounts, old).await?;
+    check_not_renaming(accounts, old).await?;
     check_free(accounts, new, Some(old)).await?;
     if !accounts.store().records_shared_with(new, 1).await?.is_empty() {
         return Err(conflict(format!(
@@ -170,6 +175,7 @@ pub(super) async fn delete_group(
     identity: Identity,
     Query(GroupQuery { name }): Query<GroupQuery>,
 ) -> Result<impl IntoResponse, ApiError> {
+    let accounts = accounts.between_years().await?;
     find(&accounts, &name).await?;
     check_settled(&accounts, &name).await?;
     if let Some(member) = users::all(&accounts).await?.iter().find(|user| user.groups.contains(&name)) {
@@ -199,6 +205,7 @@ pub(super) async fn end_group_shares(
     identity: Identity,
     Query(GroupQuery { name }): Query<GroupQuery>,
 ) -> Result<impl IntoResponse, ApiError> {
+    let accounts = accounts.between_years().await?;
     check_settled(&accounts, &name).await?;
     if find(&accounts, &name).await?.members > 0 {
         return Err(conflict(format!("The group \"{name}\" has members. Take them out first.")));
@@ -209,7 +216,7 @@ pub(super) async fn end_group_shares(
 }
 
 /// The groups that have a record, members, leaders or an open invitation.
-async fn all(accounts: &Accounts) -> Result<BTreeMap<String, Group>, ApiError> {
+pub(crate) async fn all(accounts: &Accounts) -> Result<BTreeMap<String, Group>, ApiError> {
     groups_with(accounts, |_| true).await
 }
 
@@ -245,11 +252,11 @@ pub(super) async fn find(accounts: &Accounts, name: &str) -> Result<Group, ApiEr
     group.ok_or_else(|| ApiError::not_found("There is no group with this name."))
 }
 
-fn empty(name: String) -> Group {
+pub(crate) fn empty(name: String) -> Group {
     Group { name, members: 0, from_provider: false, shares: None, leaders: Vec::new() }
 }
 
-async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
+pub(crate) async fn records(accounts: &Accounts) -> Result<Vec<GroupRecord>, ApiError> {
     // A renaming has two records for a while.
     let records = accounts.store().list::<GroupRecord>("group/", 2 * GROUP_RECORDS_MAX).await?;
     Ok(records.into_iter().map(|(_, stored)| stored.value).collect())
@@ -270,8 +277,14 @@ async fn check_free(accounts: &Accounts, name: &str, renamed: Option<&str>) -> R
     Ok(())
 }
 
-/// Refuses a group that is the source or the target of an unfinished renaming.
+/// Refuses a group whose name is about to change, or to pass to another group.
 pub(super) async fn check_settled(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
+    accounts.check_unlocked(&[name]).await?;
+    check_not_renaming(accounts, name).await
+}
+
+/// Refuses a group that is the source or the target of an unfinished renaming.
+pub(crate) async fn check_not_renaming(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     for GroupRecord { name: old, renamed_to, .. } in records(accounts).await? {
         if let Some(new) = renamed_to.filter(|new| old == name || new == name) {
             return Err(conflict(format!("Renaming \"{old}\" to \"{new}\" has not finished. Repeat that first.")));
@@ -280,7 +293,7 @@ pub(super) async fn check_settled(accounts: &Accounts, name: &str) -> Result<(),
     Ok(())
 }
 
-fn key(name: &str) -> RecordKey {
+pub(crate) fn key(name: &str) -> RecordKey {
     RecordKey::group(&blake3::hash(name.as_bytes()).to_hex())
 }
 
@@ -288,7 +301,7 @@ fn record(name: &str, renamed_to: Option<&str>) -> GroupRecord {
     GroupRecord { v: 1, name: name.to_owned(), renamed_to: renamed_to.map(str::to_owned) }
 }
 
-async fn note(accounts: &Accounts, who: &Identity, event: &'static str, detail: &str) {
+pub(crate) async fn note(accounts: &Accounts, who: &Identity, event: &'static str, detail: &str) {
     accounts.note(who, vec![NotedChange::of_people(event, None, Some(AuditDetail::new(&detail)))]).await;
 }
 
@@ -300,8 +313,12 @@ impl Accounts {
     /// The groups that somebody means with these typed names. A video that is shared with another spelling of a group
     /// would reach nobody. `kept` are the groups that the person or the video already has.
     pub async fn meant_groups(&self, typed: &[String], kept: &[String]) -> Result<Vec<String>, ApiError> {
-        let has_new = typed.iter().any(|group| !kept.contains(group));
-        let existing = if has_new { self.existing_groups().await? } else { BTreeSet::new() };
+        let new: Vec<&str> = typed.iter().filter(|group| !kept.contains(group)).map(String::as_str).collect();
+        if new.is_empty() {
+            return spelled_groups(typed, kept, &BTreeSet::new());
+        }
+        self.check_unlocked(&new).await?;
+        let existing = self.existing_groups().await?;
         spelled_groups(typed, kept, &existing)
     }
 

@@ -3,11 +3,11 @@
 mod activity_routes;
 pub(crate) mod bulk;
 pub(crate) mod end_access;
-mod group_routes;
+pub(crate) mod group_routes;
 mod identity_routes;
 mod invitation_routes;
 mod leader_routes;
-mod names;
+pub(crate) mod names;
 mod provider_routes;
 mod session_routes;
 mod token_routes;

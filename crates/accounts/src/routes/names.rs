@@ -58,7 +58,7 @@ pub(super) fn cleaned_name(text: &str) -> Result<String, ApiError> {
 }
 
 /// Like [`cleaned_name`], for a group.
-pub(super) fn cleaned_group(text: &str) -> Result<String, ApiError> {
+pub(crate) fn cleaned_group(text: &str) -> Result<String, ApiError> {
     checked_group(&cleaned(checked_group(text)?))
 }
 
@@ -147,7 +147,7 @@ pub(super) fn visible_form(name: &str) -> String {
 }
 
 /// The form in which the names of groups are compared.
-pub(super) fn group_look(name: &str) -> String {
+pub(crate) fn group_look(name: &str) -> String {
     folded_name(&visible_form(name))
 }
 

@@ -22,6 +22,7 @@ use crate::{
         },
         second_factor,
         site::{self, Site, SitePatch},
+        year_end::{self, YearEnd, YearPlan, YearPreview, YearRun},
     },
 };
 
@@ -115,6 +116,34 @@ impl WebClient {
     /// Deletes a group without members.
     pub async fn delete_group(&self, name: &str) -> Result<(), ClientError> {
         self.send_delete(&group_path(route::GROUPS, name)).await
+    }
+
+    /// The last end of a year, and a proposal for the next one.
+    pub async fn year_end(&self) -> Result<YearEnd, ClientError> {
+        self.get(year_end::route::YEAR_END).await
+    }
+
+    /// Checks a plan for the end of the year, and returns its effects.
+    pub async fn preview_year_end(&self, plan: &YearPlan) -> Result<YearPreview, ClientError> {
+        let url = format!("{}{}", self.origin, year_end::route::PREVIEW);
+        self.caller.json(&url, self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT).json(plan)).await
+    }
+
+    /// Runs a plan for the end of the year.
+    pub async fn end_year(&self, plan: &YearPlan) -> Result<YearRun, ClientError> {
+        let url = format!("{}{}", self.origin, year_end::route::YEAR_END);
+        self.caller.json(&url, self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT).json(plan)).await
+    }
+
+    /// Continues an interrupted end of the year.
+    pub async fn continue_year_end(&self) -> Result<YearRun, ClientError> {
+        let url = format!("{}{}", self.origin, year_end::route::CONTINUATION);
+        self.caller.json(&url, self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT)).await
+    }
+
+    /// Drops the remaining steps of an interrupted end of the year.
+    pub async fn cancel_year_end(&self) -> Result<YearRun, ClientError> {
+        self.call(Method::DELETE, year_end::route::YEAR_END, None::<&()>).await
     }
 
     /// Replaces the leaders of a group.

@@ -74,6 +74,7 @@ impl References {
             | Kind::UserName
             | Kind::Identity
             | Kind::Group
+            | Kind::YearEnd
             | Kind::Position
             | Kind::History
             | Kind::Statistics

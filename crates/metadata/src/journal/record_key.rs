@@ -217,6 +217,11 @@ impl RecordKey {
         Self(format!("group/{digest}"))
     }
 
+    /// The last end of a year.
+    pub fn year_end() -> Self {
+        Self("year-end/last".to_owned())
+    }
+
     /// The session of a person. `hash` is the hash of its secret.
     pub fn session(id: UserId, hash: &str) -> Self {
         Self(format!("{}{hash}", Self::sessions_prefix(id)))

@@ -12,3 +12,4 @@ mod second_factors;
 mod sessions;
 mod site_settings;
 mod typed_text;
+mod year_end;

@@ -28,6 +28,7 @@
 
   // During an upgrade, an older web service may answer, which knows no streams.
   const streams = $derived(belongings?.streams ?? 0);
+  const loans = $derived(belongings?.loans ?? 0);
   const heirs = $derived(people.filter(({ id, role, disabled }) => id !== person.id && role !== 'viewer' && !disabled));
   const heir = $derived(heirs.find(({ name }) => name === heirName));
   const uploaded = $derived(heir ? 0 : (belongings?.uploaded ?? 0));
@@ -57,7 +58,7 @@
   {removes ? m.people_remove_hint() : m.people_disable_hint()}
   {#if removes && !person.disabled}{m.people_remove_or_disable()}{/if}
 </p>
-{#if belongings && belongings.videos + belongings.collections + streams > 0}
+{#if belongings && belongings.videos + belongings.collections + streams + loans > 0}
   <label class="field">
     {m.people_heir({ videos: belongings.videos, collections: belongings.collections })}
     <select class="input" bind:value={heirName}>
@@ -67,6 +68,17 @@
     {#if streams > 0}<span class="hint">{m.people_heir_streams({ streams })}</span>{/if}
     {#if removes && !heir && !trashes}<span class="hint">{m.people_remove_videos()}</span>{/if}
   </label>
+{/if}
+{#if loans > 0}
+  <div class={['notice', { warning: !heir && !keepsLinks }]}>
+    <div>
+      <strong>{m.people_loans({ loans })}</strong>
+      <p>{heir || keepsLinks ? m.people_loans_kept() : m.people_loans_end()}</p>
+      {#if !heir && !links.some((link) => link.keeper)}
+        <label class="check-row"><input class="check" type="checkbox" bind:checked={keepsLinks} />{m.people_keep_loans()}</label>
+      {/if}
+    </div>
+  </div>
 {/if}
 {#if links.length > 0}
   <div class="notice warning">

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { FileUp, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
+  import { FileUp, GraduationCap, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
   import { onMount } from 'svelte';
   import { changeUser, explainUserChange, foldedName, listUsers, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
@@ -138,6 +138,7 @@
   <h1>{m.shell_people()}</h1>
   <div class="chips">
     <button class="button" type="button" onclick={() => (task = 'list')}><Icon icon={Users} />{m.people_groups()}</button>
+    <a class="button" href="/year-end"><Icon icon={GraduationCap} />{m.year_title()}</a>
     <button class="button" type="button" onclick={() => (task = 'factor')}><Icon icon={Smartphone} />{m.account_factor()}</button>
     <button class="button" type="button" onclick={() => (task = 'import')}><Icon icon={FileUp} />{m.people_import()}</button>
     <button class="button" type="button" onclick={() => (task = 'class')}><Icon icon={QrCode} />{m.people_invite_class()}</button>
@@ -182,7 +183,12 @@
       <tr>
         <th class="pick">
           <label>
-            <input class="check" type="checkbox" bind:checked={() => isAllSelected, toggleAll} indeterminate={selected.length > 0 && !isAllSelected} />
+            <input
+              class="check"
+              type="checkbox"
+              bind:checked={() => isAllSelected, toggleAll}
+              indeterminate={selected.length > 0 && !isAllSelected}
+            />
             <span class="visually-hidden">{m.studio_select_all()}</span>
           </label>
         </th>
@@ -208,7 +214,11 @@
       {/if}
       {#if !filter && !group}
         {#each invitations as invitation (invitation.id)}
-          <InvitationRow {invitation} onShow={() => ([shownInvitation, task] = [invitation, 'invitation'])} onWithdraw={() => void withdraw(invitation)} />
+          <InvitationRow
+            {invitation}
+            onShow={() => ([shownInvitation, task] = [invitation, 'invitation'])}
+            onWithdraw={() => void withdraw(invitation)}
+          />
         {/each}
       {/if}
     </tbody>

@@ -3,11 +3,14 @@
 //! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
 
 use serde::Deserialize;
-use triton_api::{RecordKind, UserId, rest::account::GroupShares};
+use triton_api::{
+    RecordKind, UserId,
+    rest::account::{GroupShares, Role},
+};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    records::{CollectionRecord, StreamRecord, VideoRecord},
+    records::{CollectionRecord, StreamRecord, VideoAccess, VideoRecord},
     store::Stored,
 };
 
@@ -59,16 +62,32 @@ pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<
     edit_members(accounts, old, |groups| replace(groups, old, Some(new))).await
 }
 
-/// Removes a group without members, so that a later group with its name inherits nothing.
+/// Removes a group, so that a later group with its name inherits nothing.
 pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     replace_in_appointments(accounts, name, None).await?;
     replace_in_invitations(accounts, name, None).await?;
-    end_shares(accounts, name).await
+    end_shares(accounts, name).await?;
+    edit_members(accounts, name, |groups| replace(groups, name, None)).await
 }
 
-/// Ends the shares of a group in which nobody can sign in.
+/// Ends the shares of a group, and the links and loans that its members have made as editors.
 pub(crate) async fn end_shares(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
-    replace_in_shares(accounts, name, None).await
+    replace_in_shares(accounts, name, None).await?;
+    // After an interruption, the collections no longer name the group. The members still do.
+    for user in users::all(accounts).await? {
+        if user.role != Role::Viewer && user.groups.iter().any(|group| group == name) {
+            accounts.end_unentitled_links_of(user.id).await?;
+        }
+    }
+    Ok(())
+}
+
+/// After a renaming, the same people can watch, so playback addresses stay valid. The end of a share ends them.
+fn replace_in_access(access: &mut VideoAccess, old: &str, new: Option<&str>) {
+    replace(&mut access.groups, old, new);
+    if new.is_none() {
+        access.epoch += 1;
+    }
 }
 
 fn replace(groups: &mut Vec<String>, old: &str, new: Option<&str>) {
@@ -128,7 +147,6 @@ async fn replace_in_invitations(accounts: &Accounts, old: &str, new: Option<&str
     Ok(())
 }
 
-/// The same people can watch afterwards, so playback addresses stay valid.
 async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
     let store = accounts.store();
     let next_change = || async {
@@ -137,16 +155,16 @@ async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) ->
         while let Some(key) = keys.next().filter(|_| bytes < FULL_CHANGE_BYTES) {
             let (record, revision) = if key.collection_id().is_some() {
                 let Some(Stored { mut value, revision }) = store.get::<CollectionRecord>(&key).await? else { continue };
-                replace(&mut value.access.groups, old, new);
+                replace_in_access(&mut value.access, old, new);
                 replace(&mut value.editors.groups, old, new);
                 (serde_json::value::to_raw_value(&value), revision)
             } else if key.kind() == RecordKind::Stream {
                 let Some(Stored { mut value, revision }) = store.get::<StreamRecord>(&key).await? else { continue };
-                replace(&mut value.access.groups, old, new);
+                replace_in_access(&mut value.access, old, new);
                 (serde_json::value::to_raw_value(&value), revision)
             } else {
                 let Some(Stored { mut value, revision }) = store.get::<VideoRecord>(&key).await? else { continue };
-                replace(&mut value.access.groups, old, new);
+                replace_in_access(&mut value.access, old, new);
                 (serde_json::value::to_raw_value(&value), revision)
             };
             let record = record.map_err(ApiError::internal)?;

@@ -69,6 +69,7 @@ pub(crate) async fn import_users(
     if !accounts.is_protected().await? {
         return Err(ApiError::new(ProblemType::Conflict, "Create the first administrator before you import people."));
     }
+    let accounts = accounts.between_years().await?;
     let (users, groups) = (users::all(&accounts).await?, accounts.existing_groups().await?);
     let planning = spawn_blocking(move || match people_file::read(&file) {
         Ok(file) => (file.separator, import_plan::plan(file, &users, &groups), users),

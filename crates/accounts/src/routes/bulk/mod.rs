@@ -1,7 +1,7 @@
 //! The API for many people at once.
 
 pub(crate) mod cell_text;
-pub(super) mod group_references;
+pub(crate) mod group_references;
 mod import_note;
 mod import_plan;
 pub(super) mod import_routes;

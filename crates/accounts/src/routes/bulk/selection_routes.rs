@@ -45,6 +45,7 @@ pub(crate) async fn edit_users(
     if !(1..=SELECTED_PEOPLE_MAX).contains(&patch.ids.len()) {
         return Err(ApiError::new(ProblemType::Unprocessable, format!("Select 1 to {SELECTED_PEOPLE_MAX} people.")));
     }
+    let accounts = if patch.add_groups.is_empty() { accounts } else { accounts.between_years().await? };
     let mut selected = HashSet::new();
     patch.ids.retain(|id| selected.insert(*id));
     patch.remove_groups = checked_groups(&accounts.meant_groups(&patch.remove_groups, &[]).await?)?;
