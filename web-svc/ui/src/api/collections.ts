@@ -23,6 +23,7 @@ export type EntryQuery = NonNullable<paths['/api/v1/collections/{id}/videos']['g
 
 /** The server's limit for the videos of one change. */
 export const SELECTION_MAX = 1_000;
+const OWN_MAX = 1_000;
 
 /** The address of the small preview image. Null if no video of the collection plays. */
 export function coverUrl({ poster }: Collection): string | null {
@@ -31,6 +32,18 @@ export function coverUrl({ poster }: Collection): string | null {
 
 export function listCollections(query: CollectionQuery, signal?: AbortSignal): Promise<CollectionPage> {
   return bodyOf(api.GET('/api/v1/collections', { params: { query }, signal }));
+}
+
+/** The first 1,000 collections of a list, which is enough for those of one person. */
+export async function listOwnCollections(query: CollectionQuery): Promise<Collection[]> {
+  const found = new Map<string, Collection>();
+  let cursor: string | undefined;
+  do {
+    const page = await listCollections({ ...query, cursor, limit: 100 });
+    for (const collection of page.items) found.set(collection.id, collection);
+    cursor = page.next_cursor ?? undefined;
+  } while (cursor && found.size < OWN_MAX);
+  return [...found.values()];
 }
 
 /** The share dialog saves while it closes, so the next page could otherwise show the former audience. */
@@ -86,7 +99,8 @@ export function placeVideos(id: string, ids: string[], before?: string): Promise
   return bodyOf(api.POST('/api/v1/collections/{id}/videos', { params: { path: { id } }, body: { ids, before } }));
 }
 
-export async function removeShortcut(id: string, videoId: string): Promise<void> {
+/** Removes a shortcut or a loan. */
+export async function removeEntry(id: string, videoId: string): Promise<void> {
   await api.DELETE('/api/v1/collections/{id}/videos/{video_id}', { params: { path: { id, video_id: videoId } } });
 }
 

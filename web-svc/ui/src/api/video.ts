@@ -33,6 +33,16 @@ export function dateOf(video: Pick<Video, 'recorded_at' | 'created_at'>): string
   return video.recorded_at ?? video.created_at;
 }
 
+/** Returns true if the video is in this collection as a loan. Its `collection` then names its home, or nothing. */
+export function isLentTo({ loan }: Pick<Video, 'loan'>, collection: string): boolean {
+  return loan?.collection === collection;
+}
+
+/** Returns true for a time in the future. */
+export function isAhead(time: string | null | undefined): boolean {
+  return Date.parse(time ?? '') > Date.now();
+}
+
 /** True while the server still works on the video, so that its state will change by itself. */
 export function isActive(video: Video): boolean {
   return video.state === 'uploading' || video.state === 'queued' || video.state === 'processing';
@@ -78,6 +88,12 @@ export function tagsOf({ tags = [] }: Partial<Video>): string[] {
 /** The notices about a video's file. During an upgrade, an older web service may answer, which sends none. */
 export function noticesOf({ notices = [] }: Partial<Video>): Video['notices'] {
   return notices;
+}
+
+/** The collection that records what the person watches. During an upgrade, an older web service may answer, which knows no loans. */
+export function attendanceOf({ id, attendance, loan, home, takes_attendance }: Video): Schemas['AttendanceNote'] | null {
+  if (attendance || loan || !takes_attendance) return attendance ?? null;
+  return { report: `/api/v1/videos/${encodeURIComponent(id)}/attendance`, title: home?.title ?? null, owner: null };
 }
 
 /** Returns true if viewers can download a file that says where it was recorded. */

@@ -4,12 +4,12 @@
   import Icon from '../components/Icon.svelte';
   import { formatDate, formatList } from '../lib/format';
   import { m } from '../paraglide/messages';
-  import { awaitsRelease, exceedsHome, hasGuests, widestVisibility, withheldUntil, type Shared } from '../sharing/reach';
+  import { awaitsRelease, exceedsHome, hasEnded, hasGuests, widestVisibility, withheldUntil, type Shared } from '../sharing/reach';
   import { chosenNames, describeOwn, whoCanWatch } from '../sharing/who-can-watch';
 
   interface Props {
     shared: Shared;
-    /** True on the page of the video's home, which already says who can watch. */
+    /** True on the page of a collection that grants access to the video, because that page already says who can watch. */
     isAtHome?: boolean;
   }
   const { shared, isAtHome = false }: Props = $props();
@@ -17,6 +17,7 @@
   // Only for videos whose audience differs from that of the page that shows them.
   const mark = $derived.by(() => {
     if (awaitsRelease(shared)) return { icon: Inbox, text: m.collections_unreleased() };
+    if (hasEnded(shared)) return { icon: Clock, text: m.ends_ended() };
     const until = withheldUntil(shared);
     if (until) return { icon: Clock, text: m.collections_scheduled({ date: formatDate(until) }) };
     if (isAtHome) {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { CornerUpRight, EllipsisVertical } from 'lucide';
-  import { dateOf, type Video } from '../api/video';
+  import { dateOf, isLentTo, type Video } from '../api/video';
   import { formatDate, formatVideoDate, speakDuration } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -9,6 +9,7 @@
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
   import CardAudience from './CardAudience.svelte';
+  import CardNotes from './CardNotes.svelte';
   import { originOf } from './origin';
   import StoryboardPreview from './StoryboardPreview.svelte';
   import Thumbnail from './Thumbnail.svelte';
@@ -24,12 +25,13 @@
     /** True for the first card of a page: its picture loads before the others. */
     urgent?: boolean;
     /** The collection whose page shows the card. */
-    collection?: { id: string; is_saved: boolean };
+    collection?: { id: string; is_saved: boolean; can_manage: boolean };
   }
   const { video, position_ms = null, level = 3, entries = [], urgent = false, collection }: Props = $props();
 
   const title = $derived(video.title || m.shell_untitled());
   const isAtHome = $derived(collection !== undefined && collection.id === video.collection);
+  const isLent = $derived(collection !== undefined && isLentTo(video, collection.id));
   // A handed-in video belongs to the collection's owner, but people look for its sender.
   const origin = $derived(originOf(video));
   const person = $derived(origin || session.open || isAtHome ? null : video.owner);
@@ -46,11 +48,12 @@
     <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>
   </a>
   {#if origin}<p class="origin muted">{origin}</p>{/if}
+  <CardNotes {video} showsLoan={isLent && Boolean(collection?.can_manage)} />
   <p class="card-meta">
-    {#if collection && !collection.is_saved && !isAtHome}
+    {#if collection && !collection.is_saved && !isAtHome && !isLent}
       <span class="audience" title={m.collections_shortcut()}><Icon icon={CornerUpRight} /><span class="visually-hidden">{m.collections_shortcut()}</span></span>
     {/if}
-    <CardAudience shared={video} {isAtHome} />
+    <CardAudience shared={video} isAtHome={isAtHome || isLent} />
     {#if person}<span class="owner">{person}</span>{/if}
     <!-- A scheduled video shows the day on which it appears instead. -->
     {#if !withheldUntil(video)}<time datetime={dateOf(video)} title={formatDate(dateOf(video))}>{formatVideoDate(video)}</time>{/if}

@@ -51,7 +51,7 @@ export function videoEntries(video: Video, cardList: CardList, others: MenuEntry
   return [...entries, ...others];
 }
 
-/** Opens the dialog that moves a video into a collection, or adds a shortcut. */
+/** Opens the dialog that lends or moves a video to a collection, or adds a shortcut. */
 export function collectEntry(video: Video, onChange: (video: Video) => void): MenuEntry {
   return { label: m.collections_add(), icon: ListPlus, onSelect: () => void loadCollecting().then((code) => code?.addToCollection(video, onChange)) };
 }

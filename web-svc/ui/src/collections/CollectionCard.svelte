@@ -1,10 +1,12 @@
 <script lang="ts">
   import type { Collection } from '../api/collections';
+  import { isAhead } from '../api/video';
   import CardAudience from '../cards/CardAudience.svelte';
-  import { formatMoment } from '../lib/format';
+  import { formatDate, formatMoment } from '../lib/format';
   import { collectionPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import Cover from './Cover.svelte';
+  import { describeDeletion, isDeletionNear } from './ends/deletion';
 
   interface Props {
     collection: Collection;
@@ -19,7 +21,12 @@
     <Cover {collection} />
     <svelte:element this={`h${level}`} class="card-title" title={collection.title}>{collection.title}</svelte:element>
   </a>
-  {#if collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
+  {#if isDeletionNear(collection)}<p class="note deletion">{describeDeletion(collection)}</p>{/if}
+  {#if collection.archived}<p class="note muted">{m.ends_archived()}</p>{/if}
+  {#if isAhead(collection.available_until)}
+    <p class="note muted">{m.ends_until({ time: formatDate(collection.available_until ?? '') })}</p>
+  {/if}
+  {#if collection.due_at}<p class="note">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   <p class="card-meta">
     <CardAudience shared={collection} />
     <span class="count">{m.collections_count({ count: collection.video_count })}</span>
@@ -42,8 +49,12 @@
     opacity: 0.5;
   }
 
-  .due {
+  .note {
     font-size: var(--text-s);
+  }
+
+  .deletion {
+    color: var(--warning);
   }
 
   .count {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { onMount, tick } from 'svelte';
-  import { createCollection, listCollections, type Collection } from '../api/collections';
+  import { createCollection, listOwnCollections, type Collection } from '../api/collections';
   import { TITLE_CHARS_MAX } from '../api/video';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -15,7 +15,6 @@
   }
   let { value = $bindable(), none = m.collections_none() }: Props = $props();
 
-  const CHOICES_MAX = 1_000;
   /** No id looks like this. */
   const NEW = 'new';
 
@@ -34,12 +33,8 @@
   async function load(): Promise<void> {
     // Without accounts, collections have no owner.
     const whose = session.open ? { all: true } : { mine: true };
-    let cursor: string | undefined;
-    do {
-      const page = await listCollections({ ...whose, cursor, limit: 100 });
-      own = [...own, ...page.items.filter((found) => !own.some((known) => known.id === found.id))];
-      cursor = page.next_cursor ?? undefined;
-    } while (cursor && own.length < CHOICES_MAX);
+    const listed = await listOwnCollections({ ...whose, archived: false });
+    own = [...own, ...listed.filter((found) => !own.some((known) => known.id === found.id))];
   }
 
   async function choose(chosen: string): Promise<void> {

@@ -22,6 +22,8 @@
   const draft = $state({ title: collection?.title ?? '', description: collection?.description ?? '' });
   // svelte-ignore state_referenced_locally
   let due_at = $state(collection?.due_at ?? null);
+  // svelte-ignore state_referenced_locally
+  let end = $state(collection?.available_until ?? null);
 
   $effect(() => {
     if (!open) onClose();
@@ -30,7 +32,9 @@
   function submit(event: SubmitEvent): void {
     event.preventDefault();
     void attempt.run(async () => {
-      onSave(await (collection ? changeCollection(collection.id, { ...draft, due_at }) : createCollection(draft)));
+      // An older web service would refuse the field.
+      const available_until = end === (collection?.available_until ?? null) ? undefined : end;
+      onSave(await (collection ? changeCollection(collection.id, { ...draft, due_at, available_until }) : createCollection(draft)));
       open = false;
     });
   }
@@ -48,6 +52,7 @@
     </label>
     {#if collection}
       <TimeField label={m.collections_due_field()} hint={m.collections_due_hint()} value={due_at} onChange={(time) => (due_at = time)} />
+      <TimeField label={m.ends_field()} hint={m.ends_collection_hint()} value={end} onChange={(time) => (end = time)} />
     {:else}
       <p class="muted">{m.collections_new_hint()}</p>
     {/if}

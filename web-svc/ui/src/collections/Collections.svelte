@@ -19,19 +19,20 @@
 
   let q = $state('');
   let mine = $state(false);
+  let archived = $state(false);
   let isCreating = $state(false);
 
   const all = $derived(session.isAdmin);
   // The back button loads the list again, because people change a collection on its own page.
   const list = $derived.by(() => {
     if (!session.settled) return null;
-    const query = { q: q || undefined, mine, all };
+    const query = { q: q || undefined, mine, all, archived };
     return new PagedList<Collection>(
       (cursor, signal) => listCollections({ ...query, cursor }, signal),
       ({ id }) => id,
     );
   });
-  const isFiltered = $derived(q !== '' || mine);
+  const isFiltered = $derived(q !== '' || mine || archived);
   const pinned = $derived(isFiltered ? [] : pins.items);
   const others = $derived(list?.items.filter(({ id }) => !pinned.some((pin) => pin.id === id)) ?? []);
 
@@ -54,9 +55,14 @@
   {/if}
 </div>
 
+{#snippet archiveChip()}
+  <button class="chip" type="button" aria-pressed={archived} onclick={() => (archived = !archived)}>{m.ends_archived()}</button>
+{/snippet}
+
 {#if list?.empty && !isFiltered && pinned.length === 0}
   <EmptyState title={m.collections_empty()} icon={Layers} level={2}>
     <p>{session.mayUpload ? m.collections_empty_create() : m.collections_empty_hint()}</p>
+    {#if session.mayUpload}{@render archiveChip()}{/if}
   </EmptyState>
 {:else}
   <div class="chips">
@@ -64,6 +70,7 @@
     {#if session.hasAccount && session.mayUpload}
       <button class="chip" type="button" aria-pressed={mine} onclick={() => (mine = !mine)}>{m.home_mine()}</button>
     {/if}
+    {#if session.mayUpload}{@render archiveChip()}{/if}
   </div>
   {#if list?.empty && isFiltered}<EmptyState title={m.collections_not_found()} icon={SearchX} level={2} />{/if}
   <!-- Phones have no sidebar, so the pinned collections come first here. -->

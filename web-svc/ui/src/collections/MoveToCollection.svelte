@@ -1,12 +1,15 @@
 <script lang="ts">
-  import { CornerUpRight, FolderInput } from 'lucide';
+  import { CornerUpRight, FolderInput, Handshake } from 'lucide';
   import { changeVideos, placeVideos, type Collection } from '../api/collections';
+  import { lendVideos } from '../api/loans';
   import type { Video, VideoPatch } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
+  import { widestVisibility } from '../sharing/reach';
+  import { whoCanWatch } from '../sharing/who-can-watch';
   import AttendanceLoss from '../statistics/AttendanceLoss.svelte';
   import CollectionAudience from './CollectionAudience.svelte';
   import CollectionField from './CollectionField.svelte';
@@ -15,10 +18,11 @@
     videos: Video[];
     onclose(): void;
     onmoved(changed: Video[]): void;
-    /** With this, people can add shortcuts instead. `hidden` are those that the collection does not show. */
-    onlinked?(collection: Collection, hidden: string[]): void;
+    onlent(collection: Collection): void;
+    /** `hidden` are the shortcuts that the collection does not show. */
+    onlinked(collection: Collection, hidden: string[]): void;
   }
-  const { videos, onclose, onmoved, onlinked }: Props = $props();
+  const { videos, onclose, onmoved, onlent, onlinked }: Props = $props();
 
   const PRIVATE: VideoPatch = { visibility: 'private', shared_with: { users: [], groups: [] } };
 
@@ -32,7 +36,7 @@
   let field: CollectionField | undefined = $state();
   let target: Collection | null = $state.raw(null);
   // A video that leaves its home loses its viewers, so nobody must move one by accident.
-  let way = $derived(onlinked && (hasHome || !mayMove) ? 'shortcut' : 'move');
+  let way = $derived(mayMove ? (hasHome ? 'lend' : 'move') : 'shortcut');
   let makesPrivate = $state(true);
   /** The videos that stay visible to more people than the target, once the dialog has said so. */
   let moreVisible: string[] = $state.raw([]);
@@ -44,7 +48,10 @@
     const homes = recorded.flatMap(({ collection: id, home }) => (id && home?.shared_with ? [{ id, title: home.title ?? '' }] : []));
     return homes.filter(({ id }, index) => homes.findIndex((home) => home.id === id) === index);
   });
-  const action = $derived(way === 'shortcut' ? m.collections_add_shortcut() : m.collections_move());
+  const outside = $derived(videos.filter((video) => !target || video.collection !== target.id).map((video) => video.id));
+  const isAlreadyThere = $derived(way !== 'move' && outside.length === 0);
+  const isPublic = $derived(videos.every((video) => widestVisibility(video) === 'public'));
+  const action = $derived(way === 'shortcut' ? m.collections_add_shortcut() : way === 'lend' ? m.loans_lend() : m.collections_move());
 
   $effect(() => {
     if (!open) onclose();
@@ -70,12 +77,18 @@
     event.preventDefault();
     if (!(await field?.complete())) return;
     if (way === 'move' && (target || takesOut)) await attempt.run(move);
-    else if (target) await attempt.run(link.bind(null, target));
+    else if (target) await attempt.run((way === 'lend' ? lend : link).bind(null, target));
     else document.querySelector<HTMLElement>(`#${formId} select`)?.focus();
   }
 
+  async function lend(collection: Collection): Promise<void> {
+    await lendVideos(collection.id, outside);
+    onlent(collection);
+    open = false;
+  }
+
   async function link(collection: Collection): Promise<void> {
-    onlinked?.(collection, (await placeVideos(collection.id, ids)).hidden);
+    onlinked(collection, (await placeVideos(collection.id, outside)).hidden);
     open = false;
   }
 
@@ -92,15 +105,20 @@
   }
 </script>
 
-<Dialog title={onlinked ? m.collections_add() : m.collections_move_title({ count: videos.length })} bind:open>
+<Dialog title={m.collections_add()} bind:open>
   <form id={formId} class="form" onsubmit={submit}>
     <CollectionField
       none={way === 'move' && hasHome ? m.collections_none() : m.collections_choose()}
       bind:this={field}
       bind:value={target}
     />
-    {#if onlinked && mayMove}
+    {#if mayMove}
       <div class="choices" role="radiogroup" aria-label={m.collections_how()}>
+        <label class="choice">
+          <Icon icon={Handshake} />
+          <span><strong>{m.loans_lend_there()}</strong><span class="hint">{m.loans_lend_hint()}</span></span>
+          <input class="check" type="radio" name="way" value="lend" bind:group={way} />
+        </label>
         <label class="choice">
           <Icon icon={FolderInput} />
           <span><strong>{m.collections_move_there()}</strong><span class="hint">{m.collections_move_hint()}</span></span>
@@ -112,13 +130,24 @@
           <input class="check" type="radio" name="way" value="shortcut" bind:group={way} />
         </label>
       </div>
-    {:else if onlinked}
+    {:else}
       <p class="muted">{m.collections_shortcut_hint()}</p>
     {/if}
     {#if takesOut}
       <p class="muted">{m.collections_take_out_hint({ count: videos.length })}</p>
+    {:else if isAlreadyThere}
+      <p class="muted">{m.loans_already_there({ count: videos.length })}</p>
     {:else if way === 'move' && target}
       <CollectionAudience collection={target} />
+    {:else if way === 'lend' && target}
+      <p class="muted">{m.loans_who({ who: whoCanWatch(target) })}</p>
+    {:else if target && !isPublic}
+      <div class="notice warning">
+        <div>
+          <strong>{m.loans_shortcut_grants_nothing({ title: target.title })}</strong>
+          <p>{mayMove ? m.loans_lend_instead() : m.loans_ask_owner()}</p>
+        </div>
+      </div>
     {/if}
     {#if recorded.length > 0}<AttendanceLoss cause="move" collections={recordingHomes} />{/if}
     <div class="exposed" aria-live="polite">
@@ -138,7 +167,7 @@
   </form>
   {#snippet footer()}
     <button class="button" type="button" onclick={() => (open = false)}>{m.shell_cancel()}</button>
-    <button class="button primary" type="submit" form={formId} disabled={attempt.busy}>
+    <button class="button primary" type="submit" form={formId} disabled={attempt.busy || isAlreadyThere}>
       {takesOut ? m.collections_take_out() : action}
     </button>
   {/snippet}

@@ -1,7 +1,8 @@
 /** Actions in the menu of a video that put it into Saved or into a collection. */
 
 import { mount, unmount } from 'svelte';
-import { getSaved, placeVideos, removeShortcut, type Collection } from '../api/collections';
+import { announce, getVideo } from '../api/client';
+import { getSaved, placeVideos, removeEntry, type Collection } from '../api/collections';
 import { explain } from '../api/problem';
 import type { Video } from '../api/video';
 import { navigation } from '../lib/navigation.svelte';
@@ -17,7 +18,7 @@ export async function saveVideo(video: Video, isSaved = true): Promise<boolean> 
     if (isSaved) {
       reportShortcut(saved, (await placeVideos(saved.id, [video.id])).hidden);
     } else {
-      await removeShortcut(saved.id, video.id);
+      await removeEntry(saved.id, video.id);
       toaster.show(m.collections_unsaved({ title: video.title }));
     }
     return true;
@@ -41,12 +42,27 @@ export function addToCollection(video: Video, onChange: (video: Video) => void):
     if (id) offerToOpen(m.collections_moved({ title, collection: home?.title ?? '' }), collectionPath(id));
     else toaster.show(m.collections_taken_out({ title }));
   };
-  const props = { videos: [video], onclose: close, onmoved, onlinked: reportShortcut };
+  const onlent = (collection: Collection): void => {
+    reportLoan(collection);
+    // The loan exists even if the page keeps showing the former audience.
+    getVideo(video.id).then(
+      ({ video: lent }) => {
+        announce(lent);
+        onChange(lent);
+      },
+      () => undefined,
+    );
+  };
+  const props = { videos: [video], onclose: close, onmoved, onlent, onlinked: reportShortcut };
   const dialog = mount(MoveToCollection, { target: document.body, props });
   addEventListener('popstate', close);
 }
 
-function reportShortcut({ id, title, is_saved }: Collection, hidden: string[]): void {
+export function reportLoan({ id, title }: Collection): void {
+  offerToOpen(m.loans_added({ title }), collectionPath(id));
+}
+
+export function reportShortcut({ id, title, is_saved }: Collection, hidden: string[]): void {
   if (hidden.length > 0) return toaster.show(m.collections_shortcut_hidden());
   const text = m.collections_shortcut_added({ collection: is_saved ? m.collections_saved() : title });
   offerToOpen(text, is_saved ? savedPath() : collectionPath(id));

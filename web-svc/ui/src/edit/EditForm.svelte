@@ -82,6 +82,12 @@
       value={form.facts.available_from}
       onChange={(available_from) => (form.facts = { ...form.facts, available_from })}
     />
+    <TimeField
+      label={m.ends_field()}
+      hint={m.ends_video_hint()}
+      value={form.facts.available_until ?? null}
+      onChange={(available_until) => (form.facts = { ...form.facts, available_until })}
+    />
   </div>
   <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home}{m.sharing_home_adds()}{/if}</p>
   <Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />

@@ -8,7 +8,7 @@ import { Attempt } from '../lib/attempt.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 
-type Facts = Pick<Video, 'tags' | 'recorded_at' | 'available_from'>;
+type Facts = Pick<Video, 'tags' | 'recorded_at' | 'available_from' | 'available_until'>;
 type Details = Pick<Video, 'title' | 'description' | 'visibility' | 'shared_with'> & Facts;
 
 /** Processing also changes the video, so saving may need several attempts. */
@@ -142,25 +142,27 @@ export class DetailsForm {
 }
 
 /** During an upgrade, an older web service may answer, which sends none of them. */
-function factsOf({ tags = [], recorded_at = null, available_from = null }: Partial<Facts>): Facts {
-  return { tags, recorded_at, available_from };
+function factsOf({ tags = [], recorded_at = null, available_from = null, available_until = null }: Partial<Facts>): Facts {
+  return { tags, recorded_at, available_from, available_until };
 }
 
 /** Leaves out unchanged facts, which an older web service would refuse. */
-function patchOf({ tags, recorded_at, available_from, ...others }: Details, base: Video): VideoPatch {
+function patchOf({ tags, recorded_at, available_from, available_until, ...others }: Details, base: Video): VideoPatch {
   const before = factsOf(base);
   return {
     ...others,
     tags: JSON.stringify(tags) === JSON.stringify(before.tags) ? undefined : tags,
     recorded_at: recorded_at === before.recorded_at ? undefined : recorded_at,
     available_from: available_from === before.available_from ? undefined : available_from,
+    available_until: available_until === before.available_until ? undefined : available_until,
   };
 }
 
 /** The server writes times in another form than the page. */
 function comparable(details: Details): string {
-  const { tags, recorded_at, available_from } = factsOf(details);
-  return JSON.stringify([audienceOf(details), tags, [recorded_at, available_from].map((time) => time && Date.parse(time))]);
+  const { tags, recorded_at, available_from, available_until } = factsOf(details);
+  const times = [recorded_at, available_from, available_until];
+  return JSON.stringify([audienceOf(details), tags, times.map((time) => time && Date.parse(time))]);
 }
 
 function isSame(a: Details, b: Details): boolean {

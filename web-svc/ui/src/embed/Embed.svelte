@@ -16,7 +16,7 @@
   // svelte-ignore state_referenced_locally
   const watched = new WatchedVideo(id);
   const message = $derived.by(() => {
-    if (watched.gone) return m.guest_embed_missing();
+    if (watched.gone) return watched.isLost ? m.ends_lost() : m.guest_embed_missing();
     return watched.error ? `${watched.error.what}. ${watched.error.todo}` : null;
   });
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isPlayable, type Video } from '../api/video';
+  import { attendanceOf, isPlayable, type Video } from '../api/video';
   import { m } from '../paraglide/messages';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
@@ -33,7 +33,7 @@
     {#key video.id}
       {@const player = new PlayerState()}
       <LazyPlayer {video} playback={video.playback} {start_s} {autoplay} {player} embeddedFrom={page} {onMissing} {onEnded} />
-      {#if video.takes_attendance}<div data-theme="dark"><AttendanceNote id={video.id} {player} /></div>{/if}
+      {#if attendanceOf(video)}<div data-theme="dark"><AttendanceNote {video} {player} /></div>{/if}
     {/key}
   {:else if video?.state === 'failed'}
     <p>{m.guest_embed_failed()}</p>

@@ -37,6 +37,7 @@
 </div>
 <div class="about">
   <div>
+    {#if playlist.lost !== null}<p role="alert">{m.ends_lost_named({ title: playlist.lost })}</p>{/if}
     <h2>{video.title || m.shell_untitled()}</h2>
     <p class="muted">
       {m.guest_position({ position: playlist.index + 1, count: playlist.content?.collection.video_count ?? 0 })}

@@ -13,6 +13,9 @@ export class Playlist extends GuestLink<SharedCollection> {
   /** True after the first video, or after somebody has chosen one. It then starts by itself. */
   hasMoved: boolean = $state(false);
 
+  /** The title of the video that left the list while it was shown. */
+  lost: string | null = $state(null);
+
   readonly #source: PlaylistSource;
   #chosen: string | undefined = $state();
   #pageCount = 1;
@@ -49,6 +52,7 @@ export class Playlist extends GuestLink<SharedCollection> {
     if (!video) return;
     this.#chosen = video.id;
     this.hasMoved = true;
+    this.lost = null;
   }
 
   async playNext(): Promise<void> {
@@ -76,6 +80,7 @@ export class Playlist extends GuestLink<SharedCollection> {
       count += 1;
     }
     this.#pageCount = Math.max(this.#pageCount, count);
+    if (!hasChosen() && this.current) [this.lost, this.hasMoved] = [this.current.title, false];
     if (!hasChosen()) this.#chosen = (all.items.find((video) => video.state !== 'failed') ?? all.items[0])?.id;
     return all;
   }

@@ -34,6 +34,7 @@ export type Route =
   | { page: 'machines' }
   | { page: 'people' }
   | { page: 'classes' }
+  | { page: 'year-end' }
   | { page: 'activity'; person?: string }
   | { page: 'settings' }
   | { page: 'account' }
@@ -131,6 +132,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
         problem: oneOf(PROVIDER_PROBLEMS, query.get('problem')),
         invitation: query.get('invitation') ?? undefined,
       };
+    case '/year-end':
+      return { page: 'year-end' };
     case '/history':
     case '/collections':
     case '/streams':

@@ -9,7 +9,7 @@
   import { PagedList } from '../cards/paged-list.svelte';
   import Avatar from '../components/Avatar.svelte';
   import EmptyState from '../components/EmptyState.svelte';
-  import { formatAgo, regionalLocale } from '../lib/format';
+  import { formatAgo, formatDate, formatMoment, regionalLocale } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
   import { activityPath, collectionPath, streamPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -71,6 +71,8 @@
   function detailOf({ kind, event, detail }: Activity): string | null {
     if (detail === null || kind === 'person-removed' || event?.startsWith('group') || event === 'owner-changed') return detail;
     if (kind === 'invitation-accepted') return m.people_activity_invited_by({ name: detail });
+    if (event === 'collection-deletion-changed') return formatDate(`${detail}T12:00`);
+    if (/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(detail)) return formatMoment(detail);
     return kind === 'audience-changed' && detail in AUDIENCES ? audienceName(detail as Visibility) : roleName(detail as Role);
   }
 </script>

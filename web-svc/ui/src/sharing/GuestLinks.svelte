@@ -22,8 +22,10 @@
     openText: string;
     /** True if everybody can watch the video through its collection. */
     isHomeOpen?: boolean;
+    /** False if the person can only copy and end links. */
+    mayAdd?: boolean;
   }
-  const { links, changes, allowsDownload, openText, isHomeOpen = false }: Props = $props();
+  const { links, changes, allowsDownload, openText, isHomeOpen = false, mayAdd = true }: Props = $props();
 
   const loading = new Attempt();
   const ending = new Attempt();
@@ -87,7 +89,7 @@
   </ul>
 {/if}
 {#if ending.error}<Notice error={ending.error} />{/if}
-<AddGuestLink {links} {allowsDownload} onAdd={showNewest} />
+{#if mayAdd}<AddGuestLink {links} {allowsDownload} onAdd={showNewest} />{/if}
 
 <style>
   ul {

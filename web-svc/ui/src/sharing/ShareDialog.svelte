@@ -3,6 +3,7 @@
   import { announce, changeVideo, getVideo } from '../api/client';
   import type { Video } from '../api/video';
   import { embedCode, isOpenToAll, linkRequests } from '../api/share-urls';
+  import VideoLoans from '../collections/loans/VideoLoans.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
   import { navigation } from '../lib/navigation.svelte';
@@ -12,7 +13,7 @@
   import DownloadSwitch from './DownloadSwitch.svelte';
   import EmbedCode from './EmbedCode.svelte';
   import GuestLinks from './GuestLinks.svelte';
-  import { isWithheld, widestVisibility } from './reach';
+  import { hasEnded, isWithheld, widestVisibility } from './reach';
   import ShareFoot from './ShareFoot.svelte';
   import { ShareLinks } from './share-links.svelte';
   import { whoCanOpen, type ShareOptions } from './share-video';
@@ -31,11 +32,7 @@
   // svelte-ignore state_referenced_locally
   const changes = new AudienceChanges(video, async (choice) => show((await changeVideo(video.id, choice, null)).video));
   // svelte-ignore state_referenced_locally
-  const links = new ShareLinks(linkRequests('videos', video.id), async () => {
-    const fresh = (await getVideo(video.id, undefined, collection)).video;
-    announce(fresh);
-    show(fresh);
-  });
+  const links = new ShareLinks(linkRequests('videos', video.id), refresh);
   // svelte-ignore state_referenced_locally
   let allowsDownload = $state(video.allow_download);
   const { path } = navigation;
@@ -43,13 +40,20 @@
   let tab = $state('people');
 
   const isOpen = $derived(isOpenToAll(widestVisibility(current)));
-  const isHomeOpen = $derived(video.home ? isOpenToAll(video.home.visibility) : false);
+  const isLentToAll = $derived(current.audience?.lent?.some(({ kind }) => kind === 'public' || kind === 'unlisted') ?? false);
+  const isHomeOpen = $derived(isLentToAll || (video.home ? isOpenToAll(video.home.visibility) : false));
 
   $effect(() => {
     // The back button leads to another page.
     if (navigation.path !== path) open = false;
     if (!open) onClose();
   });
+
+  async function refresh(): Promise<void> {
+    const fresh = (await getVideo(video.id, undefined, collection)).video;
+    announce(fresh);
+    show(fresh);
+  }
 
   function show(saved: Video): void {
     current = saved;
@@ -66,12 +70,12 @@
 </Dialog>
 
 {#snippet reasons()}
-  {#if video.home || isWithheld(video)}
+  {#if video.home || current.loans?.length || isWithheld(video)}
     <div class="notice">
       <Icon icon={isWithheld(video) ? Clock : Layers} />
       <div>
         {#if isWithheld(video)}
-          <strong>{m.sharing_withheld()}</strong>
+          <strong>{hasEnded(video) ? m.ends_withheld() : m.sharing_withheld()}</strong>
         {:else}
           <strong>{video.home?.title ? m.sharing_in_named({ title: video.home.title }) : m.sharing_in_collection()}</strong>
         {/if}
@@ -82,6 +86,7 @@
       </div>
     </div>
   {/if}
+  <VideoLoans video={current} onChange={refresh} />
 {/snippet}
 
 {#snippet guests()}<GuestLinks {links} {changes} {allowsDownload} {isHomeOpen} openText={m.sharing_links_open()} />{/snippet}

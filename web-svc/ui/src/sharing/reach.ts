@@ -4,7 +4,7 @@ import type { Video, Visibility } from '../api/video';
 
 /** A video or a collection. */
 export type Shared = Pick<Video, 'visibility'> &
-  Partial<Pick<Video, 'audience' | 'can_manage' | 'available_from'>> & { home?: Pick<Video, 'visibility'> | null };
+  Partial<Pick<Video, 'audience' | 'can_manage' | 'available_from' | 'available_until'>> & { home?: Pick<Video, 'visibility'> | null };
 
 /** From the audience that needs the least to open a link to the one that needs the most. */
 const WIDEST_FIRST: Visibility[] = ['public', 'unlisted', 'internal', 'private'];
@@ -20,7 +20,12 @@ export function isWithheld({ audience }: Shared): boolean {
 }
 
 export function awaitsRelease(shared: Shared): boolean {
-  return isWithheld(shared) && shared.audience?.withheld !== 'scheduled';
+  return isWithheld(shared) && shared.audience?.withheld !== 'scheduled' && !hasEnded(shared);
+}
+
+/** Returns true if `available_until` has passed. */
+export function hasEnded({ audience }: Shared): boolean {
+  return audience?.withheld === 'ended';
 }
 
 /** The time at which a scheduled video appears. */
@@ -30,7 +35,7 @@ export function withheldUntil({ audience, available_from = null }: Shared): stri
 
 /** Returns true if guest links admit people who could not watch otherwise. */
 export function hasGuests({ audience }: Shared): boolean {
-  return audience ? [...audience.own, ...audience.home].some(({ kind }) => kind === 'guests') : false;
+  return audience ? [...audience.own, ...audience.home, ...(audience.lent ?? [])].some(({ kind }) => kind === 'guests') : false;
 }
 
 /** Returns true if a video admits people whom its home does not. */

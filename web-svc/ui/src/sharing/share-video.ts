@@ -9,7 +9,7 @@ import { watchPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
-import { hasGuests, isWithheld, widestVisibility, type Shared } from './reach';
+import { hasEnded, hasGuests, isWithheld, widestVisibility, type Shared } from './reach';
 import { chosenNames } from './who-can-watch';
 
 export interface ShareOptions {
@@ -54,6 +54,7 @@ export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => v
 export function whoCanOpen(shared: Shared): string {
   // Without accounts, only the computer itself can open the page.
   if (session.open) return m.sharing_opens_here();
+  if (hasEnded(shared)) return m.ends_opens();
   if (isWithheld(shared)) return m.sharing_opens_withheld();
   const text = whoOpensAddress(shared);
   return hasGuests(shared) ? `${text} ${m.sharing_opens_guests()}` : text;

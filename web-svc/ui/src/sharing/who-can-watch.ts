@@ -4,7 +4,7 @@ import { audienceName } from '../api/audiences';
 import type { Viewers } from '../api/video';
 import { formatList, formatMoment } from '../lib/format';
 import { m } from '../paraglide/messages';
-import { awaitsRelease, widestVisibility, withheldUntil, type Shared } from './reach';
+import { awaitsRelease, hasEnded, widestVisibility, withheldUntil, type Shared } from './reach';
 
 const WORDS: Record<string, (() => string) | undefined> = {
   public: m.sharing_who_everyone,
@@ -21,7 +21,10 @@ export function whoCanWatch(shared: Shared): string {
 }
 
 function describeWithTime(shared: Shared): string {
-  const who = describeAudience(shared);
+  const people = describeAudience(shared);
+  if (hasEnded(shared)) return m.ends_who_ended({ who: people });
+  const end = shared.available_until;
+  const who = end ? m.ends_who_until({ who: people, time: formatMoment(end) }) : people;
   if (awaitsRelease(shared)) return m.sharing_who_unreleased({ who });
   const until = withheldUntil(shared);
   return until ? m.sharing_who_scheduled({ time: formatMoment(until), who }) : who;
@@ -30,7 +33,8 @@ function describeWithTime(shared: Shared): string {
 /** The chosen people and the editors. Null if the server has not named them. */
 export function chosenNames({ audience }: Shared): string[] | null {
   if (!audience) return null;
-  const viewers = [...audience.own.filter(({ kind }) => kind !== 'owner'), ...audience.home, ...audience.editors];
+  const { own, home, lent = [], editors } = audience;
+  const viewers = [...own.filter(({ kind }) => kind !== 'owner'), ...home, ...lent, ...editors];
   return wordsFor(viewers.filter(({ kind }) => !WORDS[kind]));
 }
 
@@ -46,11 +50,12 @@ function describeAudience(shared: Shared): string {
     const visibility = widestVisibility(shared);
     return visibility === 'private' ? m.sharing_who_chosen() : audienceName(visibility);
   }
-  const { own, home, editors } = shared.audience;
+  const { own, home, lent = [], editors } = shared.audience;
   const people = own.filter(({ kind }) => kind !== 'guests');
   let who = capitalized(formatList(wordsFor(people)));
   if (people.length < own.length) who = m.sharing_who_and_guests({ who });
   if (home.length > 0) who = m.sharing_who_through({ own: who, others: formatList(wordsFor(home)) });
+  if (lent.length > 0) who = m.loans_who_through({ who, others: formatList(wordsFor(lent)) });
   return editors.length > 0 ? m.sharing_who_editors({ who, names: formatList(wordsFor(editors)) }) : who;
 }
 

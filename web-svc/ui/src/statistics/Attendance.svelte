@@ -1,8 +1,9 @@
 <!-- "Who has watched": its switch, and the people with the videos that they have played. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { changeCollection, type Collection, type MissingPerson } from '../api/collections';
+  import { changeCollection, listAll, listCollectionVideos, type Collection, type MissingPerson } from '../api/collections';
   import { api, bodyOf } from '../api/operations';
+  import type { Video } from '../api/video';
   import LoadMore from '../cards/LoadMore.svelte';
   import { PagedList } from '../cards/paged-list.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -11,15 +12,17 @@
   import { formatMoment } from '../lib/format';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { countedVideos } from './counted-videos';
   import CsvLink from './CsvLink.svelte';
   import { formatPeriod, formatShare, progressOf, type Statistics } from './figures';
   import MissingPeople from './MissingPeople.svelte';
 
   interface Props {
     collection: Collection;
-    videos: Statistics['videos'];
+    /** The videos whose home is the collection. */
+    atHome: Statistics['videos'];
   }
-  const { collection, videos }: Props = $props();
+  const { collection, atHome }: Props = $props();
 
   const PAGE_SIZE = 100;
   const saving = new Attempt();
@@ -28,9 +31,16 @@
   let isAsking = $state(false);
   let opened: Record<string, boolean> = $state({});
   let notBegun: MissingPerson[] = $state.raw([]);
+  /** All videos of the collection, if it has loans or shortcuts. */
+  let entries = $state.raw<Video[] | null>(null);
+  const videos = $derived(entries ? countedVideos(id, atHome, entries) : atHome);
+  const shortcutCount = $derived(entries ? entries.length - videos.length : 0);
   const namesEverybody = $derived(collection.visibility === 'private' || (collection.visibility === 'internal' && session.isAdmin));
 
   async function loadPage(cursor: string | undefined, signal: AbortSignal) {
+    if (!entries && (collection.lent_count || collection.video_count > atHome.length)) {
+      entries = await listAll((next) => listCollectionVideos(id, { cursor: next, limit: PAGE_SIZE }, signal));
+    }
     const query = { cursor, limit: PAGE_SIZE, everybody: true };
     const page = await bodyOf(api.GET('/api/v1/collections/{id}/attendance', { params: { path: { id }, query }, signal }));
     notBegun = page.not_begun ?? notBegun;
@@ -78,6 +88,7 @@
   {#if saving.error}<Notice error={saving.error} />{/if}
   {#if isOn && collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   {#if isOn && !namesEverybody}<p class="muted">{m.statistics_named_only()}</p>{/if}
+  {#if isOn && shortcutCount > 0}<p class="muted">{m.statistics_shortcuts({ count: shortcutCount })}</p>{/if}
   {#if isOn && notBegun.length > 0}
     {@const label = m.statistics_not_begun({ count: notBegun.length })}
     <h3>{label}</h3>

@@ -1,23 +1,30 @@
-<!-- Tells a person that the collection records what they watch. Only this note sends such reports, so none is sent without it. -->
+<!-- Tells a person that a collection records what they watch. Only this note sends such reports, so none is sent without it. -->
 <script lang="ts">
   import { UserCheck } from 'lucide';
   import { untrack } from 'svelte';
-  import { videoUrl } from '../api/client';
+  import { attendanceOf, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
   import { reportPlayed } from './played-reports';
 
-  const { id, player }: { id: string; player: PlayerState } = $props();
-  const address = $derived(`${videoUrl(id)}/attendance`);
+  const { video, player }: { video: Video; player: PlayerState } = $props();
+  const attendance = $derived(attendanceOf(video));
+  const address = $derived(attendance?.report);
+  const text = $derived.by(() => {
+    if (attendance?.title) return m.statistics_note_named({ title: attendance.title });
+    return attendance?.owner ? m.statistics_note_owner({ name: attendance.owner }) : m.statistics_note();
+  });
 
   $effect(() => {
     const [{ media }, fixed] = [player, address];
-    return media ? untrack(() => reportPlayed(media, () => fixed)) : undefined;
+    return media && fixed ? untrack(() => reportPlayed(media, () => fixed)) : undefined;
   });
 </script>
 
-{#key id}<p role="note"><Icon icon={UserCheck} /><span>{m.statistics_note()}</span></p>{/key}
+{#if address}
+  {#key address}<p role="note"><Icon icon={UserCheck} /><span>{text}</span></p>{/key}
+{/if}
 
 <style>
   p {

@@ -65,8 +65,13 @@
           <p class="muted">{title}</p>
         </div>
       </div>
+      <!-- A running record comes first, because the charts would push it out of sight. -->
+      {#if collection?.takes_attendance && session.hasAccount}<Attendance {collection} atHome={videos} />{/if}
+      {#if collection?.lent_count}<p class="muted">{m.statistics_lent({ count: collection.lent_count })}</p>{/if}
       {#if days.length === 0}
-        <EmptyState title={m.statistics_empty()} icon={ChartNoAxesColumn} level={2}><p>{m.statistics_empty_hint()}</p></EmptyState>
+        {#if videos.length > 0 || !collection?.lent_count}
+          <EmptyState title={m.statistics_empty()} icon={ChartNoAxesColumn} level={2}><p>{m.statistics_empty_hint()}</p></EmptyState>
+        {/if}
       {:else}
         <dl class="totals panel">
           <div>
@@ -115,7 +120,7 @@
           </section>
         {/if}
       {/if}
-      {#if collection && session.hasAccount}<Attendance {collection} {videos} />{/if}
+      {#if collection && !collection.takes_attendance && session.hasAccount}<Attendance {collection} atHome={videos} />{/if}
     </div>
   {/if}
 </Gate>

@@ -19,6 +19,7 @@
   import type { Video } from '../api/video';
   import LoadMore from '../cards/LoadMore.svelte';
   import { videoEntries } from '../cards/video-actions';
+  import { reportLoan, reportShortcut } from '../collections/collect-video';
   import MoveToCollection from '../collections/MoveToCollection.svelte';
   import Dialog from '../components/Dialog.svelte';
   import EmptyState from '../components/EmptyState.svelte';
@@ -235,7 +236,16 @@
 
 {#if opened?.part === 'collection'}
   {@const before = opened.videos}
-  <MoveToCollection videos={before} onmoved={(moved) => changes.showMoved(before, moved)} onclose={() => (opened = null)} />
+  <MoveToCollection
+    videos={before}
+    onmoved={(moved) => changes.showMoved(before, moved)}
+    onlent={(collection) => {
+      reportLoan(collection);
+      void changes.refresh(before);
+    }}
+    onlinked={reportShortcut}
+    onclose={() => (opened = null)}
+  />
 {:else if opened}
   <SelectionDialog videos={opened.videos} part={opened.part} {changes} {knownTags} onClose={() => (opened = null)} />
 {/if}

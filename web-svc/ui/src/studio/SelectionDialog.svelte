@@ -33,6 +33,7 @@
   const count = selected.length;
   const formerAudience = commonAudience(selected);
   const locatedCount = selected.filter(revealsLocation).length;
+  const lentCount = selected.filter((video) => video.loans?.length).length;
   const hasTag = (video: Video, tag: string): boolean => video.tags.some((other) => foldedName(other) === foldedName(tag));
   const allTags = [...new Set(selected.flatMap((video) => video.tags))];
   const commonTags = (selected[0]?.tags ?? []).filter((tag) => selected.every((video) => hasTag(video, tag)));
@@ -111,6 +112,7 @@
         {#if owner}<span class="badge">{owner.label}</span>{/if}
       </PickField>
       <p>{session.isAdmin ? m.studio_give_hint() : `${m.studio_give_hint()} ${m.studio_give_final()}`}</p>
+      {#if lentCount > 0}<div class="notice warning"><div>{m.loans_give_videos({ count: lentCount })}</div></div>{/if}
     {/if}
     {#if attempt.error}<Notice error={attempt.error} />{/if}
   </form>

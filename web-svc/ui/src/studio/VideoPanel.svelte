@@ -102,6 +102,12 @@
     value={shown.available_from}
     onChange={(available_from) => change({ available_from })}
   />
+  <TimeField
+    label={m.ends_field()}
+    hint={m.ends_video_hint()}
+    value={shown.available_until ?? null}
+    onChange={(available_until) => change({ available_until })}
+  />
   {#if attempt.error}
     <Notice error={attempt.error}><button class="button" type="button" onclick={save}>{m.shell_try_again()}</button></Notice>
   {/if}

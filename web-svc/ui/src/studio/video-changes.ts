@@ -1,7 +1,7 @@
 /** Changes of the selected videos. They take effect at once, and most can be undone. */
 
 import { audienceOf, type AudienceChoice } from '../api/audiences';
-import { deleteVideo, restoreVideo, retryVideo } from '../api/client';
+import { deleteVideo, getVideo, restoreVideo, retryVideo } from '../api/client';
 import { changeVideos, SELECTION_MAX } from '../api/collections';
 import { explain, RequestFailed } from '../api/problem';
 import { canTranscribe, startTranscription } from '../api/transcription';
@@ -76,6 +76,11 @@ export class VideoChanges {
     const [list, copies] = [this.#list(), new Map(changed.map((video) => [video.id, video]))];
     list.items = list.items.map((video) => copies.get(video.id) ?? video);
     this.#onChange();
+  }
+
+  /** Loads videos whose audience has changed through a loan. After an error, the list keeps the former audience. */
+  async refresh(videos: Video[]): Promise<void> {
+    await this.#each(videos, async ({ id }) => this.#list().replace((await getVideo(id)).video));
   }
 
   /** Shows videos that have entered or left a collection. Nobody can return videos to a collection that they do not know. */

@@ -2,7 +2,7 @@
   import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import { canBeCut, dateOf, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
+  import { attendanceOf, canBeCut, dateOf, isAhead, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
   import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
@@ -10,7 +10,7 @@
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
-  import { formatAgo, formatDate, formatDuration } from '../lib/format';
+  import { formatAgo, formatDate, formatDuration, formatMoment } from '../lib/format';
   import { navigation } from '../lib/navigation.svelte';
   import { collectionPath, cutPath, editPath, statisticsPath, videosPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -40,7 +40,7 @@
 
   const deleting = new Attempt();
   /** The audience then needs a sentence, which gets a line of its own. */
-  const hasReasons = $derived(Boolean(video.home) || isWithheld(video) || hasGuests(video));
+  const hasReasons = $derived(Boolean(video.home || video.loans?.length || video.available_until) || isWithheld(video) || hasGuests(video));
   const audience = $derived({
     icon: isWithheld(video) ? Clock : AUDIENCES[widestVisibility(video)].icon,
     name: whoCanWatch(video),
@@ -105,15 +105,22 @@
 {/snippet}
 
 <article>
-  {#if video.takes_attendance}<div class="attendance"><AttendanceNote id={video.id} {player} /></div>{/if}
+  {#if attendanceOf(video)}<div class="attendance"><AttendanceNote {video} {player} /></div>{/if}
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
   <div class="about">
     <div class="facts">
       {#if video.owner && !session.open}<strong>{video.owner}</strong>{/if}
-      {#if video.collection && video.home?.title}<a class="home" href={collectionPath(video.collection)}>{video.home.title}</a>{/if}
+      {#if video.loan}
+        <a class="home" href={collectionPath(video.loan.collection)}>{video.loan.title}</a>
+      {:else if video.collection && video.home?.title}
+        <a class="home" href={collectionPath(video.collection)}>{video.home.title}</a>
+      {/if}
       <time datetime={dateOf(video)} title={formatDate(dateOf(video))}>
         {video.recorded_at ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
       </time>
+      {#if !video.can_manage && isAhead(video.available_until)}
+        <span>{m.ends_until({ time: formatMoment(video.available_until ?? '') })}</span>
+      {/if}
       {#if video.can_manage && !hasReasons}{@render badge()}{/if}
       {#if video.live || isGrowing(video)}<Progress {video} />{/if}
       <CaptionProgress {video} />

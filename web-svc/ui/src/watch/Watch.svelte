@@ -106,7 +106,14 @@
   <title>{pageTitle(watched.gone ? m.watch_gone() : video?.title || m.shell_untitled())}</title>
 </svelte:head>
 
-{#if watched.gone}
+{#if watched.gone && watched.isLost && !session.signedOut}
+  <div role="alert">
+    <EmptyState title={m.ends_lost()} icon={VideoOff}>
+      <p>{m.ends_lost_hint()}</p>
+      <a class="button primary" href="/">{m.shell_go_home()}</a>
+    </EmptyState>
+  </div>
+{:else if watched.gone}
   <!-- The server does not tell strangers whether a video exists. -->
   <EmptyState title={session.signedOut ? m.watch_gone_signed_out() : m.watch_gone()} icon={session.signedOut ? Lock : VideoOff}>
     <p>{session.signedOut ? m.watch_gone_sign_in() : m.watch_gone_hint()}</p>

@@ -18,7 +18,7 @@ export interface PreparedVideo {
   player: Promise<PreparedPlayer | null>;
 }
 
-let prepared: (PreparedVideo & { start_s: number; until_ms: number }) | null = null;
+let prepared: (PreparedVideo & { start_s: number; collection?: string; until_ms: number }) | null = null;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 /**
@@ -64,11 +64,11 @@ export function dropPrepared(id: string): void {
 whenVideoChanges((video) => dropPrepared(video.id));
 
 function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>): void {
-  if (prepared?.id === id && prepared.start_s === start_s && prepared.until_ms > Date.now()) return;
+  if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
   const tagged = getVideo(id, undefined, collection);
   const player = loadBeginning(tagged, start_s).catch(() => null);
-  const current = { id, start_s, tagged, player, until_ms: Date.now() + FRESH_MS };
+  const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;
   // The page then asks again, because the error may be over.
   tagged.catch(() => {

@@ -20,6 +20,11 @@ import { isActive, isTranscribing, type Caption, type Video } from '../api/video
 import { session } from '../lib/session.svelte';
 import { resumeAt_s } from './resume';
 
+/** The clock of this device may be a little ahead of the server's. */
+const END_SLACK_MS = 2_000;
+/** Timers overflow after 24 days. */
+const END_WAIT_MAX_MS = 86_400_000;
+
 /** The video of the page that was opened last. */
 let current: WatchedVideo | null = null;
 
@@ -35,6 +40,8 @@ export class WatchedVideo {
   error: Explanation | null = $state(null);
   /** The address names no video, or none any more. */
   gone: boolean = $state(false);
+  /** True if the access has ended while the page was open. */
+  isLost: boolean = $state(false);
 
   /** The collection through which the person came. */
   readonly collection: string | undefined;
@@ -42,6 +49,7 @@ export class WatchedVideo {
   readonly #abort = new AbortController();
   #unfollow: (() => void) | null = null;
   #isPolling = false;
+  #endTimer: ReturnType<typeof setTimeout> | undefined;
   #first: Promise<TaggedVideo> | null;
 
   /** `first` is the answer of a request that has begun earlier. */
@@ -79,13 +87,16 @@ export class WatchedVideo {
       return !this.gone;
     } catch (error) {
       this.gone = isGone(error);
+      this.isLost = this.gone && this.video !== null;
       return false;
     }
   }
 
   /** Shows what another part of the page has saved. */
   replace(video: Video): void {
-    this.#set(video);
+    // Other parts do not name the collection, so their addresses and their attendance may be those of another one.
+    if (this.collection && this.video?.loan?.collection !== video.loan?.collection) void this.renew();
+    else this.#set(video);
   }
 
   async retry(): Promise<void> {
@@ -134,6 +145,7 @@ export class WatchedVideo {
 
   close(): void {
     this.#abort.abort();
+    clearTimeout(this.#endTimer);
     this.#stopFollowing();
   }
 
@@ -145,12 +157,21 @@ export class WatchedVideo {
     this.video = { ...video, saved: video.saved ?? this.video?.saved ?? null };
     this.gone = Boolean(video.deleted_at);
     this.#follow(video);
+    this.#renewAtEnd(video);
+  }
+
+  /** The player would notice the end only after it has played its buffer. */
+  #renewAtEnd({ available_until }: Video): void {
+    clearTimeout(this.#endTimer);
+    const left_ms = Date.parse(available_until ?? '') - Date.now();
+    if (left_ms > 0 && left_ms < END_WAIT_MAX_MS) this.#endTimer = setTimeout(() => void this.renew(), left_ms + END_SLACK_MS);
   }
 
   /** The events end when the video is ready. After that, the page polls while captions are being created. */
   #follow(video: Video): void {
-    const isPolling = !isActive(video);
-    if (isPolling && !isTranscribing(video)) return this.#stopFollowing();
+    if (!isActive(video) && !isTranscribing(video)) return this.#stopFollowing();
+    // Events do not name the collection of a loan.
+    const isPolling = !isActive(video) || Boolean(video.loan);
     if (isPolling !== this.#isPolling) this.#stopFollowing();
     this.#isPolling = isPolling;
     const follower: Follower = {

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Installation } from './installation.mjs';
-import { ADMIN, Session } from './session.mjs';
+import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const PUPIL = { name: 'ada', password: 'a long password of ada' };
 const DEADLINE_MS = 120_000;
@@ -197,5 +197,135 @@ describe('statistics', () => {
     await owner.page.getByText('Ada Lovelace').waitFor({ state: 'detached' });
     assert.deepEqual([await record.isChecked(), await people()], [false, []]);
     assert.deepEqual([owner.pageErrors, visitor.pageErrors, owner.foreignRequests], [[], [], []]);
+  });
+
+  const button = (name) => owner.page.getByRole('button', { name, exact: true });
+  const entry = (name) => owner.page.getByRole('menuitem', { name });
+
+  /** Clicks each element in turn, and returns the number of clicks that the page has received. */
+  async function countClicks(...steps) {
+    await owner.page.evaluate(() => addEventListener('pointerdown', () => (window.clicks = (window.clicks ?? 0) + 1), true));
+    for (const step of steps) await (step.click?.() ?? step());
+    return owner.page.evaluate(() => window.clicks);
+  }
+
+  for (const [width, group] of Object.entries({ phone: '7b', desktop: '7c' })) {
+    test(`${width}: a course reaches a second class in 6 clicks, and 3 show who has not watched`, async () => {
+      const { page } = owner;
+      const title = `Safety ${group}`;
+      const pupil = { name: `ben${group}`, password: PUPIL.password };
+      await send('POST', '/users', { ...pupil, display_name: `Ben ${group}`, role: 'viewer', groups: [group] });
+      await send('PATCH', `/videos/${video.id}`, { visibility: 'private' });
+      await send('PATCH', `/collections/${course.id}`, { visibility: 'private', takes_attendance: true });
+      await page.setViewportSize(WIDTHS[width]);
+      await owner.visit(`/c/${course.id}`);
+      const toShare = await countClicks(
+        button('More'),
+        entry('Use again'),
+        () => page.getByLabel('Title of the new collection').and(page.locator(':focus')).waitFor(),
+        () => page.keyboard.type(title),
+        () => owner.screenshot(`use-again-${width}`),
+        button('Create and share'),
+        page.getByLabel('Add a person or group'),
+        page.getByRole('option', { name: new RegExp(`^${group}`) }),
+        button('Done'),
+      );
+      await page.getByText(`Who can watch: You and ${group}`).waitFor();
+      assert.equal(toShare, 6);
+      const copy = new URL(page.url()).pathname.split('/').pop();
+
+      await owner.visit('/');
+      const link = (name) => page.getByRole('main').getByRole('link', { name });
+      assert.equal(await countClicks(link(title), link('Who has watched')), 2);
+      const missing = page.getByRole('list', { name: 'Not begun: 1' }).getByText(`Ben ${group}`);
+      assert.ok((await missing.boundingBox()).y < WIDTHS[width].height - 100, 'the name needs no scrolling');
+
+      await visitor.context.request.post(`${visitor.base}/api/v1/session`, { data: pupil });
+      await visitor.visit(`/c/${copy}`);
+      await visitor.page.getByRole('link', { name: video.title }).click();
+      await visitor.page.getByText(`The people who manage “${title}” see your name`).waitFor();
+      await play(visitor.page, 0, 4);
+      assert.equal(await visitor.page.getByText(course.title).count(), 0, 'no class learns of another one');
+      await until(
+        () => send('GET', `/collections/${copy}/attendance`),
+        ({ items }) => items.length > 0,
+      );
+      await page.reload();
+      await page
+        .getByRole('row')
+        .filter({ hasText: new RegExp(`Ben ${group}.*0 of 1`, 's') })
+        .waitFor();
+      assert.deepEqual((await send('GET', `/collections/${course.id}/attendance`)).items, []);
+    });
+  }
+
+  test('a shortcut that the audience cannot see says so, and becomes a loan that its lender can end', async () => {
+    const { page } = owner;
+    const other = await send('POST', '/collections', { title: 'Drills' });
+    await send('PATCH', `/collections/${other.id}`, { shared_with: { users: [PUPIL.name] } });
+    await owner.visit(`/c/${course.id}`);
+    await button(`More: ${video.title}`).click();
+    await entry('Add to a collection').click();
+    await page.getByLabel('Collection', { exact: true }).selectOption({ label: 'Drills' });
+    await page.getByText('Who can watch through the loan: You and ada').waitFor();
+    await page.getByRole('radio', { name: /^Shortcut/ }).check();
+    await page.getByText('A shortcut gives the audience of “Drills” no access').waitFor();
+    await owner.picture('loan-dialog');
+    await button('Add a shortcut').click();
+    await button('Open').click();
+    await page.getByText('Not everybody here can watch it').waitFor();
+    await owner.picture('loan-hidden');
+    await button('Lend 1 video').click();
+    await page.getByText('Lent', { exact: true }).waitFor();
+
+    await button(`More: ${video.title}`).click();
+    await entry('Set a later start').click();
+    await page.getByLabel('Available from').fill('2199-01-15T12:00');
+    await button('Save').click();
+    await page.getByText('Lent, starts on 15 January 2199').waitFor();
+    await button(`More: ${video.title}`).click();
+    await entry('Share').click();
+    await button('End the loan to Drills').waitFor();
+    await owner.picture('loan-list');
+    await button('End the loan to Drills').click();
+    await button('Done').click();
+    await page.getByText('Lent, starts').waitFor({ state: 'detached' });
+  });
+
+  test('an archived course warns of its deletion, and a video stops at its end', async () => {
+    const { page } = owner;
+    await owner.visit(`/c/${course.id}`);
+    await button('More').click();
+    await entry(/^Archive/).click();
+    await page.getByText('Nothing is deleted, and everybody who could watch still can.').waitFor();
+    await button('More').click();
+    await entry('Delete the videos on a day').click();
+    await page.getByLabel('Day of the deletion').fill(new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10));
+    await owner.picture('deletion');
+    await button('Save').click();
+    await page.getByText('Videos will be deleted on').waitFor();
+    await owner.picture('archived');
+    await owner.visit('/');
+    await page.getByText('The videos of 1 collection are about to be deleted').waitFor();
+    await owner.picture('deletion-home');
+    await owner.visit('/collections');
+    await page.getByRole('heading', { name: 'Drills' }).waitFor();
+    assert.equal(await page.getByRole('heading', { name: course.title }).count(), 0);
+    await button('Archived').click();
+    await page.getByRole('heading', { name: course.title }).click();
+    await button('Bring back').click();
+    await button('Change').click();
+    await button('Do not delete').click();
+    await page.locator('main .notice').first().waitFor({ state: 'detached' });
+
+    // The visitor is still a pupil of 7c.
+    await visitor.visit('/');
+    await send('PATCH', `/videos/${video.id}`, { available_until: new Date(Date.now() + 4_000).toISOString() });
+    await visitor.visit(`/v/${video.id}`);
+    await visitor.page.getByText('Available until').waitFor();
+    await visitor.page.getByRole('heading', { name: 'You cannot watch this video any more' }).waitFor();
+    await page.reload();
+    await page.locator('.card').getByText('Ended').waitFor();
+    assert.deepEqual([owner.pageErrors, visitor.pageErrors], [[], []]);
   });
 });

@@ -20,3 +20,12 @@ it('taking a video out warns only if attendance is recorded', () => {
   const hint = (takes_attendance) => entryActions({ collection: 'home', can_manage: true, takes_attendance }, page)[0].hint;
   expect([hint(true), hint(false)]).toEqual([expect.stringContaining('Who has watched'), undefined]);
 });
+
+it('editors can schedule and remove a lent video, and lend a hidden shortcut that they manage', () => {
+  const labels = (video, can_manage = true) => entryActions(video, { collection: { id: '7b', can_manage } }).map(({ label }) => label);
+  const lent = { collection: null, loan: { collection: '7b' } };
+  expect(labels(lent)).toEqual(['Set a later start', 'Remove the lent video']);
+  expect(labels(lent, false)).toEqual([]);
+  expect(labels({ loan: { collection: '7c' }, hidden_from_audience: true })).toEqual(['Remove the shortcut']);
+  expect(labels({ hidden_from_audience: true, can_manage: true })).toEqual(['Lend it to this collection', 'Remove the shortcut']);
+});

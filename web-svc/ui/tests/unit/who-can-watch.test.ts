@@ -17,6 +17,8 @@ it.each([
   [{ home: [CLASS, GUESTS] }, 'You, and Biology 101 and guests with a link through the collection'],
   [{ home: [EVERYONE] }, 'You, and everyone through the collection'],
   [{ home: [{ kind: 'of a later version' }] }, 'You, and other people through the collection'],
+  [{ home: [STAFF], lent: [CLASS] }, 'You, and staff through the collection, and Biology 101 through a loan'],
+  [{ own: [EVERYONE], withheld: 'ended' }, 'Only the owner and the editors, because its time has ended. Before: Everyone'],
   [{ editors: [STAFF] }, 'You. Editors: staff'],
   [{ own: [EVERYONE], withheld: 'draft' }, 'Only the owner and the editors until it is released. Then: Everyone'],
 ])('the page says who can watch, and why: %#', (audience, text) => {

@@ -18,6 +18,8 @@
   import { pageTitle } from '../../site/site.svelte';
   import { uploadStatus } from '../../upload/upload-status.svelte';
   import FindField from '../FindField.svelte';
+  import HiddenShortcuts from '../loans/HiddenShortcuts.svelte';
+  import LoanStart from '../loans/LoanStart.svelte';
   import Arrange from './Arrange.svelte';
   import Assignments from './Assignments.svelte';
   import CollectionHead from './CollectionHead.svelte';
@@ -98,6 +100,10 @@
   <CollectionHead {collection} {title} {page} {share} />
   {#if page.error}<Notice error={page.error} />{/if}
   <Assignments {collection} />
+  <HiddenShortcuts {collection} {page} />
+  {#if page.scheduling}
+    <LoanStart id={collection.id} video={page.scheduling} onSave={() => page.load()} onClose={() => (page.scheduling = null)} />
+  {/if}
   {#if collection.unreleased_count > 0}
     <div class="notice">
       <Icon icon={Inbox} />

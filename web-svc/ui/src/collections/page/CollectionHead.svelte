@@ -1,6 +1,10 @@
 <script lang="ts">
   import {
+    Archive,
+    ArchiveRestore,
+    CalendarX,
     ChartNoAxesColumn,
+    CopyPlus,
     Download,
     Ellipsis,
     Inbox,
@@ -13,11 +17,12 @@
     StepForward,
     Trash2,
     Upload,
+    UserCheck,
   } from 'lucide';
   import { untrack } from 'svelte';
-  import { deleteCollection, getCollection, type Collection } from '../../api/collections';
+  import { changeCollection, deleteCollection, getCollection, type Collection } from '../../api/collections';
   import { explain } from '../../api/problem';
-  import { isPlayable } from '../../api/video';
+  import { isAhead, isPlayable } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/Menu.svelte';
@@ -37,6 +42,9 @@
   import CollectionAudience from '../CollectionAudience.svelte';
   import CollectionForm from '../CollectionForm.svelte';
   import Cover from '../Cover.svelte';
+  import DeletionForm from '../ends/DeletionForm.svelte';
+  import EndNotices from '../ends/EndNotices.svelte';
+  import UseAgain from '../loans/UseAgain.svelte';
   import { pins } from '../pins.svelte';
   import HandInLinks from '../share/HandInLinks.svelte';
   import MissingRole from '../share/MissingRole.svelte';
@@ -52,7 +60,7 @@
   const { collection, title, page, share }: Props = $props();
 
   const deleting = new Attempt();
-  let dialog: 'edit' | 'hand-in' | null = $state(null);
+  let dialog: 'edit' | 'hand-in' | 'copy' | 'deletion' | null = $state(null);
   let isAsking = $state(false);
   // The dialog's library is larger than this page, so it loads when somebody shares.
   let ShareCollection: (typeof import('../share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
@@ -68,6 +76,9 @@
     if (is_saved) parts.push(m.collections_saved_hint());
     else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
     if (collection.due_at) parts.push(m.collections_due({ time: formatMoment(collection.due_at) }));
+    // The editors read this in the sentence about the audience.
+    const end = collection.available_until ?? '';
+    if (!can_manage && isAhead(end)) parts.push(m.ends_until({ time: formatMoment(end) }));
     return parts.join(' · ');
   });
 
@@ -84,8 +95,19 @@
     found.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('collection', id) });
     add(m.collections_hand_in(), Inbox, () => (dialog = 'hand-in'));
     add(m.collections_edit(), Pencil, () => (dialog = 'edit'));
+    add(m.loans_copy(), CopyPlus, () => (dialog = 'copy'));
+    if (collection.archived) add(m.ends_bring_back(), ArchiveRestore, () => orExplain(() => archive(false)));
+    else
+      found.push({
+        label: m.ends_archive(),
+        hint: m.ends_archive_hint(),
+        icon: Archive,
+        onSelect: () => void orExplain(() => archive(true)),
+      });
     if (!can_own) return found;
-    return [...found, 'line', { label: m.collections_delete(), icon: Trash2, onSelect: () => (isAsking = true), danger: true }];
+    found.push('line');
+    add(m.ends_deletion(), CalendarX, () => (dialog = 'deletion'));
+    return [...found, { label: m.collections_delete(), icon: Trash2, onSelect: () => (isAsking = true), danger: true }];
   });
 
   $effect(() => {
@@ -120,6 +142,10 @@
     await pins.pin(id, pinned);
     page.show({ ...collection, pinned });
     if (pinned) toaster.show(m.collections_pinned_now({ title }));
+  }
+
+  async function archive(archived: boolean): Promise<void> {
+    page.show(await changeCollection(id, { archived }));
   }
 
   async function copyFeed(path: string): Promise<void> {
@@ -169,19 +195,29 @@
           </a>
         {/if}
       {/if}
-      {#if entries.length > 0}<Menu label={m.watch_more()} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
+      <div class="last">
+        {#if can_manage && collection.takes_attendance}
+          <a class="button" href={statisticsPath('collection', id)}><Icon icon={UserCheck} />{m.statistics_attendance()}</a>
+        {/if}
+        {#if entries.length > 0}<Menu label={m.watch_more()} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
+      </div>
     </div>
     {#if collection.description}<Description video={{ description: collection.description, duration_ms: null }} />{/if}
   </div>
 </header>
+<EndNotices {collection} onBringBack={() => void orExplain(() => archive(false))} onChangeDeletion={() => (dialog = 'deletion')} />
 
 {#if ShareCollection}
   <ShareCollection {collection} onChange={page.showShared.bind(page)} onClose={() => (ShareCollection = null)} />
 {/if}
 {#if dialog === 'edit'}
-  <CollectionForm {collection} onSave={(saved) => page.show(saved)} onClose={() => (dialog = null)} />
+  <CollectionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
 {:else if dialog === 'hand-in'}
   <HandInLinks {collection} onClose={closeHandInLinks} />
+{:else if dialog === 'copy'}
+  <UseAgain {collection} onClose={() => (dialog = null)} />
+{:else if dialog === 'deletion'}
+  <DeletionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
 {/if}
 {#if isAsking}
   <Dialog title={m.collections_delete_title({ title })} bind:open={isAsking}>
@@ -217,6 +253,13 @@
 
   .chips {
     margin-top: var(--space-4);
+  }
+
+  /* The menu does not wrap into a line of its own. */
+  .last {
+    display: flex;
+    align-items: center;
+    gap: inherit;
   }
 
   @container sheet (max-width: 40rem) {

@@ -1,9 +1,18 @@
 /** Actions on the videos of a collection, for its editors. */
 
-import { Check, FolderOutput, ListX } from 'lucide';
-import { changeAllVideos, changeVideos, listAll, listCollectionVideos, placeVideos, removeShortcut } from '../../api/collections';
+import { CalendarClock, Check, FolderOutput, Handshake, ListX } from 'lucide';
+import {
+  changeAllVideos,
+  changeVideos,
+  listAll,
+  listCollectionVideos,
+  placeVideos,
+  removeEntry,
+  type Collection,
+} from '../../api/collections';
+import { lendVideos, scheduleLoan } from '../../api/loans';
 import { explain } from '../../api/problem';
-import { pendingEdit, type Video } from '../../api/video';
+import { isLentTo, pendingEdit, type Video } from '../../api/video';
 import { removeWithUndo } from '../../cards/video-actions';
 import type { MenuEntry } from '../../components/Menu.svelte';
 import { toaster } from '../../lib/toast.svelte';
@@ -16,20 +25,41 @@ export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
   const { collection } = page;
   if (!collection) return [];
   const { id, is_saved, can_manage } = collection;
-  const isShortcut = video.collection !== id;
+  const isAtHome = video.collection === id;
   const entries: MenuEntry[] = [];
   if (awaitsRelease(video)) {
     const onSelect = () => void release([video], page).catch((error) => toaster.show(explain(error).what));
     entries.push({ label: m.collections_release(), icon: Check, onSelect });
   }
-  if (isShortcut && (is_saved || can_manage)) {
+  if (video.hidden_from_audience && video.can_manage) {
+    const onSelect = () => void lendInPlace([video], collection, page).catch((error) => toaster.show(explain(error).what));
+    entries.push({ label: m.loans_lend_here(), icon: Handshake, onSelect });
+  }
+  if (isLentTo(video, id) && can_manage) {
+    const hint = video.can_manage ? undefined : m.loans_remove_final();
+    entries.push({ label: m.loans_start(), icon: CalendarClock, onSelect: () => (page.scheduling = video) });
+    entries.push({ label: m.loans_remove(), hint, icon: ListX, onSelect: () => void takeOut(video, id, page) });
+  } else if (!isAtHome && (is_saved || can_manage)) {
     const label = is_saved ? m.collections_unsave() : m.collections_remove_shortcut();
     entries.push({ label, icon: ListX, onSelect: () => void takeOut(video, id, page) });
-  } else if (!isShortcut && video.can_manage) {
+  } else if (isAtHome && video.can_manage) {
     const hint = video.takes_attendance ? m.collections_take_out_loss() : undefined;
     entries.push({ label: m.collections_take_out(), hint, icon: FolderOutput, onSelect: () => void takeOut(video, id, page) });
   }
   return entries;
+}
+
+/** Turns shortcuts into loans. Each keeps its place. */
+export async function lendInPlace(videos: Video[], { id, title }: Collection, page: OpenCollection): Promise<void> {
+  try {
+    for (const video of videos) {
+      const [follower] = (await listCollectionVideos(id, { after: video.id, limit: 1 })).items;
+      await lendVideos(id, [video.id], follower?.id);
+    }
+  } finally {
+    await page.load();
+  }
+  toaster.show(m.loans_added({ title }));
 }
 
 /** Releases all handed-in videos of the collection, also those that the page has not loaded. */
@@ -54,18 +84,19 @@ async function release(videos: Video[], page: OpenCollection): Promise<void> {
 
 function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> {
   const { title } = video;
-  const isShortcut = video.collection !== id;
+  const [isAtHome, isLent] = [video.collection === id, isLentTo(video, id)];
   const items = page.videos?.items ?? [];
   const follower = items[items.indexOf(video) + 1]?.id;
   const remove = async (): Promise<void> => {
-    await (isShortcut ? removeShortcut(id, video.id) : changeVideos([video.id], { collection: null }));
+    await (isAtHome ? changeVideos([video.id], { collection: null }) : removeEntry(id, video.id));
   };
   const restore = async (): Promise<void> => {
-    if (!isShortcut) await changeVideos([video.id], { collection: id });
-    await placeVideos(id, [video.id], follower);
+    if (isAtHome) await changeVideos([video.id], { collection: id });
+    await (isLent ? lendVideos : placeVideos)(id, [video.id], follower);
+    if (isLent && video.loan?.available_from) await scheduleLoan(id, video.id, video.loan.available_from);
   };
   // An editor loses the right to manage somebody else's video when it leaves.
-  const canUndo = isShortcut || (video.can_own && page.collection?.can_manage);
+  const canUndo = isAtHome ? video.can_own && page.collection?.can_manage : !isLent || video.can_manage;
   const text = page.collection?.is_saved ? m.collections_unsaved({ title }) : m.collections_taken_out({ title });
   return removeWithUndo(text, () => page.remove(video.id), remove, canUndo ? restore : null);
 }

@@ -19,6 +19,8 @@ export class OpenCollection implements CardList {
   videos: VideoList | null = $state.raw(null);
   /** The video with which the person continues. */
   resume: Video | null = $state.raw(null);
+  /** The lent video whose start somebody is changing. */
+  scheduling: Video | null = $state.raw(null);
   /** The address names no collection that the person may open. */
   gone: boolean = $state(false);
   error: Explanation | null = $state.raw(null);
@@ -38,6 +40,7 @@ export class OpenCollection implements CardList {
     void positionSaved().then(() => this.load());
     return () => {
       this.#isOpen = false;
+      this.scheduling = null;
       this.#abort.abort();
       this.videos?.close();
     };

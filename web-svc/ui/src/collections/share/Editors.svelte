@@ -51,6 +51,9 @@
 {#if collection.can_own}
   <SharedWith value={editors} owner={collection.owner} areEditors onChange={(next) => void saveEditors(next)} />
   <MissingRole {collection} />
+  {#if collection.lent_count && editors.users.length + editors.groups.length > 0}
+    <div class="notice"><div>{m.loans_remove_editor()}</div></div>
+  {/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <PickField
     label={m.sharing_give()}
@@ -60,6 +63,7 @@
   />
   {#if heir}
     {@const person = heir}
+    {#if collection.lent_count}<div class="notice warning"><div>{m.loans_give_collection()}</div></div>{/if}
     <div class="form-buttons">
       <button class="button" type="button" onclick={() => (heir = null)}>{m.shell_cancel()}</button>
       <button class="button primary" type="button" onclick={() => give(person)}>

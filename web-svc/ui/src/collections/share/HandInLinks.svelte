@@ -57,6 +57,7 @@
 
 <Dialog title={m.collections_hand_in_title({ title: collection.title })} bind:open>
   <p class="muted">{m.collections_hand_in_hint()} {m.collections_hand_in_downloads()}</p>
+  {#if collection.archived}<div class="notice warning"><div>{m.ends_archived_hand_ins()}</div></div>{/if}
   {#if links.length > 0}
     <ul>
       {#each links as link (link.id)}<HandInLinkRow {collection} {link} isNew={link.id === newest} onEnd={() => end(link.id)} />{/each}

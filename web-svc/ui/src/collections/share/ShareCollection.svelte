@@ -13,6 +13,7 @@
   import { whoCanOpen } from '../../sharing/share-video';
   import ShareFoot from '../../sharing/ShareFoot.svelte';
   import ShareWays from '../../sharing/ShareWays.svelte';
+  import VideoNames from '../loans/VideoNames.svelte';
   import Editors from './Editors.svelte';
   import WiderVideos from './WiderVideos.svelte';
 
@@ -34,6 +35,7 @@
   let tab = $state('people');
 
   const isOpen = $derived(isOpenToAll(collection.visibility));
+  const foreign = $derived(collection.foreign_loans ?? []);
 
   $effect(() => {
     if (!open) onClose();
@@ -42,6 +44,15 @@
 
 <Dialog title={m.sharing_title({ title: collection.title })} footer={tab === 'people' ? foot : done} bind:open>
   {#if collection.can_manage}
+    {#if foreign.length > 0}
+      <div class="notice warning">
+        <div>
+          <strong>{m.loans_foreign()}</strong>
+          <p>{m.loans_foreign_hint()}</p>
+          <VideoNames videos={foreign} />
+        </div>
+      </div>
+    {/if}
     <ShareWays {changes} owner={collection.owner} {guests} {embed} editors={session.open ? undefined : editors} bind:tab />
   {:else if isOpen}
     {@render embed()}
@@ -49,17 +60,21 @@
 </Dialog>
 
 {#snippet guests()}
-  <GuestLinks {links} {changes} allowsDownload openText={m.sharing_links_open_collection()} />
+  <GuestLinks {links} {changes} allowsDownload mayAdd={foreign.length === 0} openText={m.sharing_links_open_collection()} />
 {/snippet}
 
 {#snippet embed()}
-  <EmbedCode
-    {isOpen}
-    {links}
-    hint={m.sharing_embed_collection_hint()}
-    closedHint={m.sharing_embed_collection_closed()}
-    codeFor={(token) => collectionEmbedCode(location.origin, collection, token)}
-  />
+  {#if isOpen || foreign.length === 0}
+    <EmbedCode
+      {isOpen}
+      {links}
+      hint={m.sharing_embed_collection_hint()}
+      closedHint={m.sharing_embed_collection_closed()}
+      codeFor={(token) => collectionEmbedCode(location.origin, collection, token)}
+    />
+  {:else}
+    <p class="muted">{m.loans_foreign_embed()}</p>
+  {/if}
   {#if collection.feed}<CopyField label={m.sharing_feed()} value={location.origin + collection.feed} />{/if}
 {/snippet}
 

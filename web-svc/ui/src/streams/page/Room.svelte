@@ -56,7 +56,7 @@
       </div>
     {/if}
   </div>
-  {#if shown?.takes_attendance && player}<AttendanceNote id={shown.id} {player} />{/if}
+  {#if shown && player}<AttendanceNote video={shown} {player} />{/if}
   <div class="about">
     <div>
       <Clamp lines={3}><h1>{title}</h1></Clamp>

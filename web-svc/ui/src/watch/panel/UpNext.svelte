@@ -13,7 +13,7 @@
   interface Props {
     video: Video;
     player: PlayerState;
-    /** The collection through which the person came. Without it, the video's home decides what follows. */
+    /** The collection through which the person came. Without it, the video's loan or home decides what follows. */
     collection: string | undefined;
     /** The next video also follows while another tab is open. */
     isShown: boolean;
@@ -26,7 +26,7 @@
   let autoplay = $derived(readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
-  const source = $derived(collection ?? video.collection);
+  const source = $derived(collection ?? video.loan?.collection ?? video.collection);
 
   $effect(() => {
     if (!session.settled) return;
