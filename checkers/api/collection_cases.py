@@ -15,8 +15,25 @@ def new_collection() -> str:
     return collection
 
 
+def new_borrower(video: str) -> str:
+    end_loans(video)
+    collection = new_collection()
+    api.post(f"{COLLECTIONS}/{collection}/videos", json={"ids": [video], "lend": True})
+    return collection
+
+
+def end_loans(video: str) -> None:
+    """The loans of all cases together would be too many."""
+    for loan in api.get(f"/api/v1/videos/{video}").get("loans", []):
+        api.send("DELETE", f"/api/v1/videos/{video}/loans/{loan['collection']}")
+
+
 def existing(operation: str, path: str, video: str) -> dict[str, str] | None:
     """Path parameters for a new collection, and for a link of it. None for other operations."""
+    if operation == "endLoan":
+        return {"id": video, "collection_id": new_borrower(video)}
+    if operation == "editLoan":
+        return {"id": new_borrower(video), "video_id": video}
     if not path.startswith((f"{COLLECTIONS}/", "/api/v1/collection-links/", "/api/v1/hand-in-links/")):
         return None
     known = {"id": new_collection(), "video_id": video}
@@ -36,6 +53,8 @@ def complete(operation: str, case: Any, video: str, use_plain_names: Callable[[d
     if operation in ("editVideos", "placeVideos"):
         body["ids"] = [video]
         body.pop("before", None)
+    if body.get("lend"):
+        end_loans(video)
     if operation == "downloadVideos":
         case.query["ids"] = video
     if operation == "openCollectionLink":
@@ -44,6 +63,11 @@ def complete(operation: str, case: Any, video: str, use_plain_names: Callable[[d
     for place in (details, case.query):
         if place.get("collection"):
             place["collection"] = new_collection()
+    # The end comes after every start, also after that of an earlier case.
+    if details.get("available_until"):
+        details["available_until"] = "2100-01-01T00:00:00Z"
+    if details.get("delete_on"):
+        details["delete_on"] = "2100-01-01"
     if details.get("owner"):
         details["owner"] = "admin"
     for people in filter(None, (details.get("shared_with"), details.get("editors"))):

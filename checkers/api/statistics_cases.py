@@ -20,6 +20,7 @@ def complete(operation: str, case) -> None:
     """Replaces ranges that end before they start, and keeps the reports within the limits of one person."""
     if operation in REPORTS:
         case.body.update(begins_view=False, played=[{"start_ms": 0, "end_ms": 1}])
+        case.query.pop("collection", None)
 
 
 @cache

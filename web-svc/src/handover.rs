@@ -16,12 +16,12 @@ use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
     records::{LinkRecord, VideoRecord},
-    store::{StoreError, Stored},
+    store::{LoanScope, StoreError, Stored},
 };
 
 use crate::{
     app::App,
-    collections::{self, people},
+    collections::{self, loans::LoansInTransit, people},
     personal_data::removal,
     streams,
     videos::details::Edit,
@@ -76,13 +76,19 @@ impl<'a> Leaver<'a> {
         let collections = store.collections_owned_by(self.id).await?.len();
         let streams = store.streams_owned_by(Some(self.id)).await?.len();
         let (uploaded, handed_in) = removal::count_for_trash(self.app, self.id).await?;
-        Ok(Belongings { videos, collections, streams, uploaded, handed_in, links, attendance })
+        let loans = store.loans(LoanScope::By(self.id)).await?;
+        let loans = loans.iter().filter(|loans| !loans.are_deleted).map(|loans| loans.videos.len()).sum();
+        Ok(Belongings { videos, collections, streams, loans, uploaded, handed_in, links, attendance })
     }
 
     pub(crate) async fn hand_over(&self, Handover { owner, keep_links }: Handover) -> Result<(), ApiError> {
         let Self { app, caller, id } = *self;
         let Some(name) = owner else {
-            return if keep_links { self.pass_links(None).await } else { Ok(()) };
+            if keep_links {
+                self.pass_links(None).await?;
+                LoansInTransit::take(app, id).await?.deliver(app, caller, None).await?;
+            }
+            return Ok(());
         };
         let heir = people::creator(app, &name).await?;
         if self.keepers([Some(heir), None]).await?.other_owner.is_none() {
@@ -91,7 +97,8 @@ impl<'a> Leaver<'a> {
         }
         let patch = VideoPatch { owner: Some(name.clone()), ..VideoPatch::default() };
         let videos = Edit::check(app, caller, &app.store.videos_owned_by(id).await?, patch).await?;
-        // The links go first, because a change of the owner ends those of the former one.
+        // The loans and links go first, because a change of the owner ends those of the former one.
+        let loans = LoansInTransit::take(app, id).await?;
         if keep_links {
             self.pass_links(Some(heir)).await?;
         }
@@ -100,7 +107,8 @@ impl<'a> Leaver<'a> {
             collections::edit(app, caller, collection, &patch).await?;
         }
         streams::hand_over(app, caller, id, heir).await?;
-        videos.commit(|_| Ok(())).await
+        videos.commit(|_| Ok(())).await?;
+        loans.deliver(app, caller, Some(heir)).await
     }
 
     async fn pass_links(&self, heir: Option<UserId>) -> Result<(), ApiError> {

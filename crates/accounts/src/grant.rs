@@ -27,7 +27,10 @@ pub enum Reason {
     Epoch(u32),
     /// The person may watch its home, as long as the video and its home have these access epochs. Older versions refuse it.
     Home { epoch: u32, home_epoch: u32 },
-    /// The person has a link of the video or its home, as long as nobody ends it.
+    /// The person may watch a borrower, as long as the video, the loan and the borrower have these epochs. The loan's epoch
+    /// stands for the collection, whose id may be a secret. Older versions refuse it.
+    Loan { epoch: u32, loan_epoch: u32, borrower_epoch: u32 },
+    /// The person has a link of the video or of one of its collections, as long as nobody ends it.
     Link(LinkId),
     /// This person may download the original, as long as they still have the right and the video has this access epoch.
     /// For the playback of a video without a home, it counts like `Epoch`.
@@ -52,6 +55,9 @@ impl Grants {
         let mut grant = match reason {
             Reason::Epoch(epoch) => [&ends_at[..], &epoch.to_be_bytes()].concat(),
             Reason::Home { epoch, home_epoch } => [ends_at, epoch.to_be_bytes(), home_epoch.to_be_bytes()].concat(),
+            Reason::Loan { epoch, loan_epoch, borrower_epoch } => {
+                [ends_at, epoch.to_be_bytes(), loan_epoch.to_be_bytes(), borrower_epoch.to_be_bytes()].concat()
+            }
             Reason::Link(link) => [&ends_at[..], link.as_bytes()].concat(),
             Reason::Download { person, epoch } => [&ends_at[..], &epoch.to_be_bytes(), person.as_bytes()].concat(),
         };
@@ -75,6 +81,11 @@ impl Grants {
                     epoch: u32::from_be_bytes(*epoch),
                     home_epoch: u32::from_be_bytes(home_epoch.try_into().ok()?),
                 }
+            }
+            12 => {
+                let (&[epoch, loan_epoch, borrower_epoch], _) = reason.as_chunks::<4>() else { return None };
+                let [epoch, loan_epoch, borrower_epoch] = [epoch, loan_epoch, borrower_epoch].map(u32::from_be_bytes);
+                Reason::Loan { epoch, loan_epoch, borrower_epoch }
             }
             16 => Reason::Link(LinkId::from_bytes(reason.try_into().ok()?)),
             _ => {

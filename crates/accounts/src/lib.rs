@@ -14,6 +14,7 @@ mod expired_records;
 pub mod grant;
 mod identity;
 pub mod links;
+mod loans;
 mod passwords;
 mod permission;
 pub mod records;
@@ -22,6 +23,7 @@ mod routes;
 mod second_factor;
 mod secrets;
 pub mod single_sign_on;
+pub mod year_end;
 
 pub use accounts::{Accounts, AccountsConfig};
 pub use audit::{AuditDetail, NotedChange, Unaudited};
@@ -30,9 +32,9 @@ pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
 pub use permission::{
     Action,
-    admitted::{Admitted, Watchable, Who, who_can_watch},
-    finds, is_visible, list_viewer, may, may_collection, may_download, may_manage_stream, may_upload_into,
-    reaches_further,
+    admitted::{Admitted, Lent, Watchable, Who, who_can_watch},
+    finds, is_in_charge_of, is_visible, list_viewer, may, may_borrowed, may_collection, may_download, may_lend,
+    may_manage_stream, may_upload_into, reaches_further, watching_ends_at,
 };
 pub use routes::{bulk::cell_text::write as text_cell, document_security, routes};
 pub use second_factor::demanded_roles;

@@ -12,7 +12,7 @@ use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
     records::{CollectionRecord, LinkRecord, VideoRecord},
-    store::{StoreError, Stored},
+    store::{LoanScope, StoreError, Stored},
 };
 
 use crate::{
@@ -89,11 +89,19 @@ impl Accounts {
         link: &LinkRecord,
         has_right: impl Fn(&Identity) -> bool,
     ) -> Result<bool, StoreError> {
-        let Some(maker) = link.created_by else { return Ok(false) };
+        self.lacks_right(link.created_by, has_right).await
+    }
+
+    pub(crate) async fn lacks_right(
+        &self,
+        maker: Option<UserId>,
+        has_right: impl Fn(&Identity) -> bool,
+    ) -> Result<bool, StoreError> {
+        let Some(maker) = maker else { return Ok(false) };
         Ok(self.user(maker).await?.is_some_and(|maker| maker.disabled || !has_right(&identity(maker))))
     }
 
-    /// Ends the links in a video's record whose makers may not manage it. The caller commits the record.
+    /// Ends the links and the loans in a video's record whose makers have lost the right. The caller commits the record.
     pub async fn end_unentitled_links(
         &self,
         video: &mut VideoRecord,
@@ -102,11 +110,13 @@ impl Accounts {
         let mut links = std::mem::take(&mut video.links);
         self.end_some(&mut links, None, |maker| may(maker, Action::Manage, video, home)).await?;
         video.links = links;
-        Ok(())
+        self.drop_lapsed_loans(video, home).await
     }
 
-    /// Call this after a collection has lost editors, or was deleted.
+    /// Call this after a collection has lost editors, or was deleted. It also ends loans.
     pub async fn end_unentitled_links_in(&self, id: CollectionId) -> Result<(), ApiError> {
+        self.end_unentitled_loans(LoanScope::From(id)).await?;
+        self.end_unentitled_loans(LoanScope::To(id)).await?;
         self.end_in_collection(id, None).await?;
         for video in self.store().videos_with_links_in(id).await? {
             self.end_in_video(video, None).await?;
@@ -122,6 +132,7 @@ impl Accounts {
     /// Call this after a person has lost a role or a group, or was disabled.
     pub(crate) async fn end_unentitled_links_of(&self, maker: UserId) -> Result<(), ApiError> {
         self.end_lapsed_leading(maker).await?;
+        self.end_unentitled_loans(LoanScope::By(maker)).await?;
         self.end_in_records_of(maker, None).await
     }
 
@@ -142,8 +153,9 @@ impl Accounts {
         ended.await.map(drop)
     }
 
-    /// Ends all links of a person.
+    /// Ends all links and loans of a person.
     pub(crate) async fn end_links_of(&self, maker: UserId) -> Result<(), ApiError> {
+        self.end_loans_by(maker).await?;
         self.end_in_records_of(maker, Some(maker)).await
     }
 

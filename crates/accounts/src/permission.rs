@@ -2,10 +2,10 @@
 //!
 //! The rule of who may watch stands in six places, which have to change together:
 //!
-//! - `may` decides for one video and its home, and `may_collection` for a collection.
+//! - `may` decides for one video with its home and its loans, and `may_collection` for a collection.
 //! - `list_viewer` turns the caller's role, scopes and groups into a `ListViewer`.
 //! - `ListViewer` in `crates/metadata` filters lists and searches in SQL.
-//! - `MediaAudience` in `crates/metadata` decides which media play without a grant.
+//! - `MediaState` in `crates/metadata` decides which media play without a grant, and with that of a link.
 //! - `who_can_watch` lists the whole audience, for the page and `tritonctl`.
 //! - `is_narrowed` in `web-svc` decides if an edit narrows the audience, and so has to end earlier grants.
 //!
@@ -15,22 +15,25 @@
 //! The sender of a hand-in may watch it, and nothing else. Lists do not offer it to them, its media need a grant, and no change of
 //! the audience takes this right away. So only `may` and `who_can_watch` know of senders.
 //!
-//! A withheld video waits for `available_from`, or for its release. Every decision compares this time
-//! with the clock, so no task has to publish the video.
+//! A loan lets the audience and the editors of the borrower watch, and nothing else. Its media always need a grant.
+//!
+//! A withheld video waits for `available_from` or for its release, or has reached `available_until`. Every decision compares
+//! these times with the clock, and grants end with them. So no task has to publish or to hide a video.
 
 pub(crate) mod admitted;
 #[cfg(test)]
 mod same_rule;
 
+use jiff::Timestamp;
 use triton_api::{
-    UserId,
+    UserId, clock,
     rest::{
         account::{Role, Scope},
         video::Visibility,
     },
 };
 use triton_metadata::{
-    records::{CollectionRecord, People, StreamRecord, VideoAccess, VideoRecord},
+    records::{CollectionRecord, People, StreamRecord, VideoAccess, VideoRecord, Within},
     store::ListViewer,
 };
 
@@ -48,19 +51,54 @@ pub enum Action {
 }
 
 /// Returns true if `identity` may see the video, and it is not deleted.
-pub fn is_visible(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    video.deleted_at.is_none() && may(identity, Action::Watch, video, home)
+pub fn is_visible<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
+    video.deleted_at.is_none() && may(identity, Action::Watch, video, within)
 }
 
-/// Returns true if `identity` may do this with the video. Without its `home`, only the video's own audience counts.
+/// Returns true if `identity` may do this with the video. Without its collections, only the video's own audience counts.
 /// Ignores `deleted_at`; use [`is_visible`] to hide deleted videos.
-pub fn may(identity: &Identity, action: Action, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    may_apart_from_sending(identity, action, video, home) || (action == Action::Watch && is_sender(identity, video))
+pub fn may<'a>(identity: &Identity, action: Action, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
+    may_at(clock::now(), identity, action, video, within.into())
 }
 
-/// Returns true if `identity` may download the original. Having handed it in is no reason, because editors can replace the file.
+/// The time at which the end of the video or of a collection takes the right to watch from `identity`.
+pub fn watching_ends_at(identity: &Identity, video: &VideoRecord, within: Within<'_>) -> Option<Timestamp> {
+    let of_collections = within.home.into_iter().chain(within.borrowers).filter_map(|one| one.available_until);
+    let ends = of_collections.chain(video.available_until).filter(|end| *end > clock::now());
+    ends.filter(|end| !may_at(*end, identity, Action::Watch, video, within)).min()
+}
+
+/// Returns true if the loan to this collection lets `identity` watch the video, whatever other rights they have.
+pub fn may_borrowed(identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
+    loan_admits(clock::now(), identity, video, borrower)
+}
+
+/// Returns true if `identity` may lend the video to this collection. A loan ends when its lender no longer may.
+pub fn may_lend(
+    identity: &Identity,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+    borrower: &CollectionRecord,
+) -> bool {
+    may(identity, Action::Manage, video, home) && may_collection(identity, Action::Manage, borrower)
+}
+
+/// Returns true if `identity` may download the original. A loan is no reason. Neither is having handed it in, because
+/// editors can replace the file.
 pub fn may_download(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    may_apart_from_sending(identity, if video.downloads_off { Action::Manage } else { Action::Watch }, video, home)
+    let action = if video.downloads_off { Action::Manage } else { Action::Watch };
+    may_at_home(clock::now(), identity, action, video, home)
+}
+
+fn may_at(now: Timestamp, identity: &Identity, action: Action, video: &VideoRecord, within: Within<'_>) -> bool {
+    let is_borrowed = || within.borrowers.iter().any(|borrower| loan_admits(now, identity, video, borrower));
+    may_at_home(now, identity, action, video, within.home)
+        || (action == Action::Watch && (is_sender(identity, video) || is_borrowed()))
+}
+
+fn loan_admits(now: Timestamp, identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
+    let Some(loan) = video.loan_to(borrower.id).filter(|_| video.availability().contains(now)) else { return false };
+    Rule::of_collection(identity, borrower, !loan.availability(borrower).contains(now)).permits(identity, Action::Watch)
 }
 
 fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
@@ -68,24 +106,33 @@ fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
     person.scopes.contains(&Scope::Read) && video.watching_sender() == Some(person.id)
 }
 
-fn may_apart_from_sending(
+fn may_at_home(
+    now: Timestamp,
     identity: &Identity,
     action: Action,
     video: &VideoRecord,
     home: Option<&CollectionRecord>,
 ) -> bool {
     let home = home.filter(|home| video.collection == Some(home.id));
-    let (is_editor, is_withheld) = (home.is_some_and(|home| edits(identity, home)), video.is_withheld());
-    let watches_home = || home.is_some_and(|home| may_collection(identity, Action::Watch, home));
+    let (is_editor, is_withheld) =
+        (home.is_some_and(|home| edits(identity, home)), !video.availability().contains(now));
+    let watches_home = || {
+        home.is_some_and(|home| {
+            Rule::of_collection(identity, home, home.has_ended(now)).permits(identity, Action::Watch)
+        })
+    };
     Rule { visibility: video.visibility, access: &video.access, is_editor, is_withheld }.permits(identity, action)
         || (action == Action::Watch && !is_withheld && watches_home())
 }
 
 /// Returns true if `identity` may do this with the collection itself.
 pub fn may_collection(identity: &Identity, action: Action, collection: &CollectionRecord) -> bool {
-    let CollectionRecord { visibility, access, .. } = collection;
-    let is_editor = edits(identity, collection);
-    Rule { visibility: *visibility, access, is_editor, is_withheld: false }.permits(identity, action)
+    Rule::of_collection(identity, collection, collection.has_ended(clock::now())).permits(identity, action)
+}
+
+/// Returns true if `identity` may watch the collection even after its end, and its loans before their start.
+pub fn is_in_charge_of(identity: &Identity, collection: &CollectionRecord) -> bool {
+    Rule::of_collection(identity, collection, true).permits(identity, Action::Watch)
 }
 
 /// Returns true if `identity` may change the stream, its key and its links. The editors of its collection may not, because
@@ -144,7 +191,12 @@ struct Rule<'a> {
     is_withheld: bool,
 }
 
-impl Rule<'_> {
+impl<'a> Rule<'a> {
+    fn of_collection(identity: &Identity, collection: &'a CollectionRecord, is_withheld: bool) -> Self {
+        let CollectionRecord { visibility, access, .. } = collection;
+        Self { visibility: *visibility, access, is_editor: edits(identity, collection), is_withheld }
+    }
+
     fn permits(&self, identity: &Identity, action: Action) -> bool {
         let is_open = !self.visibility.is_restricted() && !self.is_withheld;
         let person = match identity {

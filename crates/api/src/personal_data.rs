@@ -54,7 +54,7 @@ impl RecordKind {
             Activity => Extracts(ACTIVITY),
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
-            UserName | Identity | WrongPasswords | Worker => PersonalData::Internal,
+            UserName | Identity | WrongPasswords | Worker | YearEnd => PersonalData::Internal,
             Plan | Track | Renditions | Job | Trash | Link | Entries | Group | Statistics | Signature | Access
             | Site | Cluster | BackupFile | Unknown => PersonalData::None,
         }
@@ -86,6 +86,7 @@ const VIDEO: &[Extract] = &[
     by_field("handed-in", "hand_in/sender", HAND_IN_FIELDS),
     SHARES,
     links("guest-links", "links"),
+    Extract { each_of: Some("loans"), ..by_field("loans", "lender", &["collection", "created_at"]) },
 ];
 const HAND_IN_FIELDS: &[&str] =
     &["hand_in/from", "hand_in/assignment", "hand_in/len_bytes", "original/file_name", "created_at"];

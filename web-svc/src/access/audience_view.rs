@@ -1,6 +1,6 @@
 //! Gives names to the people who can watch a video or a collection.
 
-use triton_accounts::{Action, Admitted, Identity, Watchable, Who, may_collection, who_can_watch};
+use triton_accounts::{Action, Admitted, Identity, Lent, Watchable, Who, may_collection, who_can_watch};
 use triton_api::{
     clock,
     rest::{
@@ -8,7 +8,7 @@ use triton_api::{
         video::{Audience, Viewers},
     },
 };
-use triton_metadata::store::StoreError;
+use triton_metadata::{records::Within, store::StoreError};
 
 use crate::app::App;
 
@@ -17,11 +17,11 @@ const NAMES_MAX: usize = 4;
 
 /// The audience of something that the caller manages.
 pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<'_>) -> Result<Audience, StoreError> {
-    let Admitted { visibility, own, home, editors, withheld, wider_than_home, sender } =
+    let Admitted { visibility, own, home, editors, lent, withheld, wider_than_home, sender } =
         who_can_watch(watchable, clock::now());
     // The owner of a video does not learn the names in a home that others manage.
     let home_names_max = match watchable {
-        Watchable::Video(_, Some(home)) if !may_collection(caller, Action::Manage, home) => 0,
+        Watchable::Video(_, Within { home: Some(home), .. }) if !may_collection(caller, Action::Manage, home) => 0,
         _ => NAMES_MAX,
     };
     let is_private = !matches!(own.first(), Some(Who::Everyone | Who::AnyoneWithAddress | Who::Accounts));
@@ -33,7 +33,29 @@ pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<
     let editors = named(app, caller, &editors, home_names_max, |role| role != Role::Viewer).await?;
     let includes_sender = sender.is_some() && sender != caller.user_id();
     let withheld = withheld.map(str::to_owned);
-    Ok(Audience { visibility, own, home, editors, withheld, wider_than_home, includes_sender })
+    let mut lent = through_loans(app, caller, &lent).await?;
+    lent.retain(|viewers| viewers.name.is_none() || ![&own, &home, &editors].iter().any(|list| list.contains(viewers)));
+    Ok(Audience { visibility, own, home, lent, editors, withheld, wider_than_home, includes_sender })
+}
+
+/// The people whom the loans add, each once. The caller gets no names from collections that others manage.
+async fn through_loans(app: &App, caller: &Identity, loans: &[Lent<'_>]) -> Result<Vec<Viewers>, StoreError> {
+    let mut found: Vec<Viewers> = Vec::new();
+    for Lent { borrower, audience, editors, .. } in loans {
+        let mut room = NAMES_MAX.saturating_sub(found.iter().filter(|viewers| viewers.name.is_some()).count());
+        if !may_collection(caller, Action::Manage, borrower) {
+            room = 0;
+        }
+        let mut added = named(app, caller, audience, room, |_| true).await?;
+        added.extend(named(app, caller, editors, room.saturating_sub(added.len()), |role| role != Role::Viewer).await?);
+        for viewers in added {
+            if !found.contains(&viewers) {
+                found.push(viewers);
+            }
+        }
+    }
+    found.sort_by_key(|viewers| viewers.kind == "others");
+    Ok(found)
 }
 
 /// Leaves out the caller, removed people, and chosen people whose role does not count.

@@ -5,7 +5,7 @@ use http::request::Parts;
 use triton_accounts::{
     Action, Identity,
     grant::{self, Reason},
-    may, may_download,
+    may, may_download, watching_ends_at,
 };
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
@@ -42,6 +42,7 @@ pub(super) fn link_downloads(link: &LinkRecord, video: &VideoRecord) -> bool {
 }
 
 fn has_download_link(id: LinkId, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    let home = home.filter(|home| !home.has_ended(clock::now()));
     let mut links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
     links.any(|link| link.id == id && link.is_live(clock::now()) && link_downloads(link, video))
 }
@@ -61,7 +62,9 @@ pub(super) async fn address(
         return Ok(Some(path));
     }
     let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch: video.access.epoch };
-    let grant = app.accounts.grants().await?.issue(video.id, reason, clock::now(), None);
+    // The grant also plays the video.
+    let ends_at = watching_ends_at(caller, video, home.into());
+    let grant = app.accounts.grants().await?.issue(video.id, reason, clock::now(), ends_at);
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
 }
 
@@ -130,8 +133,9 @@ impl FromRequestParts<App> for Downloader {
         let Some(Reason::Link(link)) = app.accounts.grants().await?.verify(&grant, subject(id), now) else {
             return Err(no_collection(id));
         };
-        let has_link =
-            |found: &CollectionRecord| found.links.iter().any(|other| other.id == link && other.is_live(now));
+        let has_link = |found: &CollectionRecord| {
+            !found.has_ended(now) && found.links.iter().any(|other| other.id == link && other.is_live(now))
+        };
         let collection = app.store.collection(id).await?.map(|found| found.value).filter(has_link);
         Ok(Self { caller, collection: Some(collection.ok_or_else(|| no_collection(id))?), link: Some(link) })
     }

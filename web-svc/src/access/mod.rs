@@ -4,6 +4,7 @@
 mod audience_view;
 mod collection_access;
 mod download;
+pub(crate) mod loan_view;
 mod own_upload;
 mod playable;
 pub(crate) mod stream_access;
@@ -21,7 +22,7 @@ use triton_api::{ProblemType, UserId, VideoId, id::ParseIdError};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::RecordKey,
-    records::{CollectionRecord, VideoRecord},
+    records::{VideoCollections, VideoRecord},
     store::{StoreError, Stored, wait_for_change},
 };
 
@@ -160,7 +161,7 @@ impl Permit<ManageDeleted> {
 pub(crate) struct Authorized<P> {
     pub(crate) permit: Permit<P>,
     pub(crate) video: Stored<VideoRecord>,
-    pub(crate) home: Option<CollectionRecord>,
+    pub(crate) collections: VideoCollections,
     pub(crate) caller: Identity,
 }
 
@@ -194,19 +195,22 @@ impl<P: Permission> Authorized<P> {
         }
         let video = video.filter(|video| P::INCLUDES_DELETED || video.value.deleted_at.is_none());
         let video = video.ok_or_else(|| not_found(id))?;
-        let home = app.store.home_of(&video.value).await?;
+        let collections = app.store.collections_of(&video.value).await?;
         let (is_permitted, refusal) = if P::IS_DOWNLOAD {
-            let is_permitted = download::is_permitted(app, grant, &caller, &video.value, home.as_ref()).await?;
+            let is_permitted =
+                download::is_permitted(app, grant, &caller, &video.value, collections.home.as_ref()).await?;
             let detail = "The owner has turned off downloads of this video. You can still watch it.";
+            let detail =
+                if video.value.downloads_off { detail } else { "You can watch this video, but not download it." };
             (is_permitted, ApiError::new(ProblemType::Forbidden, detail))
         } else {
             let detail = "Only the owner of the video, the editors of its collection and administrators may do this.";
-            (may(&caller, P::ACTION, &video.value, home.as_ref()), caller.refusal(detail))
+            (may(&caller, P::ACTION, &video.value, &collections), caller.refusal(detail))
         };
         if is_permitted {
-            return Ok(Self { permit: Permit::new(id), video, home, caller });
+            return Ok(Self { permit: Permit::new(id), video, collections, caller });
         }
-        Err(if is_visible(&caller, &video.value, home.as_ref()) { refusal } else { not_found(id) })
+        Err(if is_visible(&caller, &video.value, &collections) { refusal } else { not_found(id) })
     }
 }
 
@@ -217,8 +221,8 @@ pub(crate) async fn visible_video(
     id: VideoId,
 ) -> Result<Option<VideoRecord>, StoreError> {
     let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
-    let home = app.store.home_of(&video).await?;
-    Ok(is_visible(caller, &video, home.as_ref()).then_some(video))
+    let collections = app.store.collections_of(&video).await?;
+    Ok(is_visible(caller, &video, &collections).then_some(video))
 }
 
 /// The person whose watch positions a request concerns. As an extractor, it refuses everybody else before the body is

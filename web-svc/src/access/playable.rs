@@ -129,9 +129,10 @@ fn is_granted(id: VideoId, state: &MediaState, grant: &str, grants: &Grants) -> 
         (_, Reason::Home { epoch, home_epoch }) => epoch == state.access_epoch && Some(home_epoch) == state.home_epoch,
         // The right to download may have come from the home, whose epoch this grant does not know.
         (_, Reason::Download { epoch, .. }) => epoch == state.access_epoch && state.collection.is_none(),
-        (_, Reason::Link(link)) => {
-            !state.is_withheld() && state.links.as_ref().is_some_and(|links| links.contains(&link))
+        (_, Reason::Loan { epoch, loan_epoch, borrower_epoch }) => {
+            epoch == state.access_epoch && state.has_loan(loan_epoch, borrower_epoch)
         }
+        (_, Reason::Link(link)) => state.admits_link(link),
     }
 }
 

@@ -3,7 +3,7 @@
 use triton_accounts::{
     Action, Identity, Watchable, finds,
     grant::{self, Reason},
-    may, may_collection,
+    may, may_borrowed, may_collection, watching_ends_at,
 };
 use triton_api::{
     CollectionId, clock,
@@ -16,16 +16,16 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, EndReason, LinkRecord, People, VideoRecord, api_view},
+    records::{EndReason, LinkRecord, People, VideoCollections, VideoRecord, Within, api_view},
     store::StoreError,
 };
 
-use super::{audience, download};
+use super::{audience, download, loan_view};
 use crate::{app::App, collections::people};
 
 /// Converts a video to its API type for a caller who may watch it.
 pub(crate) async fn view(app: &App, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
-    view_through(app, caller, record, app.store.home_of(record).await?.as_ref(), None).await
+    view_through(app, caller, record, &app.store.collections_of(record).await?, None).await
 }
 
 /// Like [`view`], for a caller who may have come `through` a collection, and so knows it even if it is unlisted.
@@ -33,10 +33,10 @@ pub(crate) async fn view_through(
     app: &App,
     caller: &Identity,
     record: &VideoRecord,
-    home: Option<&CollectionRecord>,
+    collections: &VideoCollections,
     through: Option<CollectionId>,
 ) -> Result<Video, ApiError> {
-    let prefix = media_prefix(app, caller, record, home).await?;
+    let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
     let mut video = api_view::video(record, app.jobs_of(record).await?.progress, &prefix);
     video.download = video.download.and(download::address(app, caller, record, home).await?);
     video.can_manage = may(caller, Action::Manage, record, home);
@@ -61,7 +61,7 @@ pub(crate) async fn view_through(
             transcription.speech_is_off = transcription.state.is_open() && !app.membership.has_speech();
         }
         if record.deleted_at.is_none() {
-            video.audience = Some(audience(app, caller, Watchable::Video(record, home)).await?);
+            video.audience = Some(audience(app, caller, Watchable::Video(record, collections.into())).await?);
         }
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
             from: hand_in.from.clone(),
@@ -71,9 +71,6 @@ pub(crate) async fn view_through(
         });
     }
     if let Some(home) = home {
-        // A person who checks their own hand-in has not begun the course.
-        let is_own_hand_in = record.is_withheld() && record.watching_sender() == caller.user_id();
-        video.takes_attendance = home.attendance_since.is_some() && caller.user_id().is_some() && !is_own_hand_in;
         let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
         video.collection = is_known.then_some(home.id);
         if is_known || video.can_manage {
@@ -87,10 +84,11 @@ pub(crate) async fn view_through(
             video.home = Some(VideoHome { title, visibility: home.visibility, shared_with, has_links });
         }
     }
+    loan_view::complete(app, caller, record, collections, through, &mut video).await?;
     Ok(video)
 }
 
-/// Converts a video to its API type for somebody who has opened a link of the video or its home.
+/// Converts a video to its API type for somebody who has opened a link of the video or of one of its collections.
 pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = clock::now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
@@ -112,17 +110,28 @@ pub(crate) async fn media_prefix(
     app: &App,
     caller: &Identity,
     record: &VideoRecord,
-    home: Option<&CollectionRecord>,
+    collections: &VideoCollections,
+    through: Option<CollectionId>,
 ) -> Result<String, ApiError> {
-    let epoch = record.access.epoch;
-    let reason = match home {
+    let (epoch, home) = (record.access.epoch, collections.home.as_ref());
+    let (reason, within) = match home {
         _ if may(&Identity::ANYBODY, Action::Watch, record, home) => return Ok(String::new()),
-        _ if may(caller, Action::Watch, record, None) => Reason::Epoch(epoch),
+        _ if may(caller, Action::Watch, record, None) => (Reason::Epoch(epoch), Within::default()),
         Some(home) if may(caller, Action::Watch, record, Some(home)) => {
-            Reason::Home { epoch, home_epoch: home.access.epoch }
+            (Reason::Home { epoch, home_epoch: home.access.epoch }, Some(home).into())
         }
-        _ => return Ok(String::new()),
+        _ => {
+            let admitting = collections.borrowers.iter().filter(|borrower| may_borrowed(caller, record, borrower));
+            let borrower = admitting.max_by_key(|borrower| Some(borrower.id) == through);
+            let Some((borrower, loan)) = borrower.and_then(|borrower| Some((borrower, record.loan_to(borrower.id)?)))
+            else {
+                return Ok(String::new());
+            };
+            let reason = Reason::Loan { epoch, loan_epoch: loan.epoch, borrower_epoch: borrower.access.epoch };
+            (reason, Within::loan_to(borrower))
+        }
     };
-    let grant = app.accounts.grants().await?.issue(record.id, reason, clock::now(), None);
+    let ends_at = watching_ends_at(caller, record, within);
+    let grant = app.accounts.grants().await?.issue(record.id, reason, clock::now(), ends_at);
     Ok(format!("{}{grant}", grant::PREFIX))
 }

@@ -27,8 +27,8 @@ impl FromRequestParts<App> for Watching {
             let video = find(app, playable.id()).await?.value;
             return Ok(Self { video, media_prefix: format!("{}{granted}", grant::PREFIX) });
         }
-        let Authorized { video, home, caller, .. } = Authorized::<Watch>::from_request_parts(parts, app).await?;
-        let media_prefix = media_prefix(app, &caller, &video.value, home.as_ref()).await?;
+        let Authorized { video, collections, caller, .. } = Authorized::<Watch>::from_request_parts(parts, app).await?;
+        let media_prefix = media_prefix(app, &caller, &video.value, &collections, None).await?;
         Ok(Self { video: video.value, media_prefix })
     }
 }

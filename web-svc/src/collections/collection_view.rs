@@ -1,6 +1,6 @@
 //! Shows a collection and its videos to a visitor.
 
-use triton_accounts::{Action, Identity, Watchable, may_collection};
+use triton_accounts::{Action, Identity, Watchable, may_collection, may_download, reaches_further};
 use triton_api::{
     CollectionId, VideoId, clock,
     rest::{
@@ -10,17 +10,20 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, LinkRecord, People},
+    records::{CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord},
     store::ListedVideo,
 };
 
-use super::{entries, people};
+use super::{entries, loans::Borrowed, people};
 use crate::{
-    access::{self, collection_address, view_through, view_with_link},
+    access::{self, collection_address, loan_view, view_through, view_with_link},
     app::App,
     links::hand_ins,
     videos::watch_positions,
 };
+
+/// The number of lent videos that are tried to find out if a ZIP file would have any.
+const LENT_DOWNLOADS_TRIED_MAX: usize = 20;
 
 /// Somebody who looks at a collection that they may watch.
 pub(crate) struct Visit<'a> {
@@ -68,6 +71,12 @@ impl Visit<'_> {
             is_saved: collection.saver().is_some(),
             takes_attendance: collection.attendance_since.is_some(),
             due_at: collection.due_at,
+            available_until: collection.available_until,
+            archived: collection.is_archived,
+            delete_on: collection.delete_on,
+            deletion_waits: collection.deletion_waits,
+            lent_count: None,
+            foreign_loans: Vec::new(),
             listed_hand_in_links: Vec::new(),
             own_hand_ins: Vec::new(),
             video_count: videos.len(),
@@ -92,8 +101,7 @@ impl Visit<'_> {
             last_watched = watched.find(|id| videos.iter().any(|video| video.id == *id));
         }
         let mut shown = Collection { last_watched, ..self.summary(videos, &pinned).await? };
-        if link.is_none_or(|link| link.download) && videos.iter().any(|video| shown.can_manage || !video.downloads_off)
-        {
+        if link.is_none_or(|link| link.download) && self.has_downloads(videos, shown.can_manage).await? {
             shown.download = Some(collection_address(app, collection.id, link).await?);
         }
         if link.is_none() && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection) {
@@ -102,6 +110,9 @@ impl Visit<'_> {
         }
         if shown.can_manage {
             shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);
+            let borrowed = Borrowed::of(app, caller, collection.id).await?;
+            (shown.lent_count, shown.foreign_loans) =
+                (Some(borrowed.count), borrowed.named_foreign(app, caller).await?);
         }
         Ok(shown)
     }
@@ -121,15 +132,74 @@ impl Visit<'_> {
         Ok(videos)
     }
 
+    /// A loan permits no download, but the visitor may have the right anyway.
+    async fn has_downloads(&self, videos: &[ListedVideo], can_manage: bool) -> Result<bool, ApiError> {
+        if videos.iter().any(|video| !video.is_lent && (can_manage || !video.downloads_off)) {
+            return Ok(true);
+        }
+        let lent: Vec<_> = videos.iter().filter(|video| video.is_lent).take(LENT_DOWNLOADS_TRIED_MAX).collect();
+        for ListedVideo { id, .. } in lent {
+            if let Some(video) = self.app.store.video(*id).await?
+                && may_download(self.caller, &video.value, self.app.store.home_of(&video.value).await?.as_ref())
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     async fn video(&self, id: VideoId) -> Result<Option<Video>, ApiError> {
         let Self { app, caller, collection, link } = *self;
         let Some(record) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
-        let is_at_home = record.collection == Some(collection.id);
-        if let Some(link) = link.filter(|_| is_at_home && !record.is_withheld()) {
-            return Ok(Some(Video { collection: record.collection, ..view_with_link(app, &record, link).await? }));
+        let (is_at_home, loan) = (record.collection == Some(collection.id), record.loan_to(collection.id));
+        if let Some(link) = link.filter(|_| !record.is_withheld()) {
+            if is_at_home {
+                return Ok(Some(Video { collection: record.collection, ..view_with_link(app, &record, link).await? }));
+            }
+            if loan.is_some_and(|loan| loan.availability(collection).contains(clock::now())) {
+                let loan = loan_view::loan(app, &record, collection, false).await?;
+                return Ok(Some(Video { loan, download: None, ..view_with_link(app, &record, link).await? }));
+            }
         }
-        let other_home = if is_at_home { None } else { app.store.home_of(&record).await? };
-        let home = if is_at_home { Some(collection) } else { other_home.as_ref() };
-        view_through(app, caller, &record, home, Some(collection.id)).await.map(Some)
+        let collections = if is_at_home && record.loans.is_empty() {
+            VideoCollections { home: Some(collection.clone()), borrowers: Vec::new() }
+        } else {
+            app.store.collections_of(&record).await?
+        };
+        let mut video = view_through(app, caller, &record, &collections, Some(collection.id)).await?;
+        // The list is about this collection, so a shortcut does not show the loan to another one.
+        video.loan.take_if(|loan| loan.collection != collection.id);
+        let is_shortcut = !is_at_home && loan.is_none() && collection.saver().is_none();
+        video.hidden_from_audience = is_shortcut
+            && may_collection(caller, Action::Manage, collection)
+            && !reaches_audience(&record, &collections, collection);
+        Ok(Some(video))
     }
+}
+
+/// Returns true if the whole audience of a collection finds a video without its help. Members of groups are not looked up.
+pub(super) fn reaches_audience(
+    video: &VideoRecord,
+    collections: &VideoCollections,
+    collection: &CollectionRecord,
+) -> bool {
+    let now = clock::now();
+    let others = collections.home.iter().chain(&collections.borrowers).filter(|other| !other.has_ended(now));
+    let sources = others.map(|other| (other.visibility, &other.access)).chain([(video.visibility, &video.access)]);
+    let (mut widest, mut people) = (Visibility::Private, People::default());
+    for (visibility, access) in sources {
+        match visibility {
+            Visibility::Public => widest = visibility,
+            Visibility::Internal if widest == Visibility::Private => widest = visibility,
+            Visibility::Private => {
+                people.users.extend(access.users.iter().chain(&access.owner));
+                people.groups.extend_from_slice(&access.groups);
+            }
+            _ => {}
+        }
+    }
+    let has_guests = collection.links.iter().any(|link| link.is_live(now));
+    let wanted = if has_guests { Visibility::Unlisted } else { collection.visibility };
+    video.visibility != Visibility::Unlisted
+        && !reaches_further((wanted, &People::of(&collection.access)), (widest, &people))
 }

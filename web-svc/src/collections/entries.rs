@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use triton_accounts::{Identity, list_viewer};
+use triton_accounts::{Identity, is_in_charge_of, list_viewer};
 use triton_api::{
     CollectionId, ProblemType, UserId, VideoId,
     rest::collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
@@ -27,9 +27,13 @@ pub(crate) async fn listed(
     filter: EntryListing,
 ) -> Result<Vec<ListedVideo>, StoreError> {
     let (entries, _) = read(app, &key(collection)).await?;
-    app.store
-        .collection_videos(collection, &entries, &EntryListing { viewer: list_viewer(caller, true), ..filter })
-        .await
+    let (viewer, is_in_charge) = (list_viewer(caller, true), is_in_charge_of(caller, collection));
+    app.store.collection_videos(collection, &entries, &EntryListing { viewer, is_in_charge, ..filter }).await
+}
+
+/// Makes a change conflict with all videos that get a place in the collection from now on.
+pub(super) async fn unchanged(app: &App, id: CollectionId, change: Change) -> Result<Change, StoreError> {
+    Ok(change.require(RecordKey::entries(id), read(app, &RecordKey::entries(id)).await?.1))
 }
 
 /// The saved videos and the pins of a person.
@@ -67,21 +71,32 @@ pub(crate) async fn place(
     videos: &[VideoId],
     before: Option<VideoId>,
 ) -> Result<(), ApiError> {
+    change(app, collection, |entries| put(entries, videos, before)).await
+}
+
+/// Checks that [`place`] would accept these videos now.
+pub(super) async fn check_places(
+    app: &App,
+    collection: &CollectionRecord,
+    videos: &[VideoId],
+    before: Option<VideoId>,
+) -> Result<(), ApiError> {
+    put(&mut current(app, collection).await?.0, videos, before)
+}
+
+fn put(entries: &mut EntriesRecord, videos: &[VideoId], before: Option<VideoId>) -> Result<(), ApiError> {
+    let EntriesRecord { order, shortcuts, .. } = entries;
     let placed: HashSet<&VideoId> = videos.iter().collect();
-    change(app, collection, |EntriesRecord { order, shortcuts, .. }| {
-        let present: HashSet<VideoId> = order.iter().copied().collect();
-        shortcuts.extend(videos.iter().filter(|id| !present.contains(id)));
-        order.retain(|id| !placed.contains(id));
-        let absent = || ApiError::new(ProblemType::Unprocessable, "`before` must be another video of the collection.");
-        let at =
-            before.map_or(Some(order.len()), |before| order.iter().position(|id| *id == before)).ok_or_else(absent)?;
-        order.splice(at..at, videos.iter().copied());
-        if order.len() > present.len() {
-            check_count(order.len())?;
-        }
-        Ok(())
-    })
-    .await
+    let present: HashSet<VideoId> = order.iter().copied().collect();
+    shortcuts.extend(videos.iter().filter(|id| !present.contains(id)));
+    order.retain(|id| !placed.contains(id));
+    let absent = || ApiError::new(ProblemType::Unprocessable, "`before` must be another video of the collection.");
+    let at = before.map_or(Some(order.len()), |before| order.iter().position(|id| *id == before)).ok_or_else(absent)?;
+    order.splice(at..at, videos.iter().copied());
+    if order.len() > present.len() {
+        check_count(order.len())?;
+    }
+    Ok(())
 }
 
 /// Removes a shortcut. A video at home in the collection stays.
@@ -142,11 +157,13 @@ async fn change(
 /// The entries with exactly the videos that the collection has now. Deleted ones keep their place while they can be restored.
 async fn current(app: &App, collection: &CollectionRecord) -> Result<(EntriesRecord, Expect), StoreError> {
     let (mut entries, expect) = read(app, &key(collection)).await?;
-    let at_home = app.store.videos_at_home_in(collection.id).await?;
+    let mut members = app.store.videos_at_home_in(collection.id).await?;
+    members.extend(app.store.videos_lent_to(collection.id).await?);
+    members.sort_unstable();
     let mut present = app.store.existing_videos(&entries.shortcuts).await?;
-    entries.shortcuts.retain(|id| present.contains(id) && at_home.binary_search(id).is_err());
-    present.extend(&at_home);
-    entries.order = entries.order.into_iter().chain(at_home).filter(|id| present.remove(id)).collect();
+    entries.shortcuts.retain(|id| present.contains(id) && members.binary_search(id).is_err());
+    present.extend(&members);
+    entries.order = entries.order.into_iter().chain(members).filter(|id| present.remove(id)).collect();
     Ok((entries, expect))
 }
 

@@ -6,11 +6,14 @@
 //! A deleted collection leaves its id in the videos, where it grants nothing.
 
 pub(crate) mod collection_view;
+pub(crate) mod copy;
+pub(crate) mod deletion_day;
 pub(crate) mod entries;
 pub(crate) mod expected;
+pub(crate) mod loans;
 pub(crate) mod people;
 
-use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
+use triton_accounts::{Action, AuditDetail, Identity, NotedChange, reaches_further};
 use triton_api::{
     CollectionId, clock,
     rest::{collection::CollectionPatch, feature::Feature},
@@ -28,7 +31,7 @@ use crate::{
     links::collection_link_key,
     statistics::attendance,
     streams,
-    videos::details::checked_time,
+    videos::details::{checked_time, ends_earlier},
 };
 
 pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
@@ -58,7 +61,10 @@ pub(crate) async fn edit(
         let Stored { value: before, revision } = find(app, id).await?;
         require_on_collection(caller, Action::Manage, &before)?;
         let (collection, changes) = patched(app, caller, &before, patch).await?;
-        let change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
+        let mut change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
+        if is_widened(&before, &collection) {
+            change = with_widening(app, caller, id, change).await?;
+        }
         Ok::<_, ApiError>(((collection, changes), Some(change)))
     })
     .await?;
@@ -72,7 +78,29 @@ pub(crate) async fn edit(
     Ok(collection)
 }
 
-/// Deletes a collection with its links. Its videos keep only their own audience.
+/// Checks that the caller may show the collection to more people, and makes the change conflict with new loans.
+pub(crate) async fn with_widening(
+    app: &App,
+    caller: &Identity,
+    id: CollectionId,
+    change: Change,
+) -> Result<Change, ApiError> {
+    let change = entries::unchanged(app, id, change).await?;
+    loans::prepare_widening(app, caller, id).await.map(|()| change)
+}
+
+/// Returns true if the collection gets further viewers or editors, or a later end.
+fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
+    let is_new = |owner| before.access.owner != Some(owner) && !before.editors.users.contains(&owner);
+    let mut former_editors = before.editors.clone();
+    former_editors.users.extend(before.access.owner);
+    reaches_further((after.visibility, &People::of(&after.access)), (before.visibility, &People::of(&before.access)))
+        || !after.editors.are_among(&former_editors)
+        || after.access.owner.is_some_and(is_new)
+        || ends_earlier(after.available_until, before.available_until)
+}
+
+/// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
 pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
         let Stored { value: collection, revision } = find(app, id).await?;
@@ -122,6 +150,8 @@ async fn patched(
         Some(true) | None => {}
     }
     let mut changes = Vec::from_iter(attendance::noted_switch(before, &after));
+    changes.extend(deletion_day::set(app, caller, before, &mut after, patch)?);
+    changes.extend(noted_ends(app, before, &after)?);
     if after.due_at != before.due_at {
         changes.push(noted("collection-due-changed", after.id));
     }
@@ -139,11 +169,28 @@ async fn patched(
         changes.push(NotedChange { person: after.access.owner, detail, ..noted("owner-changed", after.id) });
     }
     let is_narrower = people::is_narrowed((before.visibility, &former_audience), (after.visibility, &audience));
-    if is_narrower || has_new_owner || !former_editors.are_among(&after.editors) {
+    if is_narrower
+        || ends_earlier(before.available_until, after.available_until)
+        || has_new_owner
+        || !former_editors.are_among(&after.editors)
+    {
         after.access.epoch += 1;
     }
     (after.access.users, after.access.groups) = (audience.users, audience.groups);
     Ok((after, changes))
+}
+
+/// The changes of the end and of the archive. Older processes would ignore both.
+fn noted_ends(app: &App, before: &CollectionRecord, after: &CollectionRecord) -> Result<Vec<NotedChange>, ApiError> {
+    let (has_new_end, has_moved) =
+        (after.available_until != before.available_until, after.is_archived != before.is_archived);
+    if (has_new_end && after.available_until.is_some()) || (has_moved && after.is_archived) {
+        app.membership.require(Feature::Ends)?;
+    }
+    let detail = after.available_until.as_ref().map(AuditDetail::new);
+    let ended = has_new_end.then(|| NotedChange { detail, ..noted("collection-end-changed", after.id) });
+    let event = if after.is_archived { "collection-archived" } else { "collection-unarchived" };
+    Ok(ended.into_iter().chain(has_moved.then(|| noted(event, after.id))).collect())
 }
 
 fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<CollectionRecord, Refusal> {
@@ -158,6 +205,10 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
     if let Some(due_at) = patch.due_at {
         after.due_at = due_at.map(|time| checked_time("due_at", time)).transpose()?;
     }
+    if let Some(until) = patch.available_until {
+        after.available_until = until.map(|time| checked_time("available_until", time)).transpose()?;
+    }
+    after.is_archived = patch.archived.unwrap_or(after.is_archived);
     after.order = patch.order.unwrap_or(after.order);
     after.visibility = patch.visibility.unwrap_or(after.visibility);
     Ok(after)

@@ -41,13 +41,13 @@ use crate::{
 )]
 pub(super) async fn download(
     State(app): State<App>,
-    Authorized { permit, video, home, caller, .. }: Authorized<Download>,
+    Authorized { permit, video, collections, caller, .. }: Authorized<Download>,
     Query(query): Query<DownloadQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (id, video) = (permit.id(), video.value);
     video.check_has_original()?;
-    let file = if !query.cut && may(&caller, Action::Manage, &video, home.as_ref()) {
+    let file = if !query.cut && may(&caller, Action::Manage, &video, &collections) {
         DownloadFile::original(&video)
     } else {
         let detail = "The cut video is being prepared. Download it when it plays.";

@@ -45,7 +45,12 @@ impl Subject {
         let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
         let Some(id) = id.and_then(|id| id.parse().ok()) else { return Ok(None) };
         let Some(video) = visible_video(app, &Identity::ANYBODY, id).await? else { return Ok(None) };
-        let visibility = match (video.visibility, app.store.home_of(&video).await?) {
+        let home = app.store.home_of(&video).await?;
+        // A preview lasts, so it cannot use the grant that a loan needs.
+        if !may(&Identity::ANYBODY, Action::Watch, &video, home.as_ref()) {
+            return Ok(None);
+        }
+        let visibility = match (video.visibility, home) {
             (Visibility::Internal | Visibility::Private, Some(home)) => home.visibility,
             (own, _) => own,
         };

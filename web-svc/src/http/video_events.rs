@@ -13,17 +13,17 @@ use futures_util::stream;
 use tokio::sync::broadcast::Receiver;
 use triton_accounts::Identity;
 use triton_api::{
-    RecordKind, VideoId,
-    rest::video::{VideoEvent, route},
+    CollectionId, RecordKind, VideoId,
+    rest::video::{ShowQuery, VideoEvent, route},
 };
-use triton_http::ApiError;
+use triton_http::{ApiError, request::extract::Query};
 use triton_metadata::{
     journal::RecordKey,
     store::{Changed, wait_for_change},
 };
 
 use crate::{
-    access::{Authorized, Watch, view, visible_video},
+    access::{Authorized, Watch, view_through, visible_video},
     app::App,
 };
 
@@ -38,7 +38,7 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
 /// each change. If the video is deleted, or the caller may not watch it any more, the last event is `deleted`. The stream
 /// also ends when the caller signs out or the API token is revoked.
 #[utoipa::path(
-    get, path = route::EVENTS, tag = "videos", operation_id = "followVideo", params(("id" = VideoId, Path, description = "The id of the video.")),
+    get, path = route::EVENTS, tag = "videos", operation_id = "followVideo", params(("id" = VideoId, Path, description = "The id of the video."), ShowQuery),
     responses(
         (status = 200, description = "The event stream. The data of each event `video` is a `VideoEvent`.",
          body = VideoEvent, content_type = "text/event-stream"),
@@ -48,11 +48,21 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
 pub(super) async fn events(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Watch>,
+    query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     // The first event is read after this, so no change in between is missed.
     let changes = app.store.subscribe();
-    let follower =
-        Follower { app, id: permit.id(), caller, changes, last: None, pause: EVENT_INTERVAL_MIN, ended: false };
+    let through = query.ok().and_then(|query| query.0.collection);
+    let follower = Follower {
+        app,
+        id: permit.id(),
+        through,
+        caller,
+        changes,
+        last: None,
+        pause: EVENT_INTERVAL_MIN,
+        ended: false,
+    };
     let events = stream::unfold(follower, |mut follower| async move {
         let event = follower.next().await?;
         Some((Ok::<_, Infallible>(event), follower))
@@ -70,6 +80,7 @@ fn concerns(key: &RecordKey, video: &str) -> bool {
 struct Follower {
     app: App,
     id: VideoId,
+    through: Option<CollectionId>,
     caller: Identity,
     changes: Receiver<Changed>,
     /// The last event that was sent.
@@ -121,7 +132,8 @@ impl Follower {
         let Some(video) = visible_video(&self.app, &caller, self.id).await? else { return Ok(Current::Deleted) };
         let jobs = self.app.jobs_of(&video).await?;
         self.pause = jobs.age_max.max(EVENT_INTERVAL_MIN);
-        let video = view(&self.app, &caller, &video).await?;
+        let collections = self.app.store.collections_of(&video).await?;
+        let video = view_through(&self.app, &caller, &video, &collections, self.through).await?;
         Ok(Current::Video(Box::new(VideoEvent { video, waiting_for: jobs.waiting_for })))
     }
 

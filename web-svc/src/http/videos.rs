@@ -140,9 +140,9 @@ async fn with_position(
     authorized: Result<Authorized<Watch>, ApiError>,
     query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<Tagged, ApiError> {
-    let Authorized { video: Stored { value: record, revision }, home, caller, .. } = authorized?;
+    let Authorized { video: Stored { value: record, revision }, collections, caller, .. } = authorized?;
     backlog::hurry(app, &record);
-    let mut video = view_through(app, &caller, &record, home.as_ref(), query?.0.collection).await?;
+    let mut video = view_through(app, &caller, &record, &collections, query?.0.collection).await?;
     if let Some(person) = caller.viewer_id() {
         video.position_ms = watch_positions::find(app, person, &record).await?;
         video.saved = Some(entries::saved_by(app, person).await?.shortcuts.contains(&record.id));

@@ -54,8 +54,12 @@ pub(crate) async fn create(
 }
 
 pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
-    let (collection, link) = open_collection(app, token, |collection| &collection.hand_in_links).await?;
+    let (collection, link) = open_collection(app, token, open_links).await?;
     Ok(OpenLink { collection, link })
+}
+
+fn open_links(collection: &CollectionRecord) -> &[LinkRecord] {
+    if collection.takes_hand_ins() { &collection.hand_in_links } else { &[] }
 }
 
 /// The path of the page for uploading.
@@ -65,7 +69,7 @@ pub(crate) fn page_path(link: &LinkRecord) -> String {
 
 /// The open links that the collection shows to its audience.
 pub(crate) fn listed(collection: &CollectionRecord) -> Vec<ListedHandInLink> {
-    let shown = collection.hand_in_links.iter().filter(|link| link.is_listed && link.is_live(clock::now()));
+    let shown = open_links(collection).iter().filter(|link| link.is_listed && link.is_live(clock::now()));
     let view = |link: &LinkRecord| ListedHandInLink {
         name: link.name.clone(),
         path: page_path(link),

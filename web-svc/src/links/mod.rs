@@ -145,7 +145,16 @@ impl Links<'_> {
                 let Stored { mut value, revision } = collections::find(app, id).await?;
                 require_on_collection(caller, Action::Manage, &value)?;
                 let list = if matches!(self, Self::HandIn(_)) { &mut value.hand_in_links } else { &mut value.links };
-                let (answer, change) = edit(list)?;
+                let is_live = |link: &&LinkRecord| link.is_live(clock::now());
+                let former: Vec<LinkId> = list.iter().filter(is_live).map(|link| link.id).collect();
+                let (answer, mut change) = edit(list)?;
+                let has_new = list.iter().filter(is_live).any(|link| !former.contains(&link.id));
+                if has_new && matches!(self, Self::Collection(_)) {
+                    change = collections::with_widening(app, caller, id, change).await?;
+                } else if has_new && !value.takes_hand_ins() {
+                    let detail = "The collection is archived or has ended, so it takes no hand-ins. Change that first.";
+                    return Err(ApiError::new(ProblemType::Conflict, detail));
+                }
                 Ok((answer, Some(change.put(RecordKey::collection(id), Expect::At(revision), &value)?)))
             }
             Self::Stream(id) => {
@@ -237,7 +246,7 @@ pub(crate) async fn open_collection(
 ) -> Result<(CollectionRecord, LinkRecord), ApiError> {
     let target = app.store.get::<CollectionLinkTarget>(&collection_link_key(token)).await?.ok_or_else(no_link)?;
     let collection = app.store.collection(target.value.collection_id).await?.ok_or_else(no_link)?.value;
-    let link = find_live(list(&collection), token)?;
+    let link = find_live(if collection.has_ended(clock::now()) { &[] } else { list(&collection) }, token)?;
     check_maker(app, &link, |maker| may_collection(maker, Action::Manage, &collection)).await?;
     Ok((collection, link))
 }

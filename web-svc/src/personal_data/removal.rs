@@ -13,13 +13,21 @@ use triton_metadata::{records::VideoRecord, store::StoreError};
 use crate::{
     access::Permit,
     app::App,
+    collections::loans::LoansInTransit,
     live,
     uploads::tus::{self, TusError},
     videos::lifecycle::deletion,
 };
 
 pub(crate) async fn remove(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
-    let user = app.accounts.begin_removal(caller, id).await?;
+    caller.require_admin()?;
+    // Disabling the account would end its loans, which then could spare no video. They end with the account.
+    let loans = if removal.trash_videos { Some(LoansInTransit::take(app, id).await?) } else { None };
+    let begun = app.accounts.begin_removal(caller, id).await;
+    if let Some(loans) = loans.filter(|_| begun.is_err()) {
+        loans.give_back(app).await?;
+    }
+    let user = begun?;
     if removal.trash_videos {
         let mut has_trashed = false;
         for video in app.store.videos_made_by(id).await? {
@@ -52,7 +60,7 @@ async fn for_trash(app: &App, person: UserId, id: VideoId) -> Result<Option<Vide
     let Some(video) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
     // A hand-in is the work of its sender, although the recipient owns it.
     let maker = video.hand_in.as_ref().map_or(video.access.owner, |hand_in| hand_in.sender);
-    Ok((maker == Some(person) && video.deleted_at.is_none()).then_some(video))
+    Ok((maker == Some(person) && video.deleted_at.is_none() && video.loans.is_empty()).then_some(video))
 }
 
 /// Returns true if the video has gone to the trash.

@@ -125,10 +125,10 @@ pub(crate) fn record(
     app: &App,
     person: UserId,
     video: &VideoRecord,
-    home: Option<&CollectionRecord>,
+    collection: Option<&CollectionRecord>,
     report: &PlayReport,
 ) -> Result<(), ApiError> {
-    let Some((collection, since)) = home.and_then(|home| Some((home.id, home.attendance_since?))) else {
+    let Some((collection, since)) = collection.and_then(|one| Some((one.id, one.attendance_since?))) else {
         return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
     };
     let played = Played::checked(video, report)?;
@@ -220,7 +220,7 @@ pub(crate) async fn attendees(
     let mut playable = Vec::new();
     for id in videos {
         let video = app.store.video(*id).await?.map(|video| video.value);
-        playable.extend(video.filter(|video| video.published.is_some() && !video.is_withheld()).map(|video| video.id));
+        playable.extend(video.filter(|video| is_assigned(video, collection.id)).map(|video| video.id));
     }
     let mut attendees = Vec::new();
     for (key, Stored { value: record, .. }) in records_of(app, collection.id).await? {
@@ -237,6 +237,12 @@ pub(crate) async fn attendees(
     }
     attendees.sort_by_cached_key(|(_, attendee)| attendee.display_name.to_lowercase());
     Ok(attendees)
+}
+
+/// Returns true if the audience of a collection can watch the video, or could until its end.
+fn is_assigned(video: &VideoRecord, collection: CollectionId) -> bool {
+    let start = video.loan_to(collection).and_then(|loan| loan.available_from);
+    video.published.is_some() && video.has_started() && start.is_none_or(|start| start <= clock::now())
 }
 
 /// The entry for the list of changes, if an edit turns the recording on or off.

@@ -8,16 +8,16 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{RecordKind, clock};
+use triton_api::RecordKind;
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::{Deflated, RestoreRecord},
+    records::Deflated,
     store::{StoreError, Stored},
 };
 
 use super::{Counters, attendance::AttendanceRecord, today};
-use crate::app::App;
+use crate::{app::App, upkeep::is_receiving_records};
 
 /// The time from the election of a leader to its first round. Tests wait for it, so it is shorter in debug builds.
 const FIRST_PAUSE: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 60 });
@@ -72,7 +72,7 @@ impl Sweeper {
             let Some((last, _)) = records.last() else { return Ok(()) };
             // The exclamation mark is the lowest character in keys.
             first = format!("{}!", last.as_str().strip_prefix(&prefix).unwrap_or_default());
-            if self.is_receiving_records().await.map_err(JournalError::Unavailable)? {
+            if is_receiving_records(&self.app).await.map_err(JournalError::Unavailable)? {
                 return Ok(());
             }
             let Some(change) = self.change_of(records).await? else { continue };
@@ -81,13 +81,6 @@ impl Sweeper {
                 Err(error) => return Err(error),
             }
         }
-    }
-
-    /// Imports and restores write these records before the videos and the people that own them.
-    async fn is_receiving_records(&self) -> Result<bool, StoreError> {
-        let restore = self.app.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
-        let is_restoring = restore.is_some_and(|restore| restore.value.is_running(clock::now()));
-        Ok(is_restoring || self.exists(&RecordKey::metadata_import()).await?)
     }
 
     async fn change_of(&self, records: Vec<(RecordKey, Stored<Value>)>) -> Result<Option<Change>, JournalError> {

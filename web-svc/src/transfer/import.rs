@@ -33,6 +33,11 @@ pub(super) async fn import(
     nodes: Option<&[NodeUrl]>,
 ) -> Result<MetadataImport, ImportError> {
     let progress = Progress::find(&app.store, &spool.trailer.blake3).await?;
+    // An interrupted import may have brought the unfinished run itself.
+    let is_year_ending = app.accounts.last_year_end().await?.is_some_and(|run| run.value.next_step().is_some());
+    if is_year_ending && progress.records_done() == 0 {
+        return Err(ImportError::YearEnding);
+    }
     let Content { has_people, features } = check_records(&app.store, spool, progress.records_done()).await?;
     for feature in features {
         app.membership.require(feature)?;

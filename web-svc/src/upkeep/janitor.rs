@@ -10,13 +10,14 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, RecordKind, VideoId, clock};
-use triton_http::background::BackgroundWork;
+use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
     records::{RENDITIONS_MAX, TrashRecord},
-    store::{Changed, Store, StoreError, Stored, wait_for_change},
+    store::{Changed, LoanScope, Store, StoreError, Stored, wait_for_change},
 };
 
+use super::is_receiving_records;
 use crate::{
     app::App,
     uploads::{AbandonedUploads, tus},
@@ -28,6 +29,8 @@ use crate::{
 const ROUND_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 5 });
 /// The pause between two searches for expired former files.
 const FORMER_FILES_INTERVAL: Duration = Duration::from_secs(3600);
+/// The pause between two searches for loans that a crash has left behind.
+const LOANS_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 10 } else { 300 });
 /// The number of trash records per round.
 const ROUND_MAX: u32 = 32;
 /// The number of jobs that one change deletes.
@@ -44,6 +47,7 @@ pub(crate) struct Janitor {
     abandoned: AbandonedUploads,
     last_changes: tus::LastChanges,
     former_files_due: Instant,
+    loans_due: Instant,
 }
 
 impl Janitor {
@@ -55,6 +59,7 @@ impl Janitor {
             abandoned: AbandonedUploads::default(),
             last_changes: tus::LastChanges::default(),
             former_files_due: Instant::now(),
+            loans_due: Instant::now(),
         }
     }
 }
@@ -80,7 +85,17 @@ impl BackgroundWork for Janitor {
                 tracing::warn!(%error, "cannot look for expired former files; a later round tries again");
             }
         }
+        if self.loans_due <= Instant::now() {
+            self.loans_due = Instant::now() + LOANS_INTERVAL;
+            if let Err(error) = end_lapsed_loans(&self.app).await {
+                tracing::warn!(?error, "cannot check the rights of lenders; a later round tries again");
+            }
+        }
     }
+}
+
+async fn end_lapsed_loans(app: &App) -> Result<(), ApiError> {
+    if is_receiving_records(app).await? { Ok(()) } else { app.accounts.end_unentitled_loans(LoanScope::All).await }
 }
 
 async fn round(

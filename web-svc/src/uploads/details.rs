@@ -15,8 +15,8 @@ use super::{UploadError, replacement};
 use crate::{access::find_collection, app::App, collections::entries, site, videos::details::checked_time};
 
 /// The names of the details.
-pub(super) const NAMES: [&str; 7] =
-    ["title", "description", "visibility", "collection", "tags", "recorded_at", "available_from"];
+pub(super) const NAMES: [&str; 8] =
+    ["title", "description", "visibility", "collection", "tags", "recorded_at", "available_from", "available_until"];
 
 /// The details of a new video.
 #[derive(Debug, Default)]
@@ -28,6 +28,7 @@ pub(super) struct Details {
     tags: Vec<String>,
     recorded_at: Option<Timestamp>,
     available_from: Option<Timestamp>,
+    available_until: Option<Timestamp>,
     /// True if the video waits for its release.
     pub(super) is_draft: bool,
     /// The video whose file the upload replaces. All other details are ignored then.
@@ -72,6 +73,7 @@ impl Details {
             }
             "recorded_at" => self.recorded_at = time()?,
             "available_from" => self.available_from = time()?,
+            "available_until" => self.available_until = time()?,
             _ => {}
         }
         Ok(())
@@ -93,6 +95,9 @@ impl Details {
         }
         if self.available_from.is_some() {
             app.membership.require(Feature::WithheldVideos)?;
+        }
+        if self.available_until.is_some() {
+            app.membership.require(Feature::Ends)?;
         }
         if self.is_draft {
             app.membership.require(Feature::Drafts)?;
@@ -138,6 +143,8 @@ impl Details {
         record.tags.clone_from(&self.tags);
         record.recorded_at = self.recorded_at;
         record.available_from = self.available_from;
+        record.available_until = self.available_until;
+        record.check_times()?;
         record.is_released = self.is_draft.then_some(false);
         record.replaces = self.replaces;
         record.apply(Event::Described(self.description.clone().unwrap_or_default()))

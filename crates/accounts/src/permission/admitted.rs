@@ -2,15 +2,15 @@
 
 use jiff::Timestamp;
 use triton_api::{UserId, rest::video::Visibility};
-use triton_metadata::records::{CollectionRecord, LinkRecord, People, VideoAccess, VideoRecord};
+use triton_metadata::records::{CollectionRecord, LinkRecord, People, VideoAccess, VideoRecord, Within};
 
 use super::reaches_further;
 
 /// The thing whose audience is wanted.
 #[derive(Debug, Clone, Copy)]
 pub enum Watchable<'a> {
-    /// A video and its home. Collections with shortcuts to it grant nothing, and neither do their links.
-    Video(&'a VideoRecord, Option<&'a CollectionRecord>),
+    /// A video with its home and its borrowers. Collections with shortcuts to it grant nothing, and neither do their links.
+    Video(&'a VideoRecord, Within<'a>),
     /// A collection. A private video that goes into it gets the same audience.
     Collection(&'a CollectionRecord),
 }
@@ -35,24 +35,44 @@ pub struct Admitted<'a> {
     pub own: Vec<Who<'a>>,
     pub home: Vec<Who<'a>>,
     pub editors: Vec<Who<'a>>,
+    pub lent: Vec<Lent<'a>>,
     pub withheld: Option<&'static str>,
     pub wider_than_home: bool,
     /// The person who has handed in the video. They can watch it even while it is withheld.
     pub sender: Option<UserId>,
 }
 
+/// The people whom one loan adds. None of them can watch while the video is withheld.
+#[derive(Debug)]
+pub struct Lent<'a> {
+    pub borrower: &'a CollectionRecord,
+    /// Until the start of the loan, only the editors can watch.
+    pub has_started: bool,
+    pub audience: Vec<Who<'a>>,
+    pub editors: Vec<Who<'a>>,
+}
+
 /// Computes the whole audience at this time. Ignores `deleted_at`.
 pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
     let (own, home, edited, withheld) = match watchable {
-        Watchable::Video(video, home) => {
+        Watchable::Video(video, Within { home, .. }) => {
             let home = home.filter(|home| video.collection == Some(home.id));
             let own = Sharing { visibility: video.visibility, access: &video.access, links: &video.links };
-            (own, home.map(Sharing::of), home, withheld(video, now))
+            (own, home.filter(|home| !home.has_ended(now)).map(Sharing::of), home, withheld(video, now))
         }
-        Watchable::Collection(collection) => (Sharing::of(collection), None, Some(collection), None),
+        Watchable::Collection(collection) => {
+            (Sharing::of(collection), None, Some(collection), collection.has_ended(now).then_some("ended"))
+        }
     };
-    let wider = home.map(|home| home.visibility).filter(|home| openness(*home) > openness(own.visibility));
-    let visibility = wider.unwrap_or(own.visibility);
+    let unlent = home.map_or(own.visibility, |home| widest(own.visibility, home.visibility));
+    let lent = match watchable {
+        Watchable::Video(video, within) => {
+            within.borrowers.iter().filter_map(|borrower| Lent::of(video, borrower, unlent, now)).collect()
+        }
+        Watchable::Collection(_) => Vec::new(),
+    };
+    let running = lent.iter().filter(|loan| loan.has_started && !loan.borrower.has_ended(now));
+    let visibility = running.map(|loan| loan.borrower.visibility).fold(unlent, widest);
     let owner = own.access.owner.filter(|_| own.visibility == Visibility::Private).map(Who::Owner);
     let mut editors = Vec::new();
     if let Some(collection) = edited.filter(|_| visibility == Visibility::Private || withheld.is_some()) {
@@ -64,6 +84,7 @@ pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
         own: owner.into_iter().chain(own.beyond(Visibility::Private, now)).collect(),
         home: home.map(|home| home.beyond(own.visibility, now)).unwrap_or_default(),
         editors,
+        lent,
         withheld,
         sender: match watchable {
             Watchable::Video(video, _) => video.watching_sender(),
@@ -72,6 +93,19 @@ pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
         wider_than_home: home.is_some_and(|home| {
             reaches_further((own.visibility, &People::of(own.access)), (home.visibility, &People::of(home.access)))
         }),
+    }
+}
+
+impl<'a> Lent<'a> {
+    fn of(video: &VideoRecord, borrower: &'a CollectionRecord, unlent: Visibility, now: Timestamp) -> Option<Self> {
+        let has_started = video.loan_to(borrower.id)?.available_from.is_none_or(|from| from <= now);
+        let audience = if borrower.has_ended(now) { Vec::new() } else { Sharing::of(borrower).beyond(unlent, now) };
+        let mut editors = Vec::new();
+        if unlent == Visibility::Private {
+            editors.extend(borrower.access.owner.filter(|id| video.access.owner != Some(*id)).map(Who::Owner));
+            editors.extend(chosen(&borrower.editors.groups, &borrower.editors.users));
+        }
+        Some(Self { borrower, has_started, audience, editors })
     }
 }
 
@@ -108,6 +142,10 @@ fn chosen<'a>(groups: &'a [String], users: &[UserId]) -> Vec<Who<'a>> {
     groups.iter().map(String::as_str).map(Who::Group).chain(users.iter().copied().map(Who::Person)).collect()
 }
 
+fn widest(first: Visibility, second: Visibility) -> Visibility {
+    if openness(second) > openness(first) { second } else { first }
+}
+
 fn openness(visibility: Visibility) -> u8 {
     match visibility {
         Visibility::Public => 3,
@@ -124,6 +162,7 @@ fn withheld(video: &VideoRecord, now: Timestamp) -> Option<&'static str> {
         (video.is_unreleased(), "hand-in"),
         (video.is_draft(), "draft"),
         (video.available_from.is_some_and(|time| time > now), "scheduled"),
+        (video.available_until.is_some_and(|time| time <= now), "ended"),
     ];
     reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
 }

@@ -13,18 +13,20 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CollectionRecord, EntriesRecord, HandIn, People, VideoRecord},
+    records::{CollectionRecord, EntriesRecord, HandIn, LoanRecord, People, VideoRecord, Within},
     store::{CollectionListing, Durability, EntryListing, ListViewer, MediaAudience, Store, VideoListing},
 };
 
-use super::{Action, is_visible, list_viewer, may, may_collection, may_download};
-use crate::{Admitted, Identity, Person, Watchable, Who, who_can_watch};
+use super::{Action, is_in_charge_of, is_visible, list_viewer, may, may_collection, may_download, watching_ends_at};
+use crate::{Admitted, Identity, Lent, Person, Watchable, Who, who_can_watch};
 
 const SEED: u64 = 1;
 const VIDEOS: u32 = 200;
 const PEOPLE: usize = 60;
 /// A comparison by prefix, by pattern or without case would confuse these.
 const GROUPS: [&str; 6] = ["7", "7b", "7B", "7_", "%", "o'\"ö"];
+/// No time, a time that has passed, and one that has not.
+const TIMES: [Option<Timestamp>; 6] = [None, None, None, None, Some(Timestamp::UNIX_EPOCH), Some(Timestamp::MAX)];
 const ANONYMOUS: Identity = Identity::ANYBODY;
 
 #[tokio::test]
@@ -41,6 +43,7 @@ async fn lists_and_media_follow_the_rules_of_may() {
         journal.commit(change.unwrap()).await.unwrap();
     }
     let home = |video: &VideoRecord| collections.iter().find(|home| Some(home.id) == video.collection);
+    let within = |video: &VideoRecord| Within { home: home(video), borrowers: collections };
     let videos: Vec<_> = (0..VIDEOS).map(|_| random.video()).collect();
     for video in &videos {
         journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, video).unwrap()).await.unwrap();
@@ -52,7 +55,7 @@ async fn lists_and_media_follow_the_rules_of_may() {
     let operators = [true, false].map(|is_signed| Identity::Operator { is_signed });
     for caller in (0..PEOPLE).map(|_| random.person()).chain(operators).chain([ANONYMOUS]) {
         let is_listed =
-            |all, video| is_visible(&caller, video, home(video)) && is_offered(&caller, all, video, home(video));
+            |all, video| is_visible(&caller, video, within(video)) && is_offered(&caller, all, video, within(video));
         for all in [false, true] {
             let listed = list(&store, list_viewer(&caller, all)).await;
             for video in &videos {
@@ -64,21 +67,26 @@ async fn lists_and_media_follow_the_rules_of_may() {
         let found = store.collections(&listing).await.unwrap();
         for collection in collections {
             let may_watch = may_collection(&caller, Action::Watch, collection);
+            let is_in_charge = is_in_charge_of(&caller, collection);
             assert!(
-                may_watch || found.iter().all(|found| found.id != collection.id.to_string()),
+                (may_watch && (is_in_charge || !collection.is_archived))
+                    || found.iter().all(|found| found.id != collection.id.to_string()),
                 "{caller:?} {collection:?}"
             );
             if !may_watch {
                 continue;
             }
-            let listing = EntryListing { viewer: viewer.clone(), ..Default::default() };
+            let listing = EntryListing { viewer: viewer.clone(), is_in_charge, ..Default::default() };
             let inside = store.collection_videos(collection, &entries, &listing).await.unwrap();
             let inside: HashSet<VideoId> = inside.iter().map(|video| video.id).collect();
             for video in &videos {
-                let is_at_home = video.collection == Some(collection.id) && video.deleted_at.is_none();
-                let expected = (is_at_home && is_presentable(video)) || is_listed(true, video);
+                let loan = video.loan_to(collection.id);
+                let is_member =
+                    (video.collection == Some(collection.id) || loan.is_some()) && video.deleted_at.is_none();
+                let waits = !is_in_charge && loan.is_some_and(|loan| loan.available_from == Some(Timestamp::MAX));
+                let expected = !waits && ((is_member && is_presentable(video)) || is_listed(true, video));
                 assert_eq!(inside.contains(&video.id), expected, "inside: {caller:?} {collection:?} {video:?}");
-                assert!(!expected || is_visible(&caller, video, home(video)), "{caller:?} {collection:?} {video:?}");
+                assert!(!expected || is_visible(&caller, video, within(video)), "{caller:?} {collection:?} {video:?}");
             }
         }
         let Some(id) = caller.viewer_id() else { continue };
@@ -97,18 +105,22 @@ fn audience_names_exactly_the_people_who_may_watch() {
     for _ in 0..VIDEOS * 20 {
         let video = random.video();
         let home = random.collection(video.collection.unwrap_or(homes[0]));
-        let of_video = who_can_watch(Watchable::Video(&video, Some(&home)), now);
+        let borrowers: Vec<_> = video.loans.iter().map(|loan| random.collection(loan.collection)).collect();
+        let within = Within { home: Some(&home), borrowers: &borrowers };
+        let of_video = who_can_watch(Watchable::Video(&video, within), now);
         let of_home = who_can_watch(Watchable::Collection(&home), now);
         let is_open = !of_video.visibility.is_restricted() && of_video.withheld.is_none();
-        assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, Some(&home)), "{video:?} {home:?}");
+        assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, within), "{video:?} {home:?}");
         let (id, role) = (random.one_of(&ids), random.one_of(&[Role::Viewer, Role::Creator]));
         for caller in [ANONYMOUS, person(id, role, random.groups(), Scope::ALL.to_vec())] {
-            let waits_for_owner =
-                of_video.withheld.is_some() && caller.user_id().is_some_and(|id| video.access.owner == Some(id));
+            let is_named = |admitted: &Admitted<'_>, owner| {
+                (admitted.withheld.is_some() && caller.user_id().is_some_and(|id| owner == Some(id)))
+                    || is_named(&caller, admitted)
+            };
             assert_eq!(
-                [waits_for_owner || is_named(&caller, &of_video), is_named(&caller, &of_home)],
-                [may(&caller, Action::Watch, &video, Some(&home)), may_collection(&caller, Action::Watch, &home)],
-                "{caller:?} {video:?} {home:?}"
+                [is_named(&of_video, video.access.owner), is_named(&of_home, home.access.owner)],
+                [may(&caller, Action::Watch, &video, within), may_collection(&caller, Action::Watch, &home)],
+                "{caller:?} {video:?} {within:?}"
             );
         }
     }
@@ -134,6 +146,37 @@ fn sender_gains_only_the_right_to_watch_and_nobody_else_gains_anything() {
     assert!(gains > 0);
 }
 
+#[test]
+fn loan_grants_only_watching_within_all_times() {
+    let (mut random, mut gains) = (Random::new(), 0);
+    for _ in 0..VIDEOS * 20 {
+        let (mut video, caller) = (random.video(), random.person());
+        let home = video.collection.map(|id| random.collection(id));
+        let borrowers: Vec<_> = random.collections.map(|id| random.collection(id)).into();
+        let within = Within { home: home.as_ref(), borrowers: &borrowers };
+        for action in [Action::Manage, Action::Own] {
+            assert_eq!(may(&caller, action, &video, within), may(&caller, action, &video, home.as_ref()));
+        }
+        let admits = |borrower: &CollectionRecord| {
+            let has_started = |loan: &LoanRecord| loan.available_from != Some(Timestamp::MAX);
+            video.loan_to(borrower.id).is_some_and(|loan| {
+                is_in_charge_of(&caller, borrower)
+                    || (has_started(loan) && may_collection(&caller, Action::Watch, borrower))
+            })
+        };
+        let (before, after) =
+            (may(&caller, Action::Watch, &video, home.as_ref()), may(&caller, Action::Watch, &video, within));
+        assert_eq!(after, before || (!video.is_withheld() && borrowers.iter().any(admits)), "{caller:?} {video:?}");
+        if after && !before {
+            gains += 1;
+            assert!(!may_download(&caller, &video, home.as_ref()));
+            video.available_until = Some(Timestamp::now() + jiff::SignedDuration::from_hours(1));
+            assert_eq!(watching_ends_at(&caller, &video, within), video.available_until);
+        }
+    }
+    assert!(gains > 0);
+}
+
 /// Reads an audience as a person would.
 fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     let includes = |who: &Who<'_>| match (*who, caller) {
@@ -144,21 +187,26 @@ fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     };
     let can_edit = matches!(caller, Identity::Person(person) if person.role != Role::Viewer);
     let home_owner = admitted.editors.iter().filter(|who| matches!(who, Who::Owner(_)));
-    (can_edit && admitted.editors.iter().any(includes))
+    let is_lent = |Lent { has_started, audience, editors, .. }: &Lent<'_>| {
+        (*has_started && audience.iter().any(includes))
+            || editors.iter().any(|who| (can_edit || matches!(who, Who::Owner(_))) && includes(who))
+    };
+    (admitted.withheld.is_none() && admitted.lent.iter().any(is_lent))
+        || (can_edit && admitted.editors.iter().any(includes))
         || admitted.sender.is_some_and(|id| includes(&Who::Person(id)))
         || (admitted.withheld.is_none() && admitted.own.iter().chain(&admitted.home).chain(home_owner).any(includes))
 }
 
 /// Returns true if a list should have this video, provided that the caller may watch it.
-fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<'_>) -> bool {
     // A token with the scope `manage` may watch some restricted videos, but only `read` lists them.
     if matches!(caller, Identity::Person(person) if !person.scopes.contains(&Scope::Read)) {
-        return is_offered(&ANONYMOUS, all, video, home);
+        return is_offered(&ANONYMOUS, all, video, within);
     }
     // Only the owner, the editors and the administrators may watch a withheld video.
     let mut withheld = video.clone();
     (withheld.available_from, withheld.hand_in) = (Some(Timestamp::MAX), None);
-    let is_in_charge = may(caller, Action::Watch, &withheld, home);
+    let is_in_charge = may(caller, Action::Watch, &withheld, within);
     if all && is_in_charge {
         return true;
     }
@@ -168,13 +216,15 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, home: Option<&C
         Identity::Person(known) => person(known.id, Role::Viewer, known.groups.clone(), known.scopes.clone()),
     };
     let mut plain = video.clone();
-    (plain.available_from, plain.hand_in, plain.is_released) = (None, None, None);
-    let mut listed_home = home.filter(|home| home.visibility != Visibility::Unlisted).cloned();
+    (plain.available_from, plain.available_until, plain.hand_in, plain.is_released) = (None, None, None, None);
     plain.access.owner = None;
-    if let Some(home) = &mut listed_home {
-        home.access.owner = None;
+    let mut listed: Vec<_> =
+        within.borrowers.iter().filter(|one| one.visibility != Visibility::Unlisted).cloned().collect();
+    for collection in &mut listed {
+        collection.access.owner = None;
     }
-    let is_in_audience = may(&as_viewer, Action::Watch, &plain, listed_home.as_ref());
+    let home = listed.iter().find(|home| Some(home.id) == video.collection);
+    let is_in_audience = may(&as_viewer, Action::Watch, &plain, Within { home, borrowers: &listed });
     video.visibility != Visibility::Unlisted && is_in_audience && (is_in_charge || is_presentable(video))
 }
 
@@ -196,7 +246,7 @@ struct Random {
     rng: StdRng,
     /// The ids of all people. They are few, so that callers often are owners.
     ids: [UserId; 4],
-    collections: [CollectionId; 9],
+    collections: [CollectionId; 16],
 }
 
 impl Random {
@@ -204,7 +254,7 @@ impl Random {
         Self {
             rng: StdRng::seed_from_u64(SEED),
             ids: [(); 4].map(|()| UserId::generate()),
-            collections: [(); 9].map(|()| CollectionId::generate()),
+            collections: [(); 16].map(|()| CollectionId::generate()),
         }
     }
 
@@ -220,7 +270,13 @@ impl Random {
         let deleted_at = self.rng.random_bool(0.1).then(Timestamp::now);
         let collections = self.collections;
         video.collection = self.rng.random_bool(0.7).then(|| self.one_of(&collections));
-        video.available_from = self.one_of(&[None, None, None, Some(Timestamp::UNIX_EPOCH), Some(Timestamp::MAX)]);
+        video.available_from = self.one_of(&TIMES);
+        video.available_until = self.one_of(&TIMES);
+        for id in
+            self.some_of(&collections, 0.1).into_iter().filter(|id| video.collection != Some(*id)).collect::<Vec<_>>()
+        {
+            video.loans.push(LoanRecord { available_from: self.one_of(&TIMES), ..LoanRecord::new(id, None) });
+        }
         let is_released = self.rng.random_bool(0.5);
         let sender = self.rng.random_bool(0.7).then(|| self.one_of(&ids));
         let hand_in =
@@ -240,6 +296,8 @@ impl Random {
         collection.access.users = self.some_of(&ids, 0.2);
         collection.access.groups = self.groups();
         collection.editors = People { users: self.some_of(&ids, 0.2), groups: self.groups() };
+        collection.available_until = [None, Some(Timestamp::MAX), Some(Timestamp::UNIX_EPOCH)][number % 3];
+        collection.is_archived = self.rng.random_bool(0.3);
         collection
     }
 

@@ -115,7 +115,9 @@ impl Accounts {
                 v: 1,
                 number: plan.number,
                 plan_digest: plan_digest.clone(),
-                moved_at: (!plan.moves.is_empty()).then(clock::now).or(last.as_ref().and_then(|last| last.value.moved_at)),
+                moved_at: (!plan.moves.is_empty())
+                    .then(clock::now)
+                    .or(last.as_ref().and_then(|last| last.value.moved_at)),
                 steps_total: steps.len(),
                 steps,
                 steps_done: 0,

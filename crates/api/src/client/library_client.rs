@@ -17,6 +17,7 @@ use crate::{
         },
         hand_in::{self, HandInLink, MissingHandIns, MissingQuery, NewHandInLink},
         library::{self, ChangedVideos, FileIdentity, SelectionPatch},
+        loan::{self, CopiedCollection, LoanPatch, NewCopy},
         share::{NewShareLink, ShareLink},
         video::{self, Video},
         viewing::{self, WatchedVideo},
@@ -67,7 +68,24 @@ impl WebClient {
         self.call(Method::POST, &path(route::VIDEOS, id), Some(places)).await
     }
 
-    /// Removes a shortcut.
+    /// Makes a private collection to which the videos of another one are lent.
+    pub async fn copy_collection(&self, id: CollectionId, new: &NewCopy) -> Result<CopiedCollection, ClientError> {
+        self.call(Method::POST, &path(loan::route::COPY, id), Some(new)).await
+    }
+
+    /// Changes a loan as an editor of the collection.
+    pub async fn edit_loan(&self, id: CollectionId, video: VideoId, patch: &LoanPatch) -> Result<Video, ClientError> {
+        let path = path(route::SHORTCUT, id).replace("{video_id}", &video.to_string());
+        self.call(Method::PATCH, &path, Some(patch)).await
+    }
+
+    /// Ends a loan as a manager of the video.
+    pub async fn end_loan(&self, video: VideoId, id: CollectionId) -> Result<(), ClientError> {
+        let path = loan::route::LOAN.replace("{id}", &video.to_string()).replace("{collection_id}", &id.to_string());
+        self.send_delete(&path).await
+    }
+
+    /// Removes a shortcut or a loan.
     pub async fn remove_shortcut(&self, id: CollectionId, video: VideoId) -> Result<(), ClientError> {
         self.send_delete(&path(route::SHORTCUT, id).replace("{video_id}", &video.to_string())).await
     }

@@ -28,6 +28,8 @@ pub struct UploadDetails {
     pub recorded_at: Option<Timestamp>,
     /// The time until which the video is kept from its audience.
     pub available_from: Option<Timestamp>,
+    /// The time at which the access of its audience ends.
+    pub available_until: Option<Timestamp>,
 }
 
 impl WebClient {
@@ -55,6 +57,7 @@ impl WebClient {
             ("tags", json!(tags)),
             ("recorded_at", json!(details.recorded_at)),
             ("available_from", json!(details.available_from)),
+            ("available_until", json!(details.available_until)),
         ] {
             if let Some(text) = value.as_str() {
                 form = form.text(name, text.to_owned());

@@ -81,6 +81,7 @@ pub struct Activity {
     /// `group-leader-added`, `group-leader-removed`, `group-invitation-created`, `group-invitation-withdrawn`,
     /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
     /// For the data of a person: `data-exported` or `videos-trashed`.
+    /// For the end of a year: `year-end-started`, `year-end-cancelled`, `year-ended` or `leaver-disabled`.
     /// Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,

@@ -1,12 +1,13 @@
 //! The REST types of collections: courses, albums, channels and playlists.
 
-use jiff::Timestamp;
+use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::{
     account::present,
     hand_in::{ListedHandInLink, OwnHandIn},
+    loan::NamedVideo,
     schema::Name,
     video::{Audience, SharedWith, Video, Visibility},
 };
@@ -20,9 +21,9 @@ pub mod route {
     pub const COLLECTION: &str = "/api/v1/collections/{id}";
     /// The collection with the caller's saved videos.
     pub const SAVED: &str = "/api/v1/saved";
-    /// List the videos, add shortcuts, or change the order.
+    /// List the videos, add shortcuts or loans, or change the order.
     pub const VIDEOS: &str = "/api/v1/collections/{id}/videos";
-    /// Remove a shortcut.
+    /// Remove a shortcut or a loan, or give a loan a later start.
     pub const SHORTCUT: &str = "/api/v1/collections/{id}/videos/{video_id}";
     /// Pin or unpin a collection.
     pub const PIN: &str = "/api/v1/collections/{id}/pin";
@@ -40,7 +41,7 @@ pub mod route {
     pub const OPEN_LINK: &str = "/api/v1/collection-links/{token}";
 }
 
-/// Maximum number of videos and shortcuts in a collection, including deleted videos that can be restored.
+/// Maximum number of videos, loans and shortcuts in a collection, including deleted videos that can be restored.
 pub const COLLECTION_VIDEOS_MAX: usize = 10_000;
 /// Maximum number of collections that a person can pin.
 pub const PINS_MAX: usize = 50;
@@ -70,7 +71,7 @@ pub struct Collection {
     pub description: String,
     /// The order of the videos.
     pub order: CollectionOrder,
-    /// The audience that can watch the collection, and the videos whose home it is.
+    /// The audience that can watch the collection, the videos whose home it is, and those that are lent to it.
     pub visibility: Visibility,
     /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
     #[schema(required)]
@@ -106,13 +107,32 @@ pub struct Collection {
     /// The time by which the audience should have watched the videos. It ends no access.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_at: Option<Timestamp>,
+    /// From this time, only its owner, its editors and administrators can watch it, and its links do not work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available_until: Option<Timestamp>,
+    /// True if it has left the lists of its audience, and takes no hand-ins. Its audience can still watch it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub archived: bool,
+    /// The day on which its own videos go to the trash, except lent ones, and its attendance is deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delete_on: Option<Date>,
+    /// True if `delete_on` had passed at the time of a restore. Nothing is deleted until the owner sets a day again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deletion_waits: bool,
+    /// The number of videos that are lent to it. Absent in lists of collections, and if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lent_count: Option<usize>,
+    /// Up to 10 lent videos that the caller does not manage. If there is one, the caller cannot widen the audience or the
+    /// editors, or add a guest link. Absent in lists of collections, and if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub foreign_loans: Vec<NamedVideo>,
     /// The open hand-in links that the collection shows to people who are signed in. Absent in lists of collections.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub listed_hand_in_links: Vec<ListedHandInLink>,
     /// The videos that the caller has handed in, the earliest first. Absent in lists of collections.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub own_hand_ins: Vec<OwnHandIn>,
-    /// The number of videos, including shortcuts.
+    /// The number of videos, including loans and shortcuts.
     pub video_count: usize,
     /// The length of all videos, in milliseconds.
     pub duration_ms: u64,
@@ -210,6 +230,18 @@ pub struct CollectionPatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Timestamp>)]
     pub due_at: Option<Option<Timestamp>>,
+    /// Ends the access of its audience and its links at this time, in the years 1800 to 2200. Null for never.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Timestamp>)]
+    pub available_until: Option<Option<Timestamp>>,
+    /// True takes it out of the lists of its audience, and closes its hand-in links. It deletes nothing and ends no access.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archived: Option<bool>,
+    /// At noon UTC on this day, its own videos go to the trash, except lent ones, and its attendance is deleted. Null for
+    /// never. Only for the owner and administrators.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Date>)]
+    pub delete_on: Option<Option<Date>>,
 }
 
 impl From<NewCollection> for CollectionPatch {
@@ -243,6 +275,9 @@ pub struct CollectionQuery {
     /// List only collections whose `due_at` is to come, or has passed within the last 7 days.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub due: bool,
+    /// List only archived collections, or only others. Only people who manage an archived collection find it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archived: Option<bool>,
     /// Instead, list all collections that you have pinned, on one page.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,
@@ -274,12 +309,15 @@ pub struct EntryQuery {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPlaces {
-    /// The videos, in order. Those that are not in the collection yet become shortcuts.
+    /// The videos, in order. Those that are not in the collection yet become shortcuts, unless `lend` is true.
     #[schema(min_items = 1, max_items = 1000)]
     pub ids: Vec<VideoId>,
     /// They go before this video. Without one, they go to the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<VideoId>,
+    /// Lend the videos, so that the audience and the guests of the collection can watch them. You must manage them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lend: bool,
 }
 
 /// The result of adding shortcuts.

@@ -37,11 +37,17 @@ pub enum Feature {
     Live,
     /// People who lead a group, and their links.
     GroupLeaders,
+    /// Videos that are lent to other collections.
+    Loans,
+    /// Videos and collections with an end, and archived collections.
+    Ends,
+    /// The end of a year, which locks groups while it moves them.
+    YearEnd,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 20] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -59,6 +65,9 @@ impl Feature {
         Self::NodeTls,
         Self::Live,
         Self::GroupLeaders,
+        Self::Loans,
+        Self::Ends,
+        Self::YearEnd,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -81,6 +90,9 @@ impl Feature {
             Self::NodeTls => "node-tls",
             Self::Live => "live",
             Self::GroupLeaders => "group-leaders",
+            Self::Loans => "loans",
+            Self::Ends => "ends",
+            Self::YearEnd => "year-end",
         }
     }
 
@@ -104,6 +116,9 @@ impl Feature {
             Self::NodeTls => "send videos to the nodes without encryption",
             Self::Live => "fail to play broadcasts, and delete them",
             Self::GroupLeaders => "let the leaders of a renamed or deleted group lead the next one with its name",
+            Self::Loans => "let the editors of a collection show lent videos to anybody",
+            Self::Ends => "show videos after their end, and accept hand-ins for archived collections",
+            Self::YearEnd => "let people join a group whose name is about to pass to another class",
         }
     }
 
@@ -127,6 +142,9 @@ impl Feature {
             Self::NodeTls => "Encrypting the traffic to storage nodes",
             Self::Live => "Live streaming",
             Self::GroupLeaders => "Naming the leaders of groups",
+            Self::Loans => "Lending videos",
+            Self::Ends => "Setting an end, and archiving collections",
+            Self::YearEnd => "Ending the year",
         }
     }
 }

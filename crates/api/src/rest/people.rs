@@ -227,6 +227,9 @@ pub struct Belongings {
     /// The number of their streams.
     #[serde(default)]
     pub streams: usize,
+    /// The number of their loans. They end if the person is disabled or deleted.
+    #[serde(default)]
+    pub loans: usize,
     /// The number of their videos that a removal with `trash_videos` puts into the trash.
     #[serde(default)]
     pub uploaded: usize,
@@ -282,10 +285,10 @@ pub struct Removal {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Handover {
-    /// The user name of the new owner of the videos, collections and streams. The streams need new keys.
+    /// The user name of the new owner of the videos, collections, streams and loans. The streams need new keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
-    /// Give each link to the owner of its video or collection, so that it keeps working.
+    /// Give each link to the owner of its video or collection, so that it keeps working. Loans continue, too.
     #[serde(default)]
     pub keep_links: bool,
 }

@@ -19,7 +19,7 @@ pub mod route {
     pub const OF_COLLECTION: &str = "/api/v1/collections/{id}/statistics";
     /// One of their tables as CSV.
     pub const OF_COLLECTION_CSV: &str = "/api/v1/collections/{id}/statistics.csv";
-    /// Report what a person has played, for the attendance of the video's home.
+    /// Report what a person has played, for the attendance of a collection.
     pub const ATTEND: &str = "/api/v1/videos/{id}/attendance";
     /// List the people who have watched the videos of a collection.
     pub const ATTENDANCE: &str = "/api/v1/collections/{id}/attendance";

@@ -3,7 +3,7 @@
 //! Every decision about one of its videos reads the collection's record. So the long lists of videos have a record of
 //! their own.
 
-use jiff::Timestamp;
+use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     CollectionId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
@@ -36,6 +36,18 @@ pub struct CollectionRecord {
     /// The time by which the audience should have watched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_at: Option<Timestamp>,
+    /// The time from which it admits only the people in charge of it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available_until: Option<Timestamp>,
+    /// True if its audience does not find it in lists, and its hand-in links are closed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_archived: bool,
+    /// The day on which its videos go to the trash, and its attendance is deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delete_on: Option<Date>,
+    /// True if that day had passed at the time of a restore, and nobody has confirmed it since.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deletion_waits: bool,
     pub created_at: Timestamp,
     /// Fields of newer versions.
     #[serde(skip)]
@@ -60,6 +72,10 @@ impl CollectionRecord {
             hand_in_links: Vec::new(),
             attendance_since: None,
             due_at: None,
+            available_until: None,
+            is_archived: false,
+            delete_on: None,
+            deletion_waits: false,
             created_at: clock::now(),
             rest: UnknownFields::new(),
         }
@@ -69,6 +85,16 @@ impl CollectionRecord {
     pub fn saved_by(person: UserId) -> Self {
         let new = Self::new(CollectionId::saved_by(person), Some(person));
         Self { title: "Saved".to_owned(), created_at: Timestamp::UNIX_EPOCH, ..new }
+    }
+
+    /// Returns true if it admits only the people in charge of it at this time.
+    pub fn has_ended(&self, now: Timestamp) -> bool {
+        self.available_until.is_some_and(|until| until <= now)
+    }
+
+    /// Returns true if its hand-in links may work.
+    pub fn takes_hand_ins(&self) -> bool {
+        !self.is_archived && !self.has_ended(clock::now())
     }
 
     /// The person whose saved videos these are. `None` for other collections.
@@ -105,7 +131,7 @@ pub struct EntriesRecord {
     /// The manual order. Videos that were uploaded since its last change are missing, and come after the others. Videos
     /// that have left the collection may still be here.
     pub order: Vec<VideoId>,
-    /// The videos that the collection lists, although it is not their home.
+    /// The videos that the collection lists, although it is not their home and they are not lent to it.
     pub shortcuts: Vec<VideoId>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pinned: Vec<CollectionId>,

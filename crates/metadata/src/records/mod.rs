@@ -11,6 +11,7 @@ mod collection_record;
 mod job_kind;
 mod job_record;
 mod job_result;
+mod loan_record;
 mod packed;
 mod position_record;
 mod poster;
@@ -30,6 +31,7 @@ pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecor
 pub use job_kind::{Ability, After, JobKind, JobRules, Piece};
 pub use job_record::{JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};
+pub use loan_record::{Availability, LoanRecord, VideoCollections, Within};
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
 pub use restore_record::RestoreRecord;

@@ -3,7 +3,8 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobKey, CollectionId, Generation, LinkId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
+    BlobKey, CollectionId, Generation, LinkId, ProblemType, UnknownFields, UserId, VideoId, clock,
+    keeps_unknown_fields,
     rest::{
         file_notice::FileNotice,
         library::HASHED_PART_BYTES,
@@ -11,7 +12,7 @@ use triton_api::{
     },
 };
 
-use super::{CaptionRecord, Event, Media, Refusal, title_of_file};
+use super::{Availability, CaptionRecord, Event, LoanRecord, Media, Refusal, title_of_file};
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -46,6 +47,9 @@ pub struct VideoRecord {
     /// Its home. The collection may have been deleted, and then grants nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
+    /// The other collections whose audience may watch it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub loans: Vec<LoanRecord>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tags: Vec<String>,
     /// The time of the recording.
@@ -54,6 +58,9 @@ pub struct VideoRecord {
     /// The time until which it is withheld.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available_from: Option<Timestamp>,
+    /// The time from which it is withheld again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available_until: Option<Timestamp>,
     /// Its origin, if it arrived through a hand-in link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hand_in: Option<HandIn>,
@@ -256,9 +263,11 @@ impl VideoRecord {
             downloads_off: false,
             links: Vec::new(),
             collection: None,
+            loans: Vec::new(),
             tags: Vec::new(),
             recorded_at: None,
             available_from: None,
+            available_until: None,
             hand_in: None,
             is_released: None,
             receiving_process: None,
@@ -273,7 +282,30 @@ impl VideoRecord {
 
     /// Returns true if only the people in charge of it may watch it now.
     pub fn is_withheld(&self) -> bool {
-        self.withheld_until().is_some_and(|until| until > clock::now())
+        !self.availability().contains(clock::now())
+    }
+
+    /// Returns true if it has been released, and its start has come. It may have ended since.
+    pub fn has_started(&self) -> bool {
+        self.withheld_until().is_none_or(|until| until <= clock::now())
+    }
+
+    /// The time in which it is not withheld.
+    pub fn availability(&self) -> Availability {
+        Availability { from: self.withheld_until(), until: self.available_until }
+    }
+
+    /// Refuses an end that leaves no time to watch it.
+    pub fn check_times(&self) -> Result<(), Refusal> {
+        if self.available_from.zip(self.available_until).is_some_and(|(from, until)| until <= from) {
+            return Err(Refusal::new(ProblemType::Unprocessable, "`available_until` must be after `available_from`."));
+        }
+        Ok(())
+    }
+
+    /// Its loan to this collection.
+    pub fn loan_to(&self, collection: CollectionId) -> Option<&LoanRecord> {
+        self.loans.iter().find(|loan| loan.collection == collection)
     }
 
     /// Returns true if it is withheld until somebody releases it.

@@ -35,6 +35,7 @@ pub use job_queries::JobRow;
 pub use library::{
     collection_queries::{CollectionListing, EntryListing, ListedVideo},
     list_viewer::ListViewer,
+    loan_queries::{AlikeLoans, LoanScope},
 };
 pub use projection::check as check_record;
 pub use publications::{MediaAudience, MediaState, Publication};
@@ -199,6 +200,7 @@ fn migrator() -> Migrator {
         migration(8, "joined words", include_str!("../../../../migrations/0008_joined_words.sql")),
         migration(9, "collections", include_str!("../../../../migrations/0009_collections.sql")),
         migration(10, "search sources", include_str!("../../../../migrations/0010_search_sources.sql")),
+        migration(11, "loans and ends", include_str!("../../../../migrations/0011_loans_and_ends.sql")),
     ])
 }
 

@@ -1,20 +1,19 @@
 //! Caches what plays of each video and who may play it, because every request for a segment needs both.
 //!
-//! An entry also has the access epoch and the links of the video's home, so a change of the collection evicts it.
+//! An entry also has the access epochs and the links of the video's home and borrowers, so a change of one of them evicts it.
 
 use std::{
     collections::{HashMap, HashSet},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{CollectionId, Generation, LinkId, VideoId, clock, rest::video::Visibility};
 
 use super::{During, Store, StoreError};
 use crate::{
     journal::RecordKey,
-    records::{BroadcastRecord, CollectionRecord, VideoRecord},
+    records::{Availability, BroadcastRecord, LinkRecord, VideoCollections, VideoRecord},
 };
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
@@ -34,8 +33,8 @@ pub enum Publication {
 }
 
 /// The people who may play the media of a video without a grant. This repeats the rules of `may` in
-/// `crates/accounts/src/permission.rs` for people who are not signed in.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// `crates/accounts/src/permission.rs` for people who are not signed in. A loan always needs a grant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MediaAudience {
     /// Everybody. Shared caches may keep the media for a while.
     Public,
@@ -50,18 +49,22 @@ pub enum MediaAudience {
 pub struct MediaState {
     /// The generation that plays, or the reason why none does.
     pub publication: Publication,
-    /// The people who may play it without a grant, unless it is withheld.
+    /// The people whom the video itself admits without a grant, unless it is withheld.
     audience: MediaAudience,
-    withheld_until: Option<Timestamp>,
+    /// The same for its home, with the time in which that admits them.
+    home_audience: (MediaAudience, Availability),
+    availability: Availability,
     /// The home that the video names, even if it was deleted.
     pub collection: Option<CollectionId>,
     /// The access epoch of its home, if it has one.
     pub home_epoch: Option<u32>,
     /// Grants for other access epochs have ended.
     pub access_epoch: u32,
-    /// The links of the video and its home that nobody has ended; `None` for the usual case without links. Grants end
-    /// together with the expiry of their link, so that need not be checked here.
-    pub links: Option<Arc<[LinkId]>>,
+    /// The links of the video and its collections that nobody has ended, with the time in which their collection offers
+    /// the video; `None` for the usual case without links. Grants end together with the expiry of their link, so that need
+    /// not be checked here.
+    links: Option<Arc<[(LinkId, Availability)]>>,
+    loans: Option<Arc<[CachedLoan]>>,
     /// The name of the poster that somebody chose.
     pub chosen_poster: Option<Arc<str>>,
     /// True if generations other than the playing one may show removed parts or a replaced file.
@@ -70,15 +73,48 @@ pub struct MediaState {
     pub broadcast: Option<Arc<BroadcastRecord>>,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct CachedLoan {
+    collection: CollectionId,
+    epoch: u32,
+    /// `None` if the collection does not exist.
+    borrower_epoch: Option<u32>,
+}
+
+impl MediaAudience {
+    fn of(visibility: Visibility) -> Self {
+        match visibility {
+            Visibility::Public => Self::Public,
+            Visibility::Unlisted => Self::Unlisted,
+            _ => Self::GrantOnly,
+        }
+    }
+}
+
 impl MediaState {
     /// The people who may play it without a grant now.
     pub fn audience(&self) -> MediaAudience {
-        if self.is_withheld() { MediaAudience::GrantOnly } else { self.audience }
+        let (now, (of_home, home_availability)) = (clock::now(), self.home_audience);
+        let of_home = if home_availability.contains(now) { of_home } else { MediaAudience::GrantOnly };
+        if self.availability.contains(now) { self.audience.min(of_home) } else { MediaAudience::GrantOnly }
     }
 
-    /// Returns true if only the people in charge of the video may play it now.
-    pub fn is_withheld(&self) -> bool {
-        self.withheld_until.is_some_and(|until| until > clock::now())
+    /// Returns true if guests with this link may play it now.
+    pub fn admits_link(&self, link: LinkId) -> bool {
+        let now = clock::now();
+        let mut links = self.links.as_deref().unwrap_or_default().iter();
+        self.availability.contains(now) && links.any(|(id, availability)| *id == link && availability.contains(now))
+    }
+
+    /// Returns true if it has a loan with this epoch, to a collection with this access epoch.
+    pub fn has_loan(&self, epoch: u32, borrower_epoch: u32) -> bool {
+        let mut loans = self.loans.as_deref().unwrap_or_default().iter();
+        loans.any(|loan| loan.epoch == epoch && loan.borrower_epoch == Some(borrower_epoch))
+    }
+
+    fn depends_on(&self, collections: &HashSet<CollectionId>) -> bool {
+        let borrowers = self.loans.as_deref().unwrap_or_default().iter().map(|loan| &loan.collection);
+        self.collection.iter().chain(borrowers).any(|id| collections.contains(id))
     }
 
     /// The state of a video without a record here.
@@ -86,36 +122,50 @@ impl MediaState {
         Self {
             publication,
             audience: MediaAudience::GrantOnly,
-            withheld_until: None,
+            home_audience: (MediaAudience::GrantOnly, Availability::default()),
+            availability: Availability::default(),
             collection: None,
             home_epoch: None,
             access_epoch: 0,
             links: None,
+            loans: None,
             chosen_poster: None,
             hides_other_generations: false,
             broadcast: None,
         }
     }
 
-    fn of(video: &VideoRecord, home: Option<&CollectionRecord>) -> Self {
+    fn of(video: &VideoRecord, VideoCollections { home, borrowers }: &VideoCollections) -> Self {
         if video.deleted_at.is_some() {
             return Self::without_record(Publication::Deleted);
         }
         let playing = video.published.as_ref().map(|published| Publication::Playing(published.generation));
-        let links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
-        let links: Arc<[LinkId]> = links.filter(|link| link.ended_at.is_none()).map(|link| link.id).collect();
+        let home = home.as_ref();
+        let of_home = Availability { from: None, until: home.and_then(|home| home.available_until) };
+        let (mut links, mut loans) = (Vec::new(), Vec::new());
+        let mut add_links = |list: &[LinkRecord], availability: Availability| {
+            links.extend(list.iter().filter(|link| link.ended_at.is_none()).map(|link| (link.id, availability)));
+        };
+        add_links(&video.links, Availability::default());
+        add_links(home.map(|home| home.links.as_slice()).unwrap_or_default(), of_home);
+        for loan in &video.loans {
+            let borrower = borrowers.iter().find(|borrower| borrower.id == loan.collection);
+            if let Some(borrower) = borrower {
+                add_links(&borrower.links, loan.availability(borrower));
+            }
+            let borrower_epoch = borrower.map(|borrower| borrower.access.epoch);
+            loans.push(CachedLoan { collection: loan.collection, epoch: loan.epoch, borrower_epoch });
+        }
         Self {
             publication: playing.unwrap_or(Publication::Unpublished),
-            audience: match (video.visibility, home.map(|home| home.visibility)) {
-                (Visibility::Public, _) | (_, Some(Visibility::Public)) => MediaAudience::Public,
-                (Visibility::Unlisted, _) | (_, Some(Visibility::Unlisted)) => MediaAudience::Unlisted,
-                _ => MediaAudience::GrantOnly,
-            },
-            withheld_until: video.withheld_until(),
+            audience: MediaAudience::of(video.visibility),
+            home_audience: (home.map_or(MediaAudience::GrantOnly, |home| MediaAudience::of(home.visibility)), of_home),
+            availability: video.availability(),
             collection: video.collection,
             home_epoch: home.map(|home| home.access.epoch),
             access_epoch: video.access.epoch,
-            links: (!links.is_empty()).then_some(links),
+            links: (!links.is_empty()).then(|| links.into()),
+            loans: (!loans.is_empty()).then(|| loans.into()),
             chosen_poster: video.shown_poster().map(Arc::from),
             hides_other_generations: video.hides_other_generations(),
             broadcast: video.shown_broadcast().cloned().map(Arc::new),
@@ -123,7 +173,7 @@ impl MediaState {
     }
 }
 
-/// The cache. It shows a change of a video's records, or of its home, before the writer gets its answer.
+/// The cache. It shows a change of a video's records, or of its collections, before the writer gets its answer.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PublicationCache {
     state: Arc<Mutex<CacheState>>,
@@ -138,7 +188,7 @@ struct CacheState {
     /// dropped halfway, this lasts until the next transaction begins.
     committing: Vec<VideoId>,
     /// The same for collections.
-    committing_homes: HashSet<CollectionId>,
+    committing_collections: HashSet<CollectionId>,
 }
 
 impl PublicationCache {
@@ -150,8 +200,10 @@ impl PublicationCache {
 
     fn insert(&self, id: VideoId, video: MediaState, changes_before: u64) {
         let mut state = self.lock();
-        let has_changing_home = video.collection.is_some_and(|home| state.committing_homes.contains(&home));
-        if state.changes != changes_before || state.committing.contains(&id) || has_changing_home {
+        if state.changes != changes_before
+            || state.committing.contains(&id)
+            || video.depends_on(&state.committing_collections)
+        {
             return;
         }
         if state.videos.len() >= CACHED_VIDEOS_MAX {
@@ -162,28 +214,28 @@ impl PublicationCache {
 
     /// Called before a transaction that changes these records is committed.
     pub(super) fn begin_commit<'a>(&self, keys: impl Iterator<Item = &'a RecordKey>) {
-        let CacheState { changes, videos, committing, committing_homes } = &mut *self.lock();
+        let CacheState { changes, videos, committing, committing_collections } = &mut *self.lock();
         for key in keys {
-            committing_homes.extend(key.collection_id());
+            committing_collections.extend(key.collection_id());
             if let Some(id) = key.affects_playback_of() {
                 *changes += 1;
                 videos.remove(&id);
                 committing.push(id);
             }
         }
-        if !committing_homes.is_empty() {
+        if !committing_collections.is_empty() {
             *changes += 1;
-            videos.retain(|_, video| video.collection.is_none_or(|home| !committing_homes.contains(&home)));
+            videos.retain(|_, video| !video.depends_on(committing_collections));
         }
     }
 
     /// Called when no commit is in progress: after a successful one, and at the start of the next transaction.
     pub(super) fn finish_commit(&self) {
         let mut state = self.lock();
-        if !state.committing.is_empty() || !state.committing_homes.is_empty() {
+        if !state.committing.is_empty() || !state.committing_collections.is_empty() {
             state.changes += 1;
             state.committing.clear();
-            state.committing_homes.clear();
+            state.committing_collections.clear();
         }
     }
 
@@ -215,7 +267,7 @@ impl Store {
 
     async fn read_media_state(&self, id: VideoId) -> Result<MediaState, StoreError> {
         if let Some(video) = self.get::<VideoRecord>(&RecordKey::video(id)).await? {
-            return Ok(MediaState::of(&video.value, self.home_of(&video.value).await?.as_ref()));
+            return Ok(MediaState::of(&video.value, &self.collections_of(&video.value).await?));
         }
         let prefix = RecordKey::trash_prefix(id);
         let row = sqlx::query("SELECT EXISTS (SELECT 1 FROM records WHERE key >= ? AND key < ?)")

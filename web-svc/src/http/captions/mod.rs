@@ -46,10 +46,10 @@ pub(super) struct CaptionPath {
 )]
 pub(super) async fn list(
     State(app): State<App>,
-    Authorized { video, home, caller, .. }: Authorized<Watch>,
+    Authorized { video, collections, caller, .. }: Authorized<Watch>,
 ) -> Result<Json<Page<Caption>>, ApiError> {
     let video = video.value;
-    let prefix = media_prefix(&app, &caller, &video, home.as_ref()).await?;
+    let prefix = media_prefix(&app, &caller, &video, &collections, None).await?;
     let items = video.shown_captions().iter().map(|caption| caption.view(video.id, &prefix)).collect();
     Ok(Json(Page { items, next_cursor: None }))
 }
@@ -89,7 +89,7 @@ pub(super) async fn list(
 )]
 pub(super) async fn put(
     State(app): State<App>,
-    Authorized { permit, video, home, caller }: Authorized<Manage>,
+    Authorized { permit, video, collections, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     Query(query): Query<CaptionQuery>,
     precondition: Precondition,
@@ -111,7 +111,7 @@ pub(super) async fn put(
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
     let caption = record.shown_captions().into_iter().find(|available| available.record.language == new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
-    let prefix = media_prefix(&app, &caller, &record, home.as_ref()).await?;
+    let prefix = media_prefix(&app, &caller, &record, &collections, None).await?;
     Ok((status, Json(Caption { warnings, warning_details, ..caption.view(record.id, &prefix) })))
 }
 

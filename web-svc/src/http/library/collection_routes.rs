@@ -3,7 +3,7 @@
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::SignedDuration;
-use triton_accounts::{Action, Identity, Unaudited, list_viewer, may_collection};
+use triton_accounts::{Action, Identity, Unaudited, is_in_charge_of, list_viewer, may_collection};
 use triton_api::{
     CollectionId, Language, Page, Problem, clock,
     rest::{
@@ -33,7 +33,7 @@ const OVERDUE_LISTED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 /// List collections.
 ///
 /// The list contains public collections. For people who are signed in, it also contains internal ones, and those that they
-/// own or edit, or that are shared with them. It is sorted by title.
+/// own or edit, or that are shared with them. It is sorted by title. Only its owner and editors find an archived collection.
 #[utoipa::path(
     get, path = route::COLLECTIONS, tag = "collections", operation_id = "listCollections", params(CollectionQuery),
     responses((status = 200, description = "A page of collections.", body = Page<Collection>))
@@ -57,7 +57,16 @@ pub(super) async fn list(
         // Ask for one more entry than needed, to find out if there is a next page.
         let found = app
             .store
-            .collections(&CollectionListing { viewer, mine, due_after, search, language, after, limit: limit + 1 })
+            .collections(&CollectionListing {
+                viewer,
+                mine,
+                due_after,
+                archived: query.archived,
+                search,
+                language,
+                after,
+                limit: limit + 1,
+            })
             .await?;
         let last = found.get(limit - 1).filter(|_| found.len() > limit);
         let ids = found.iter().take(limit).filter_map(|position| position.id.parse().ok()).collect();
@@ -65,6 +74,9 @@ pub(super) async fn list(
     };
     let mut items = Vec::with_capacity(ids.len());
     for collection in visible(&app, &caller, &ids).await? {
+        if collection.is_archived && !is_in_charge_of(&caller, &collection) {
+            continue;
+        }
         let filter = EntryListing { language: language.clone(), ..EntryListing::default() };
         let videos = entries::listed(&app, &caller, &collection, filter).await?;
         let visit = Visit { app: &app, caller: &caller, collection: &collection, link: None };
@@ -88,7 +100,7 @@ async fn visible(app: &App, caller: &Identity, ids: &[CollectionId]) -> Result<V
     Ok(collections)
 }
 
-async fn details(
+pub(super) async fn details(
     app: &App,
     caller: &Identity,
     collection: &CollectionRecord,
@@ -118,14 +130,17 @@ pub(super) async fn create(
     caller: Identity,
     new: Result<Json<NewCollection>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    if !may_collection(&caller, Action::Own, &CollectionRecord::new(CollectionId::generate(), caller.user_id())) {
-        return Err(
-            caller.refusal("You need the role creator to create collections. An API token needs the scope `manage`.")
-        );
-    }
+    require_creating(&caller)?;
     let collection = collections::create(&app, &caller, &new?.0.into()).await?;
     let location = route::COLLECTION.replace("{id}", &collection.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], details(&app, &caller, &collection, None).await?))
+}
+
+pub(super) fn require_creating(caller: &Identity) -> Result<(), ApiError> {
+    if may_collection(caller, Action::Own, &CollectionRecord::new(CollectionId::generate(), caller.user_id())) {
+        return Ok(());
+    }
+    Err(caller.refusal("You need the role creator to create collections. An API token needs the scope `manage`."))
 }
 
 /// Get a collection.
@@ -164,7 +179,8 @@ pub(super) async fn saved(
 
 /// Change a collection.
 ///
-/// A new audience applies to all videos whose home it is. People who lose access have to stop watching within a few seconds.
+/// A new audience applies to all videos whose home it is, and to lent ones. People who lose access have to stop watching
+/// within a few seconds. To add viewers or editors, you must manage all lent videos.
 #[utoipa::path(
     patch, path = route::COLLECTION, tag = "collections", operation_id = "editCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     request_body = CollectionPatch,
@@ -186,7 +202,7 @@ pub(super) async fn edit(
 
 /// Delete a collection.
 ///
-/// Its links end. No video is deleted: each keeps only its own audience. This cannot be undone.
+/// Its links and the loans to it end. No video is deleted: each loses only this audience. This cannot be undone.
 #[utoipa::path(
     delete, path = route::COLLECTION, tag = "collections", operation_id = "deleteCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(

@@ -25,7 +25,7 @@ use triton_metadata::{
 use crate::{
     access::{Authorized, AuthorizedCollection, Watch, require_on_collection},
     app::App,
-    collections::{collection_view::Visit, entries},
+    collections::{collection_view::Visit, entries, loans},
     http::video_list::{language, page_limit},
     videos::details::checked_selection,
 };
@@ -35,13 +35,13 @@ pub(super) const LIMIT_DEFAULT: u32 = 100;
 
 #[derive(Debug, Deserialize)]
 pub(super) struct ShortcutPath {
-    video_id: VideoId,
+    pub(super) video_id: VideoId,
 }
 
 /// List the videos of a collection.
 ///
-/// They come in the collection's order. A video whose `collection` is not this one is a shortcut. Shortcuts grant nothing, so
-/// the list has only those that you find in other lists, too.
+/// They come in the collection's order. A video with a `loan` is lent to it. Any other whose `collection` is not this one is a
+/// shortcut. Shortcuts grant nothing, so the list has only those that you find in other lists, too.
 #[utoipa::path(
     get, path = route::VIDEOS, tag = "collections", operation_id = "listCollectionVideos", params(("id" = CollectionId, Path, description = "The id of the collection."), EntryQuery),
     responses(
@@ -85,16 +85,17 @@ pub(super) fn page<'a>(
     Ok((videos.get(start..end).unwrap_or_default(), videos.get(end).map(|next| format!("{}.{end}", next.id))))
 }
 
-/// Add shortcuts, or change the order.
+/// Add shortcuts or loans, or change the order.
 ///
-/// The videos go before another one, or to the end. Those that are not in the collection yet become shortcuts. To make the
-/// collection their home, change the videos instead.
+/// The videos go before another one, or to the end. Those that are not in the collection yet become shortcuts. With `lend`,
+/// they are lent instead: its audience and its guests can then watch them. To make the collection their home, change the videos instead.
 #[utoipa::path(
     post, path = route::VIDEOS, tag = "collections", operation_id = "placeVideos", params(("id" = CollectionId, Path, description = "The id of the collection.")), request_body = NewPlaces,
     responses(
         (status = 200, description = "The videos have their places.", body = Placed),
+        (status = 403, description = "You do not edit the collection, or do not manage a video that you want to lend.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "The collection or one of the videos does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection is full.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The collection is full, a video has too many loans, or a service is too old for loans.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn place(
@@ -103,24 +104,28 @@ pub(super) async fn place(
     places: Result<Json<NewPlaces>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let unaudited = require_arranging(&caller, &collection)?;
-    let NewPlaces { ids, before } = places?.0;
+    let NewPlaces { ids, before, lend } = places?.0;
     let mut ids = checked_selection(ids)?;
     for id in ids.iter().chain(&before) {
         Authorized::<Watch>::of(&app, &caller, *id).await?;
     }
-    entries::place(&app, &collection, &ids, before).await?;
+    if lend {
+        Box::pin(loans::lend(&app, &caller, &collection, &ids, before)).await?;
+    } else {
+        entries::place(&app, &collection, &ids, before).await?;
+    }
     let listed = entries::listed(&app, &caller, &collection, EntryListing::default()).await?;
     let listed: HashSet<VideoId> = listed.iter().map(|video| video.id).collect();
     ids.retain(|id| !listed.contains(id));
     Ok((unaudited, Json(Placed { hidden: ids })))
 }
 
-/// Remove a shortcut.
+/// Remove a shortcut, or end a loan.
 #[utoipa::path(
     delete, path = route::SHORTCUT, tag = "collections", operation_id = "removeShortcut",
     params(("id" = CollectionId, Path, description = "The id of the collection."), ("video_id" = VideoId, Path, description = "The id of the video.")),
     responses(
-        (status = 204, description = "The collection has no shortcut to the video."),
+        (status = 204, description = "The collection has no shortcut to the video, and no loan of it."),
         (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
         (status = 409, description = "The collection is the home of the video.", body = Problem, content_type = "application/problem+json"),
     )
@@ -131,6 +136,7 @@ pub(super) async fn remove(
     Path(ShortcutPath { video_id }): Path<ShortcutPath>,
 ) -> Result<impl IntoResponse, ApiError> {
     let unaudited = require_arranging(&caller, &collection)?;
+    loans::end(&app, &caller, video_id, collection.id).await?;
     entries::remove_shortcut(&app, &collection, video_id).await?;
     Ok((unaudited, StatusCode::NO_CONTENT))
 }

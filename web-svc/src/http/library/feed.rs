@@ -4,7 +4,7 @@ use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, header};
 use jiff::{fmt::rfc2822, tz::TimeZone};
 use quick_xml::escape::escape;
-use triton_accounts::Identity;
+use triton_accounts::{Identity, is_visible};
 use triton_api::{
     CollectionId, Problem,
     rest::{
@@ -53,8 +53,10 @@ pub(super) async fn feed(
     let (mut items, mut oldest_poster) = (String::new(), None);
     for listed in videos.iter().rev().take(ITEMS_MAX) {
         let Some(video) = visible_video(&app, &Identity::ANYBODY, listed.id).await? else { continue };
-        items.push_str(&item(&video, &origin));
-        oldest_poster = video.poster_path().or(oldest_poster);
+        // The addresses in a feed have no grant, which a loan needs.
+        let is_open = is_visible(&Identity::ANYBODY, &video, app.store.home_of(&video).await?.as_ref());
+        items.push_str(&item(&video, is_open, &origin));
+        oldest_poster = video.poster_path().filter(|_| is_open).or(oldest_poster);
     }
     let (id, title, description) = (collection.id, text(&collection.title), text(&collection.description));
     let (origin, own_path) = (text(&origin), route::FEED.replace("{id}", &id.to_string()));
@@ -81,14 +83,17 @@ pub(super) async fn feed(
     Ok(([(header::CONTENT_TYPE, "application/rss+xml; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")], feed))
 }
 
-fn item(video: &VideoRecord, origin: &str) -> String {
+fn item(video: &VideoRecord, is_open: bool, origin: &str) -> String {
     let (id, title, origin) = (video.id, text(&video.title), text(origin));
     // Readers take a description for HTML.
     let description = text(&text(&video.description).replace('\n', "<br>"));
     let published_at = video.available_from.unwrap_or(video.created_at).max(video.created_at);
     let date = rfc2822::to_string(&published_at.to_zoned(TimeZone::UTC)).unwrap_or_default();
-    let poster = video.poster_path().map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
-    let file = Episode::of(video).filter(|_| !video.downloads_off).map(|episode| {
+    let poster = video
+        .poster_path()
+        .filter(|_| is_open)
+        .map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
+    let file = Episode::of(video).filter(|_| is_open && !video.downloads_off).map(|episode| {
         let path = EPISODE.replace("{id}", &id.to_string()).replace("{file}", &episode.name);
         let (bytes, media_type) = (episode.announced_bytes, episode.media_type);
         format!(r#"<enclosure url="{origin}{path}" length="{bytes}" type="{media_type}"/>"#)

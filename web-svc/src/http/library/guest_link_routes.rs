@@ -52,7 +52,8 @@ pub(super) async fn list(
 
 /// Create a guest link for a collection.
 ///
-/// Everybody who has the link can watch the videos whose home it is, without an account. This includes later ones.
+/// Everybody who has the link can watch the videos whose home it is and the lent ones, without an account. This includes
+/// later ones. You must manage all lent videos.
 #[utoipa::path(
     post, path = route::LINKS, tag = "collections", operation_id = "createCollectionLink", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     request_body = NewShareLink,

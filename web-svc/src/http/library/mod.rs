@@ -6,8 +6,10 @@ mod feed;
 mod guest_link_routes;
 mod hand_in_routes;
 mod handover_routes;
+mod loan_routes;
 mod personal_data_routes;
 mod selection_routes;
+mod year_routes;
 mod zip_routes;
 mod zip_stream;
 
@@ -22,7 +24,9 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(collection_routes::saved))
         .routes(routes!(collection_routes::pin, collection_routes::unpin))
         .routes(routes!(entry_routes::list, entry_routes::place))
-        .routes(routes!(entry_routes::remove))
+        .routes(routes!(entry_routes::remove, loan_routes::edit))
+        .routes(routes!(loan_routes::end))
+        .routes(routes!(loan_routes::copy))
         .routes(routes!(feed::feed))
         .routes(routes!(guest_link_routes::list, guest_link_routes::create))
         .routes(routes!(guest_link_routes::delete))
@@ -39,6 +43,9 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(selection_routes::own_videos))
         .routes(routes!(selection_routes::find_file))
         .routes(routes!(selection_routes::duplicates_of))
+        .routes(routes!(year_routes::show, year_routes::run, year_routes::cancel))
+        .routes(routes!(year_routes::preview))
+        .routes(routes!(year_routes::resume))
         .routes(routes!(zip_routes::of_collection))
         .routes(routes!(zip_routes::of_selection))
 }

@@ -9,44 +9,49 @@ use http::StatusCode;
 use triton_accounts::Unaudited;
 use triton_api::{
     CollectionId, Problem, VideoId,
-    rest::statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
+    rest::{
+        statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
+        video::ShowQuery,
+    },
 };
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
 };
 
-use super::{csv_tables::Table, videos_of};
+use super::{attended_videos_of, csv_tables::Table};
 use crate::{
-    access::{Authorized, AuthorizedCollection, Manage, Watch},
+    access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::recording_collection},
     app::App,
     http::video_list::page_limit,
     statistics::attendance,
 };
 
-/// Report what you have played, for the attendance of the video's home.
+/// Report what you have played, for the attendance of a collection.
 ///
-/// Send this only if the video's `takes_attendance` is true, and after you have told the person. It does not count for the
-/// statistics, and `begins_view` is ignored.
+/// Take the path from the video's `attendance`, and send this only after you have told the person. Without `collection`, the
+/// report is for the video's home. It does not count for the statistics, and `begins_view` is ignored.
 #[utoipa::path(
-    post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video.")),
+    post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video."), ShowQuery),
     request_body = PlayReport,
     responses(
         (status = 204, description = "The report is recorded. The list shows it after the next batch."),
         (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video does not play yet, or its home does not take attendance.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The video does not play yet, or the collection does not record that you watch it.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "The report has no range, too many, or an empty one.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn attend(
     State(app): State<App>,
-    Authorized { video, home, caller, .. }: Authorized<Watch>,
+    Authorized { video, collections, caller, .. }: Authorized<Watch>,
+    query: Result<Query<ShowQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let refusal = || caller.refusal("Only people with an account can attend. An API token needs the scope `read`.");
     let person = caller.user_id().and(caller.viewer_id()).ok_or_else(refusal)?;
-    attendance::record(&app, person, &video.value, home.as_ref(), &report?.0)?;
+    let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection);
+    attendance::record(&app, person, &video.value, collection, &report?.0)?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 
@@ -69,7 +74,7 @@ pub(super) async fn list(
     Query(query): Query<AttendanceQuery>,
 ) -> Result<Json<AttendancePage>, ApiError> {
     let limit = page_limit(query.limit)? as usize;
-    let videos = videos_of(&app, &caller, &collection).await?;
+    let videos = attended_videos_of(&app, &caller, &collection).await?;
     Ok(Json(attendance::page(&app, &caller, &collection, videos, query, limit).await?))
 }
 
@@ -89,7 +94,7 @@ pub(super) async fn list_as_csv(
     Query(CsvQuery { separator }): Query<CsvQuery>,
     Query(EverybodyQuery { everybody }): Query<EverybodyQuery>,
 ) -> Result<Response, ApiError> {
-    let videos = videos_of(&app, &caller, &collection).await?;
+    let videos = attended_videos_of(&app, &caller, &collection).await?;
     let attendees = attendance::attendees(&app, &collection, &videos).await?;
     let mut columns = Vec::new();
     for id in videos.into_iter().take(attendance::VIDEOS_MAX) {

@@ -61,7 +61,7 @@ pub(in crate::http) async fn search(
     let mut items = Vec::with_capacity(found.len());
     for (video, matching) in found {
         items.push(FoundVideo {
-            video: view_through(&app, &caller, &video, app.store.home_of(&video).await?.as_ref(), query.collection)
+            video: view_through(&app, &caller, &video, &app.store.collections_of(&video).await?, query.collection)
                 .await?,
             matches: u32::try_from(matching.len()).unwrap_or(SENTENCES_MAX),
             match_times_ms: matching.iter().map(|sentence| sentence.start_ms).collect(),
@@ -98,7 +98,7 @@ async fn ranked(
     let next_cursor = (found.len() > limit).then(|| cursor(&[(skip + limit).to_string()]));
     let mut items = Vec::with_capacity(limit);
     for RankedVideo { video: record, mut sentences, match_times_ms, matched_words } in found.into_iter().take(limit) {
-        let video = view_through(app, caller, &record, app.store.home_of(&record).await?.as_ref(), collection).await?;
+        let video = view_through(app, caller, &record, &app.store.collections_of(&record).await?, collection).await?;
         for slide in sentences.iter_mut().filter(|one| one.source == Some(SentenceSource::Slide)) {
             slide.picture = picture_url(&record, &video, slide.start_ms);
         }

@@ -57,7 +57,7 @@ pub(super) fn parse(text: &str) -> Result<Metadata, TusError> {
 /// first releases ignored them. But ignoring a restriction could publish a video.
 fn must_be_readable(name: &str) -> bool {
     matches!(name, "filename" | "name" | "title" | "description")
-        || matches!(name.to_ascii_lowercase().as_str(), "visibility" | "available_from")
+        || matches!(name.to_ascii_lowercase().as_str(), "visibility" | "available_from" | "available_until")
 }
 
 impl Metadata {

@@ -33,6 +33,11 @@ pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Re
     Err(Refusal::new(ProblemType::Unprocessable, format!("`{field}` must be in the years 1800 to 2200.")))
 }
 
+/// Returns true if a change brings an end forward. Earlier grants would outlast it, so they have to end.
+pub(crate) fn ends_earlier(before: Option<Timestamp>, after: Option<Timestamp>) -> bool {
+    after.is_some_and(|after| before.is_none_or(|before| after < before))
+}
+
 impl CheckedPatch {
     pub(super) async fn of(
         app: &App,
@@ -45,6 +50,7 @@ impl CheckedPatch {
         patch.description.as_deref().map(Title::check_description).transpose().map_err(Refusal::invalid)?;
         patch.recorded_at.flatten().map(|time| checked_time("recorded_at", time)).transpose()?;
         patch.available_from.flatten().map(|time| checked_time("available_from", time)).transpose()?;
+        patch.available_until.flatten().map(|time| checked_time("available_until", time)).transpose()?;
         let kept: Vec<String> = videos.iter().flat_map(|video| video.access.groups.clone()).collect();
         let shared_with = match &patch.shared_with {
             Some(names) => Some(people::look_up(app, names, &kept).await?),
@@ -92,7 +98,8 @@ impl CheckedPatch {
             app.accounts.end_unentitled_links(&mut video, home.as_ref()).await?;
         }
         let is_narrower = people::is_narrowed((before.visibility, &former), (video.visibility, &audience));
-        let is_held_back = video.is_withheld() && video.withheld_until() != before.withheld_until();
+        let is_held_back = (video.is_withheld() && video.withheld_until() != before.withheld_until())
+            || ends_earlier(before.available_until, video.available_until);
         if is_narrower || is_held_back || has_new_owner || has_left_home {
             video.access.epoch += 1;
         }
@@ -112,8 +119,12 @@ impl CheckedPatch {
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);
+        let home = video.collection;
+        video.loans.retain(|loan| Some(loan.collection) != home);
         video.recorded_at = patch.recorded_at.unwrap_or(video.recorded_at);
         video.available_from = patch.available_from.unwrap_or(video.available_from);
+        video.available_until = patch.available_until.unwrap_or(video.available_until);
+        video.check_times()?;
         video.access.owner = self.owner.or(video.access.owner);
         if let Some(People { users, groups }) = self.shared_with.clone() {
             (video.access.users, video.access.groups) = (users, groups);
@@ -154,6 +165,7 @@ fn require_features(app: &App, before: &VideoRecord, after: &VideoRecord) -> Res
         (after.visibility.is_restricted() && after.visibility != before.visibility, Feature::Accounts),
         (after.downloads_off && !before.downloads_off, Feature::DownloadSwitch),
         (after.is_draft() && !before.is_draft(), Feature::Drafts),
+        (after.available_until.is_some() && after.available_until != before.available_until, Feature::Ends),
         (
             after.withheld_until().is_some() && after.withheld_until() != before.withheld_until(),
             Feature::WithheldVideos,
@@ -193,6 +205,10 @@ fn noted_changes(
         (before.available_from != after.available_from).then(|| NotedChange {
             detail: after.available_from.as_ref().map(AuditDetail::new),
             ..noted("video-scheduled")
+        }),
+        (before.available_until != after.available_until).then(|| NotedChange {
+            detail: after.available_until.as_ref().map(AuditDetail::new),
+            ..noted("video-end-changed")
         }),
         (before.awaits_release() && !after.awaits_release()).then(|| noted("video-released")),
     ];

@@ -23,7 +23,7 @@ use crate::{
     collections::{self, entries},
 };
 
-pub(crate) use self::checked_patch::checked_time;
+pub(crate) use self::checked_patch::{checked_time, ends_earlier};
 
 /// The maximum number of videos in one commit.
 const BATCH_VIDEOS_MAX: usize = 100;

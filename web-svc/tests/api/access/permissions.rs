@@ -87,6 +87,7 @@ fn access(operation: &str) -> Option<Access> {
         | "putPoster"
         | "deletePoster"
         | "listDuplicates"
+        | "endLoan"
         | "downloadVideos"
         | "putCuts"
         | "deleteCuts"
@@ -122,7 +123,9 @@ fn access(operation: &str) -> Option<Access> {
         "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity" | "listActivity"
         | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup" | "renameGroup"
         | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser" | "removeUser"
-        | "deleteSecondFactor" => Access::Admins,
+        | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd" | "cancelYearEnd" => {
+            Access::Admins
+        }
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => return access_in_library(operation),
     })
@@ -138,6 +141,8 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "listCollectionVideos"
         | "placeVideos"
         | "removeShortcut"
+        | "editLoan"
+        | "copyCollection"
         | "showFeed"
         | "downloadCollection"
         | "listCollectionLinks"
@@ -222,7 +227,7 @@ async fn every_operation_refuses_callers_without_permission() {
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
         let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
-        let target = target.replace("{number}", "0");
+        let target = target.replace("{number}", "0").replace("{collection_id}", &collection);
         let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };
         for (method, operation) in operations.as_object().unwrap() {
             let name = operation["operationId"].as_str().unwrap();

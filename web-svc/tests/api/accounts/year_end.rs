@@ -138,10 +138,12 @@ async fn concurrent_and_repeated_requests_move_each_class_once() {
     let count = |event: &str| activity["items"].as_array().unwrap().iter().filter(|one| one["event"] == event).count();
     assert_eq!(["year-end-started", "group-renamed", "group-deleted", "year-ended"].map(count), [1, 2, 1, 1]);
 
+    let forgotten = school.people.owner.add_collection(json!({"title": "Forgotten"})).await;
+    admin.send(Method::POST, YEAR_END, json!({"number": 2, "archive": [forgotten]}), 200).await;
     assert_eq!(school.proposal().await["moves"], json!([]));
     pass_hours(91 * 24);
     let next = admin.sign_in("admin").await.json(YEAR_END).await;
-    assert_eq!((&next["proposal"]["number"], &next["proposal"]["moves"]), (&json!(2), &moves(&[("8b", "9b")])));
+    assert_eq!((&next["proposal"]["number"], &next["proposal"]["moves"]), (&json!(3), &moves(&[("8b", "9b")])));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

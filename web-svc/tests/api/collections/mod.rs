@@ -2,8 +2,10 @@
 
 mod arranging;
 mod audiences;
+mod deletion_day;
 pub(crate) mod hand_ins;
 mod links;
+pub(crate) mod loans;
 mod many_videos;
 mod podcasts;
 pub(crate) mod ways_to_watch;

@@ -20,6 +20,7 @@ async fn has(who: &Caller, path: &str, text: &str) -> bool {
 }
 
 /// `w`: watches it by its address. `l`: finds it in lists. `i`: finds it inside the collection. `m`: manages it.
+/// `n`: watches it, but cannot download it.
 async fn reach(who: &Caller, within: &str, video: &str) -> String {
     let (path, named) = (format!("{VIDEOS}/{video}"), format!("\"id\":\"{video}\""));
     let shown: Value = serde_json::from_slice(&who.get(&path).await.1).unwrap();
@@ -28,6 +29,9 @@ async fn reach(who: &Caller, within: &str, video: &str) -> String {
         shown["id"] == video && plays(who, &segment(&shown)).await,
         who.get(&format!("{path}/captions")).await.0 == 200,
         who.status(Method::GET, &format!("{path}/events")).await == 200,
+    ];
+    let download = [
+        shown["download"].is_string(),
         who.get(&format!("{path}/download")).await.0 == 200,
         unzip(who, &format!("/api/v1/download?ids={video}")).await.len() == 1,
     ];
@@ -44,10 +48,20 @@ async fn reach(who: &Caller, within: &str, video: &str) -> String {
         has(who, &format!("/api/v1/search?q=mitosis&match=best&collection={within}"), &named).await,
         has(who, &collection(within, ""), "\"video_count\":1").await,
         has(who, &collection(within, ""), "poster.jpg").await,
-        unzip(who, &collection(within, "/download")).await.len() == 1,
     ];
+    let downloads = !agreed("d", who, download).is_empty();
+    assert!(watch[0] || !downloads, "{}", who.name);
+    assert_eq!(unzip(who, &collection(within, "/download")).await.len() == 1, inside[0] && downloads, "{}", who.name);
+    let only_watches = if watch[0] && !downloads { "n" } else { "" };
     let manage = [shown["can_manage"] == true, who.get(&format!("{path}/links")).await.0 == 200];
-    [agreed("w", who, watch), agreed("l", who, listed), agreed("i", who, inside), agreed("m", who, manage)].concat()
+    [
+        agreed("w", who, watch),
+        agreed("l", who, listed),
+        agreed("i", who, inside),
+        agreed("m", who, manage),
+        only_watches,
+    ]
+    .concat()
 }
 
 /// `o`: previews, embeds and media are open to everybody. `f`: the feed of the collection has it.
@@ -68,7 +82,7 @@ async fn openness(school: &School, within: &str, video: &str) -> String {
 }
 
 /// `expected` is for everybody, then for a guest, a stranger with an account, the pupil, the editor and the owner.
-async fn check(school: &School, within: &str, video: &str, expected: &str) {
+pub(super) async fn check(school: &School, within: &str, video: &str, expected: &str) {
     let School { people, pupil, editor, .. } = school;
     let mut found = vec![openness(school, within, video).await];
     for who in [&people.anonymous, &people.creator, pupil, editor, &people.owner] {

@@ -12,7 +12,9 @@ use crate::{
     api::{
         access::sharing::{first_segment, path_of},
         collections::{
-            School, VIDEOS, collection, plays, segment,
+            School, VIDEOS, collection,
+            loans::{lend, second_course},
+            plays, segment,
             ways_to_watch::{LATER, ready_lecture},
         },
     },
@@ -29,6 +31,25 @@ async fn former_viewers_stop_on_every_web_service() {
     let (path, course) = (format!("{VIDEOS}/{video}"), collection(&school.course, ""));
     let services = [school.people.anonymous.clone(), school.people.anonymous.at(&second.origin)];
     let class = json!({"shared_with": {"groups": ["7b"]}});
+    let borrower = second_course(&school).await;
+    for ends_by_time in [false, true] {
+        lend(&school.people.owner, &video, &borrower, 200).await;
+        let end = jiff::Timestamp::now() + Duration::from_secs(4);
+        let timed = json!({"available_until": ends_by_time.then_some(end)});
+        school.people.owner.send(Method::PATCH, &collection(&borrower, ""), timed, 200).await;
+        let hot = segment(&school.people.viewer.json(&path).await);
+        for service in &services {
+            eventually(READY_DEADLINE, async || service.get(&hot).await.0 == 200).await;
+        }
+        if ends_by_time {
+            tokio::time::sleep(end.duration_since(jiff::Timestamp::now()).try_into().unwrap_or_default()).await;
+        } else {
+            school.people.owner.send(Method::DELETE, &format!("{path}/loans/{borrower}"), Value::Null, 204).await;
+        }
+        for service in &services {
+            eventually(Duration::from_secs(5), async || service.get(&hot).await.0 == 404).await;
+        }
+    }
     for (method, target, change, undo) in [
         (Method::PATCH, &path, json!({"collection": null}), json!({"collection": school.course})),
         (Method::PATCH, &path, json!({"available_from": LATER}), json!({"available_from": null})),

@@ -17,12 +17,12 @@ const STREAMS_MAX = 2;
 const POLL_MS = 3_000;
 let streams = 0;
 
-/** Starts to follow; call the answer to stop. */
-export function followVideo(id: string, follower: Follower): () => void {
+/** Starts to follow; call the answer to stop. `collection` is as for `getVideo`. */
+export function followVideo(id: string, follower: Follower, collection?: string): () => void {
   let stop: (() => void) | null = null;
   const start = (): void => {
     if (document.hidden || stop) return;
-    stop = streams < STREAMS_MAX ? stream(id, follower, fallBack) : poll(id, follower);
+    stop = streams < STREAMS_MAX ? stream(id, follower, fallBack, collection) : poll(id, follower, 0, collection);
   };
   const pause = (): void => {
     stop?.();
@@ -30,7 +30,7 @@ export function followVideo(id: string, follower: Follower): () => void {
   };
   function fallBack(): void {
     pause();
-    stop = poll(id, follower);
+    stop = poll(id, follower, 0, collection);
   }
   const onVisibility = (): void => (document.hidden ? pause() : start());
   document.addEventListener('visibilitychange', onVisibility);
@@ -46,9 +46,9 @@ export function pollVideo(id: string, follower: Follower, collection?: string): 
   return poll(id, follower, POLL_MS, collection);
 }
 
-function stream(id: string, follower: Follower, onRefused: () => void): () => void {
+function stream(id: string, follower: Follower, onRefused: () => void, collection?: string): () => void {
   streams += 1;
-  const source = new EventSource(videoUrl(id, 'events'));
+  const source = new EventSource(videoUrl(id, 'events') + (collection ? `?${new URLSearchParams({ collection })}` : ''));
   source.addEventListener('video', (event) => follower.onChange(JSON.parse(event.data) as VideoChange));
   source.addEventListener('deleted', () => {
     source.close();

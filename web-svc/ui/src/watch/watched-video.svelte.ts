@@ -181,7 +181,7 @@ export class WatchedVideo {
         this.gone = true;
       },
     };
-    this.#unfollow ??= isPolling ? pollVideo(this.#id, follower, this.collection) : followVideo(this.#id, follower);
+    this.#unfollow ??= isPolling ? pollVideo(this.#id, follower, this.collection) : followVideo(this.#id, follower, this.collection);
   }
 
   #stopFollowing(): void {

@@ -10,17 +10,20 @@ use super::Visibility;
 /// The lists leave out people whom a visibility admits anyway. Each has at most four names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Audience {
-    /// The people for whom the address works: the wider one of its own visibility and that of its home.
+    /// The people for whom the address works: the widest of its own visibility, that of its home and those of its loans.
     #[serde(deserialize_with = "crate::rest::open_enum::one")]
     pub visibility: Visibility,
     /// The people whom it admits itself.
     pub own: Vec<Viewers>,
     /// The people whom the home of the video adds.
     pub home: Vec<Viewers>,
+    /// The people whom the loans of the video add, also if a loan starts later.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lent: Vec<Viewers>,
     /// The people who edit the collection, or the home of the video. Members of a group need the role `creator`.
     pub editors: Vec<Viewers>,
-    /// The reason why only the owner and the editors can watch for now: `draft`, `hand-in`, `recovered` or `scheduled`.
-    /// Later versions may add reasons.
+    /// The reason why only the owner and the editors can watch for now: `draft`, `hand-in`, `recovered`, `scheduled` or
+    /// `ended`. Later versions may add reasons.
     #[schema(required)]
     pub withheld: Option<String>,
     /// True if `visibility` or `shared_with` of the video reaches further than its home.

@@ -19,6 +19,7 @@ use super::{
     file_notice::FileNotice,
     hand_in::HandedIn,
     live::Live,
+    loan::{AttendanceNote, Loan},
     schema::Name,
     transcription::Transcription,
 };
@@ -275,7 +276,21 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub home: Option<VideoHome>,
-    /// True if the home of the video records what the caller watches. Tell them so before you report it.
+    /// The loan through which the caller watches: the one to the collection that they came through, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loan: Option<Loan>,
+    /// All loans of the video. Absent if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub loans: Vec<Loan>,
+    /// True for a shortcut that a part of the collection's audience does not see. Only the list of a collection's videos
+    /// returns it, to people who manage the collection.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hidden_from_audience: bool,
+    /// The collection that records what the caller watches: the one of `loan`, or else the home.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attendance: Option<AttendanceNote>,
+    /// True if the home of the video records what the caller watches. Tell them so before you report it. `attendance` also
+    /// covers loans.
     #[serde(default)]
     #[schema(required)]
     pub takes_attendance: bool,
@@ -291,6 +306,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub available_from: Option<Timestamp>,
+    /// From this time, only the owner, the editors of its home and administrators can watch the video.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available_until: Option<Timestamp>,
     /// Null unless the video arrived through a hand-in link and the caller manages it.
     #[serde(default)]
     #[schema(required)]

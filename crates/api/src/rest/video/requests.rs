@@ -62,6 +62,10 @@ pub struct VideoPatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Timestamp>)]
     pub available_from: Option<Option<Timestamp>>,
+    /// Ends the access of its audience, its loans and its links at this time, in the years 1800 to 2200. Null for never.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Timestamp>)]
+    pub available_until: Option<Option<Timestamp>>,
     /// The user name of the new owner, into whose quota the video must fit. Only for the owner and administrators.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Name>)]
@@ -77,6 +81,7 @@ pub struct VideoPatch {
 #[into_params(parameter_in = Query)]
 pub struct ShowQuery {
     /// The collection through which the caller came. If it is the video's home, the answer names it even if it is unlisted.
+    /// If the video is lent to it, `loan` and `attendance` describe that collection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
 }
@@ -212,6 +217,9 @@ pub struct VideoForm {
     /// Keeps the video from its audience until this time.
     #[schema(value_type = Timestamp, required = false)]
     pub available_from: Option<Timestamp>,
+    /// Ends the access of its audience at this time.
+    #[schema(value_type = Timestamp, required = false)]
+    pub available_until: Option<Timestamp>,
     /// The video file.
     #[schema(value_type = Binary)]
     pub file: Vec<u8>,

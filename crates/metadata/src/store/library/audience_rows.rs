@@ -1,5 +1,6 @@
-//! Derives the rows of shares, tags and collections from their records.
+//! Derives the rows of shares, loans, tags and collections from their records.
 
+use jiff::Timestamp;
 use serde_json::{Value, json};
 use sqlx::SqliteConnection;
 use triton_api::{UserId, rest::video::Visibility};
@@ -7,7 +8,7 @@ use triton_api::{UserId, rest::video::Visibility};
 use super::json_list;
 use crate::{
     journal::RecordKey,
-    records::{CollectionRecord, VideoRecord, folded_tag},
+    records::{CollectionRecord, LoanRecord, VideoRecord, folded_tag},
     store::{During, StoreError},
 };
 
@@ -21,14 +22,24 @@ pub(super) fn principals<'a>(users: &'a [UserId], groups: &'a [String]) -> impl 
     users.iter().map(|id| format!("u:{id}")).chain(groups.iter().map(|name| format!("g:{name}")))
 }
 
-/// Replaces the shares and the tags of a video.
+/// Replaces the shares, the loans and the tags of a video.
 pub(in crate::store) async fn put_video(
     connection: &mut SqliteConnection,
     row_id: i64,
     video: &VideoRecord,
 ) -> Result<(), StoreError> {
     let tags: Value = video.tags.iter().map(|tag| json!([folded_tag(tag), tag])).collect();
+    let loan = |loan: &LoanRecord| {
+        json!([loan.collection, loan.lender, loan.available_from.map_or(0, Timestamp::as_millisecond)])
+    };
+    let loans: Value = video.loans.iter().map(loan).collect();
     for (delete, insert, rows) in [
+        (
+            "DELETE FROM video_loans WHERE video = ?",
+            "INSERT OR IGNORE INTO video_loans (video, collection, lender, from_ms)
+             SELECT ?, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)",
+            loans.to_string(),
+        ),
         (
             "DELETE FROM video_shares WHERE video = ?",
             "INSERT OR IGNORE INTO video_shares (video, principal) SELECT ?, value FROM json_each(?)",
@@ -40,7 +51,7 @@ pub(in crate::store) async fn put_video(
             tags.to_string(),
         ),
     ] {
-        const OPERATION: &str = "listing the shares and tags of a video";
+        const OPERATION: &str = "listing the shares, loans and tags of a video";
         sqlx::query(delete).bind(row_id).execute(&mut *connection).await.during(OPERATION)?;
         if rows != "[]" {
             sqlx::query(insert).bind(row_id).bind(rows).execute(&mut *connection).await.during(OPERATION)?;
@@ -55,10 +66,10 @@ pub(in crate::store) async fn put_collection(
     collection: &CollectionRecord,
 ) -> Result<(), StoreError> {
     const OPERATION: &str = "listing a collection";
-    let CollectionRecord { id, title, visibility, access, editors, .. } = collection;
+    let CollectionRecord { id, title, visibility, access, editors, is_archived, available_until, .. } = collection;
     delete_collection(connection, key).await?;
-    let query = sqlx::query("INSERT OR REPLACE INTO collections (id, title) VALUES (?, ?)");
-    query.bind(id.to_string()).bind(title).execute(&mut *connection).await.during(OPERATION)?;
+    let query = sqlx::query("INSERT OR REPLACE INTO collections (id, title, is_archived) VALUES (?, ?, ?)");
+    query.bind(id.to_string()).bind(title).bind(is_archived).execute(&mut *connection).await.during(OPERATION)?;
     let (role, all) = match visibility {
         Visibility::Public => ("finder", Some(EVERYBODY)),
         Visibility::Internal => ("finder", Some(PEOPLE)),
@@ -67,11 +78,15 @@ pub(in crate::store) async fn put_collection(
     };
     let audience = principals(&access.users, &access.groups).chain(all.map(str::to_owned));
     let editors = principals(&editors.users, &editors.groups).chain(principals(access.owner.as_slice(), &[]));
-    for (role, principals) in [(role, json_list(audience)), ("editor", json_list(editors))] {
+    for (role, until, principals) in
+        [(role, *available_until, json_list(audience)), ("editor", None, json_list(editors))]
+    {
         let query = sqlx::query(
-            "INSERT OR IGNORE INTO collection_shares (collection, role, principal) SELECT ?, ?, value FROM json_each(?)",
+            "INSERT OR IGNORE INTO collection_shares (collection, role, until_ms, principal)
+             SELECT ?, ?, ?, value FROM json_each(?)",
         );
-        query.bind(id.to_string()).bind(role).bind(principals).execute(&mut *connection).await.during(OPERATION)?;
+        let query = query.bind(id.to_string()).bind(role).bind(until.map_or(i64::MAX, Timestamp::as_millisecond));
+        query.bind(principals).execute(&mut *connection).await.during(OPERATION)?;
     }
     Ok(())
 }

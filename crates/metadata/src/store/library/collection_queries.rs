@@ -8,7 +8,7 @@ use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::c
 
 use super::{
     ids, json_list,
-    list_viewer::{Candidates, ListViewer},
+    list_viewer::{Candidates, ListViewer, push_is_available},
 };
 use crate::{
     journal::RecordKey,
@@ -26,6 +26,8 @@ pub struct CollectionListing {
     pub mine: bool,
     /// Only collections that are due after this time.
     pub due_after: Option<Timestamp>,
+    /// Only archived collections, or only others.
+    pub archived: Option<bool>,
     /// Words that the title contains.
     pub search: String,
     /// The language whose alphabet decides the order.
@@ -40,6 +42,8 @@ pub struct CollectionListing {
 pub struct EntryListing {
     /// Somebody who may watch the collection. Their own rights decide about shortcuts and withheld videos.
     pub viewer: ListViewer,
+    /// True if the viewer is in charge of the collection, and so finds loans before their start.
+    pub is_in_charge: bool,
     pub search: Option<String>,
     pub tag: Option<String>,
     /// The language whose alphabet decides the order of titles.
@@ -56,6 +60,8 @@ pub struct ListedVideo {
     pub duration_ms: Option<u64>,
     pub is_unreleased: bool,
     pub downloads_off: bool,
+    /// True if it is lent to the collection.
+    pub is_lent: bool,
 }
 
 impl Store {
@@ -67,6 +73,10 @@ impl Store {
     /// The home of a video. A collection that was deleted, or that this version cannot read, grants nothing.
     pub async fn home_of(&self, video: &VideoRecord) -> Result<Option<CollectionRecord>, StoreError> {
         let Some(id) = video.collection else { return Ok(None) };
+        self.readable_collection(id).await
+    }
+
+    pub(super) async fn readable_collection(&self, id: CollectionId) -> Result<Option<CollectionRecord>, StoreError> {
         match self.collection(id).await {
             Err(StoreError::Decode { .. }) => Ok(None),
             found => Ok(found?.map(|home| home.value)),
@@ -83,7 +93,12 @@ impl Store {
                 " AND id IN (SELECT collection FROM collection_shares WHERE principal IN (SELECT value FROM json_each(",
             );
             query.push_bind(listing.viewer.principals()).push(")) AND role IN (SELECT value FROM json_each(");
-            query.push_bind(json_list(roles.into_iter().flatten())).push(")))");
+            query.push_bind(json_list(roles.into_iter().flatten())).push(")) AND until_ms > ");
+            query.push_bind(clock::now().as_millisecond());
+            query.push(" AND (role = 'editor' OR collection NOT IN (SELECT id FROM collections WHERE is_archived)))");
+        }
+        if let Some(archived) = listing.archived {
+            query.push(" AND is_archived = ").push_bind(archived);
         }
         if let Some(time) = listing.due_after {
             query.push(" AND (SELECT unixepoch(r.value ->> '$.due_at') FROM records r");
@@ -103,22 +118,29 @@ impl Store {
         entries: &EntriesRecord,
         listing: &EntryListing,
     ) -> Result<Vec<ListedVideo>, StoreError> {
-        let id = collection.id.to_string();
+        let (id, now_ms) = (collection.id.to_string(), clock::now().as_millisecond());
         let mut query = QueryBuilder::new(
             "SELECT json_group_array(json_array(v.id, v.title_key, v.recorded_ms, v.duration_ms,
                                                json(iif(v.is_unreleased, 'true', 'false')),
-                                               json(iif(v.downloads_off, 'true', 'false'))))
+                                               json(iif(v.downloads_off, 'true', 'false')),
+                                               json(iif(loan.video IS NULL, 'false', 'true'))))
              FROM (SELECT row_id FROM videos WHERE collection = ",
         );
         query
             .push_bind(id.clone())
-            .push(" UNION SELECT row_id FROM json_each(")
-            .push_bind(json_list(&entries.shortcuts));
+            .push(" UNION SELECT video FROM video_loans WHERE collection = ")
+            .push_bind(id.clone());
+        query.push(" UNION SELECT row_id FROM json_each(").push_bind(json_list(&entries.shortcuts));
         query.push(
-            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value) entry CROSS JOIN videos v USING (row_id)",
+            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value) entry CROSS JOIN videos v USING (row_id)
+             LEFT JOIN video_loans loan ON loan.video = v.row_id AND loan.collection = ",
         );
-        query.push(" WHERE v.state <> ").push_bind(DELETED).push(" AND ((+v.collection = ").push_bind(id);
-        query.push(" AND v.listed_from_ms <= ").push_bind(clock::now().as_millisecond()).push(") OR (TRUE");
+        query.push_bind(id.clone()).push(" WHERE v.state <> ").push_bind(DELETED);
+        if !listing.is_in_charge {
+            query.push(" AND ifnull(loan.from_ms, 0) <= ").push_bind(now_ms);
+        }
+        query.push(" AND (((loan.video IS NOT NULL OR +v.collection = ").push_bind(id).push(") AND ");
+        push_is_available(&mut query, now_ms).push(") OR (TRUE");
         listing.viewer.restrict(&mut query, Candidates::Few);
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {
@@ -147,6 +169,15 @@ impl Store {
         let mut videos: Vec<VideoId> = ids(&query.fetch_all(&self.readers).await.during("listing a collection")?);
         videos.sort_unstable();
         Ok(videos)
+    }
+
+    /// The collections with a day of deletion, except those that wait for a confirmation.
+    pub async fn collections_with_deletion_day(&self) -> Result<Vec<CollectionId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT substr(key, 12) FROM records WHERE key >= 'collection/' AND key < 'collection0'
+               AND value ->> 'delete_on' IS NOT NULL AND value ->> 'deletion_waits' IS NOT TRUE",
+        );
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for days of deletion")?))
     }
 
     /// The videos of a collection with share links that nobody has ended.

@@ -51,26 +51,26 @@ pub(in crate::store) enum Candidates {
 impl ListViewer {
     /// Adds the condition to a query over `videos v`, so that SQLite applies it before it counts and sorts. It lists only
     /// what `may` in `crates/accounts/src/permission.rs` permits, and less: unlisted videos, and those that are reached
-    /// only through an unlisted home, appear only for the people in charge of them.
+    /// only through an unlisted collection, appear only for the people in charge of them. The editors of a borrower find
+    /// its lent videos only there.
     pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {
-        let now_ms = clock::now().as_millisecond();
-        let mut condition = Condition { query, candidates, principals: self.principals() };
+        let mut condition = Condition::new(self, query, candidates);
         // The plus signs keep SQLite from collecting and sorting the videos of each visibility. It is faster to read
         // them in the order of the list.
         match self {
             Self::Public => {
-                condition.query.push(" AND v.listed_from_ms <= ").push_bind(now_ms);
-                condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND ");
-                condition.home_has_role("finder").push("))");
+                push_is_available(condition.query.push(" AND "), condition.now_ms);
+                condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND (");
+                condition.is_in_found_collection().push(")))");
             }
             Self::Person { id, own, is_admin, can_edit, .. } => {
                 condition
                     .query
                     .push(" AND (((+v.visibility IN ('public', 'internal') OR (+v.visibility = 'private' AND (");
-                condition.home_has_role("finder").push(" OR ");
+                condition.is_in_found_collection().push(" OR ");
                 condition.is_shared().push(")))");
                 if !is_admin {
-                    condition.query.push(" AND (v.listed_from_ms <= ").push_bind(now_ms).push(" OR ");
+                    push_is_available(condition.query.push(" AND ("), condition.now_ms).push(" OR ");
                     condition.is_in_charge(*id, *can_edit).push(")");
                 }
                 condition.query.push(")");
@@ -105,9 +105,7 @@ impl ListViewer {
     pub(in crate::store) fn restrict_to_managed(&self, query: &mut QueryBuilder<Sqlite>) {
         let Self::Person { id, can_edit, .. } = self else { return self.restrict(query, Candidates::Few) };
         query.push(" AND (");
-        Condition { query, candidates: Candidates::Few, principals: self.principals() }
-            .is_in_charge(*id, *can_edit)
-            .push(")");
+        Condition::new(self, query, Candidates::Few).is_in_charge(*id, *can_edit).push(")");
     }
 
     /// All names that stand for the person in the tables of shares, as a JSON array.
@@ -121,36 +119,60 @@ impl ListViewer {
     }
 }
 
+/// Adds the condition that a video is ready for its audience, and within its own times.
+pub(super) fn push_is_available(query: &mut QueryBuilder<Sqlite>, now_ms: i64) -> &mut QueryBuilder<Sqlite> {
+    query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms).push(")")
+}
+
 struct Condition<'a> {
     query: &'a mut QueryBuilder<Sqlite>,
     candidates: Candidates,
     principals: String,
+    now_ms: i64,
 }
 
-impl Condition<'_> {
+impl<'a> Condition<'a> {
+    fn new(viewer: &ListViewer, query: &'a mut QueryBuilder<Sqlite>, candidates: Candidates) -> Self {
+        Self { query, candidates, principals: viewer.principals(), now_ms: clock::now().as_millisecond() }
+    }
+
     fn is_in_charge(&mut self, id: UserId, can_edit: bool) -> &mut QueryBuilder<Sqlite> {
         self.query.push("+v.owner = ").push_bind(id.to_string());
         if can_edit {
             self.query.push(" OR ");
-            self.home_has_role("editor");
+            self.has_row("v.collection", "s.collection", "collection_shares s WHERE s.role = 'editor' AND").push(")");
         }
         self.query
     }
 
-    fn home_has_role(&mut self, role: &str) -> &mut QueryBuilder<Sqlite> {
-        self.has_row("v.collection", "collection", &format!("collection_shares s WHERE s.role = '{role}' AND"))
+    /// True if the person is in the audience of the home, or of a borrower.
+    fn is_in_found_collection(&mut self) -> &mut QueryBuilder<Sqlite> {
+        let now_ms = self.now_ms;
+        self.has_row("v.collection", "s.collection", "collection_shares s WHERE s.role = 'finder' AND");
+        self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(") OR ");
+        let tables = match self.candidates {
+            Candidates::Few => "video_loans l CROSS JOIN collection_shares s",
+            Candidates::Many => "collection_shares s CROSS JOIN video_loans l",
+        };
+        self.has_row(
+            "v.row_id",
+            "l.video",
+            &format!("{tables} WHERE l.collection = s.collection AND s.role = 'finder' AND"),
+        );
+        self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(" AND l.from_ms <= ").push_bind(now_ms).push(")")
     }
 
     fn is_shared(&mut self) -> &mut QueryBuilder<Sqlite> {
-        self.has_row("v.row_id", "video", "video_shares s WHERE")
+        self.has_row("v.row_id", "s.video", "video_shares s WHERE").push(")")
     }
 
-    /// True if `rows` has `value` in `column` for one of the person's principals.
+    /// True if `rows` has `value` in `column` for one of the person's principals. The caller may add conditions, and closes
+    /// the bracket.
     fn has_row(&mut self, value: &str, column: &str, rows: &str) -> &mut QueryBuilder<Sqlite> {
         match self.candidates {
-            Candidates::Few => self.query.push(format_args!("EXISTS (SELECT 1 FROM {rows} s.{column} = {value} AND +")),
-            Candidates::Many => self.query.push(format_args!("+{value} IN (SELECT s.{column} FROM {rows} ")),
+            Candidates::Few => self.query.push(format_args!("EXISTS (SELECT 1 FROM {rows} {column} = {value} AND +")),
+            Candidates::Many => self.query.push(format_args!("+{value} IN (SELECT {column} FROM {rows} ")),
         };
-        self.query.push("s.principal IN (SELECT value FROM json_each(").push_bind(self.principals.clone()).push(")))")
+        self.query.push("s.principal IN (SELECT value FROM json_each(").push_bind(self.principals.clone()).push("))")
     }
 }

@@ -4,7 +4,6 @@
   import { changeCollection, type Collection } from '../../api/collections';
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/Notice.svelte';
-  import { toFieldTime } from '../../edit/local-time';
   import { Attempt } from '../../lib/attempt.svelte';
   import { m } from '../../paraglide/messages';
   import AttendanceLoss from '../../statistics/AttendanceLoss.svelte';
@@ -19,10 +18,11 @@
 
   const formId = $props.id();
   const attempt = new Attempt();
-  const [today] = toFieldTime(new Date().toISOString()).split('T');
+  // The service wants an hour between the choice and noon UTC of that day.
+  const earliest = new Date(Date.now() + 13 * 3_600_000).toISOString().slice(0, 10);
   let open = $state(true);
   let day = $state(untrack(() => collection.delete_on ?? ''));
-  const isAtOnce = $derived(hasCome(day));
+  const isAtOnce = $derived(hasCome(day) && day === collection.delete_on);
 
   $effect(() => {
     if (!open) onClose();
@@ -53,7 +53,7 @@
         class="input"
         type="date"
         required
-        min={collection.deletion_waits ? collection.delete_on : today}
+        min={collection.deletion_waits ? collection.delete_on : earliest}
         max="2199-12-31"
         aria-describedby="{formId}-hint"
         bind:value={day}

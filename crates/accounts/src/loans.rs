@@ -1,0 +1,147 @@
+//! A loan lasts as long as its lender manages both the video and the borrowing collection.
+//!
+//! Lists and players do not look at the lender. So the change that takes a right is followed by commits that end the
+//! loans, and the janitor finishes this after a crash.
+
+use triton_api::{CollectionId, UserId, VideoId};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionRecord, LoanRecord, VideoRecord},
+    store::{AlikeLoans, LoanScope, StoreError, Stored},
+};
+
+use crate::{Accounts, Identity, may_lend};
+
+/// The maximum number of videos in one change.
+const VIDEOS_PER_CHANGE: usize = 100;
+/// A change takes no further videos above this size, so that a large one still fits.
+const FULL_CHANGE_BYTES: usize = 256 * 1024;
+
+impl Accounts {
+    /// Applies `edit` to the videos that exist, in few commits. Returns those that have changed.
+    pub async fn edit_loans(
+        &self,
+        ids: &[VideoId],
+        edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError> + Sync,
+    ) -> Result<Vec<VideoId>, ApiError> {
+        let (mut rest, mut changed) = (ids, Vec::new());
+        while !rest.is_empty() {
+            let (count, some) = decide(self.journal(), || self.edit_first(rest, &edit)).await?;
+            changed.extend(some);
+            rest = rest.get(count..).unwrap_or_default();
+        }
+        Ok(changed)
+    }
+
+    /// Ends the loans of these videos to a collection. Returns the videos that had one.
+    pub async fn end_loans(&self, ids: &[VideoId], collection: CollectionId) -> Result<Vec<VideoId>, ApiError> {
+        let end = |video: &mut VideoRecord| {
+            video.loans.retain(|loan| loan.collection != collection);
+            Ok(())
+        };
+        self.edit_loans(ids, end).await
+    }
+
+    /// Ends the chosen loans if their lender has lost the right, or their collection was deleted.
+    pub async fn end_unentitled_loans(&self, scope: LoanScope) -> Result<(), ApiError> {
+        for loans in self.store().loans(scope).await? {
+            let Some(video) = self.sample_of(&loans).await? else { continue };
+            let home = self.store().home_of(&video).await?;
+            if self.has_lapsed(loans.collection, loans.lender, &video, home.as_ref()).await? {
+                self.end_alike(&loans, |loan| loan.is_in_transit).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns true if `identity` could make these loans now.
+    pub async fn could_lend(&self, identity: &Identity, loans: &AlikeLoans) -> Result<bool, StoreError> {
+        let borrower = self.store().collection(loans.collection).await?;
+        let Some((video, borrower)) = self.sample_of(loans).await?.zip(borrower) else { return Ok(false) };
+        Ok(may_lend(identity, &video, self.store().home_of(&video).await?.as_ref(), &borrower.value))
+    }
+
+    /// One of the videos.
+    pub async fn sample_of(&self, loans: &AlikeLoans) -> Result<Option<VideoRecord>, StoreError> {
+        for id in &loans.videos {
+            if let Some(video) = self.store().video(*id).await? {
+                return Ok(Some(video.value));
+            }
+        }
+        Ok(None)
+    }
+
+    pub(crate) async fn end_loans_by(&self, lender: UserId) -> Result<(), ApiError> {
+        for loans in self.store().loans(LoanScope::By(lender)).await? {
+            self.end_alike(&loans, |_| false).await?;
+        }
+        Ok(())
+    }
+
+    /// Removes the lapsed loans from a video's record. The caller commits the record.
+    pub(crate) async fn drop_lapsed_loans(
+        &self,
+        video: &mut VideoRecord,
+        home: Option<&CollectionRecord>,
+    ) -> Result<(), StoreError> {
+        for loan in std::mem::take(&mut video.loans) {
+            if loan.is_in_transit || !self.has_lapsed(loan.collection, loan.lender, video, home).await? {
+                video.loans.push(loan);
+            }
+        }
+        Ok(())
+    }
+
+    async fn has_lapsed(
+        &self,
+        collection: CollectionId,
+        lender: Option<UserId>,
+        video: &VideoRecord,
+        home: Option<&CollectionRecord>,
+    ) -> Result<bool, StoreError> {
+        match self.store().collection(collection).await {
+            Ok(Some(borrower)) => {
+                self.lacks_right(lender, |lender| may_lend(lender, video, home, &borrower.value)).await
+            }
+            Ok(None) => Ok(true),
+            // A newer version decides about it.
+            Err(StoreError::Decode { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// A loan that has got another lender in the meantime stays.
+    async fn end_alike(&self, loans: &AlikeLoans, is_spared: fn(&LoanRecord) -> bool) -> Result<(), ApiError> {
+        let end = |video: &mut VideoRecord| {
+            video
+                .loans
+                .retain(|loan| is_spared(loan) || (loan.collection, loan.lender) != (loans.collection, loans.lender));
+            Ok(())
+        };
+        self.edit_loans(&loans.videos, end).await.map(drop)
+    }
+
+    /// The change of as many videos as fit into one, with their number and those among them that change.
+    async fn edit_first(
+        &self,
+        ids: &[VideoId],
+        edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError>,
+    ) -> Result<((usize, Vec<VideoId>), Option<Change>), ApiError> {
+        let (mut change, mut changed, mut count, mut bytes) = (Change::new(), Vec::new(), 0, 0);
+        while let Some(id) = ids.get(count).filter(|_| count < VIDEOS_PER_CHANGE && bytes < FULL_CHANGE_BYTES) {
+            count += 1;
+            let Some(Stored { value: mut video, revision }) = self.store().video(*id).await? else { continue };
+            let before = video.loans.clone();
+            edit(&mut video)?;
+            if video.loans != before {
+                let record = serde_json::value::to_raw_value(&video).map_err(ApiError::internal)?;
+                bytes += record.get().len();
+                change = change.put(RecordKey::video(*id), Expect::At(revision), &record)?;
+                changed.push(*id);
+            }
+        }
+        let change = (!changed.is_empty()).then_some(change);
+        Ok(((count, changed), change))
+    }
+}

@@ -1,0 +1,52 @@
+//! Makes a course usable again: a new private collection borrows its videos.
+
+use triton_accounts::{Action, Identity, may};
+use triton_api::{
+    CollectionId, Language, VideoId,
+    rest::{collection::CollectionPatch, feature::Feature, loan::NamedVideo},
+};
+use triton_http::ApiError;
+use triton_metadata::{records::CollectionRecord, store::EntryListing};
+
+use super::{collection_view::reaches_audience, create, delete, entries, loans, noted};
+use crate::app::App;
+
+/// Copies a collection that the caller may watch. Returns the copy, and the videos that it lacks.
+pub(crate) async fn copy(
+    app: &App,
+    caller: &Identity,
+    original: &CollectionRecord,
+    title: String,
+    language: Option<Language>,
+) -> Result<(CollectionRecord, Vec<NamedVideo>), ApiError> {
+    app.membership.require(Feature::Loans)?;
+    let (mut lent, mut not_lent) = (Vec::new(), Vec::new());
+    for listed in entries::listed(app, caller, original, EntryListing { language, ..EntryListing::default() }).await? {
+        let video = app.store.video(listed.id).await?.map(|video| video.value);
+        let Some(video) = video.filter(|video| video.hand_in.is_none()) else { continue };
+        let collections = app.store.collections_of(&video).await?;
+        // A shortcut that the first class never saw, such as the solutions, must not reach the second one.
+        let was_shown =
+            listed.is_lent || video.collection == Some(original.id) || reaches_audience(&video, &collections, original);
+        let is_managed = may(caller, Action::Manage, &video, &collections);
+        if was_shown && is_managed && loans::check_lendable(&video, CollectionId::generate()).is_ok() {
+            lent.push(video.id);
+        } else {
+            not_lent.push(NamedVideo { id: video.id, title: Some(video.title) });
+        }
+    }
+    let (description, order) = (Some(original.description.clone()), Some(original.order));
+    let details = CollectionPatch { title: Some(title), description, order, ..CollectionPatch::default() };
+    let copy = create(app, caller, &details).await?;
+    if let Err(error) = fill(app, caller, &copy, &lent).await {
+        delete(app, caller, copy.id).await.ok();
+        return Err(error);
+    }
+    app.accounts.note(caller, vec![noted("collection-copied", copy.id)]).await;
+    Ok((copy, not_lent))
+}
+
+async fn fill(app: &App, caller: &Identity, copy: &CollectionRecord, videos: &[VideoId]) -> Result<(), ApiError> {
+    loans::commit(app, caller, copy.id, videos).await?;
+    entries::place(app, copy, videos, None).await
+}
