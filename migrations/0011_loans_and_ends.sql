@@ -11,6 +11,7 @@ DELETE FROM collections;
 
 -- The time from which the audience no longer finds the video.
 ALTER TABLE videos ADD COLUMN listed_until_ms INTEGER NOT NULL DEFAULT 9223372036854775807;
+ALTER TABLE videos ADD COLUMN is_lent INTEGER NOT NULL DEFAULT 0;
 -- The time at which a role ends. That of an editor never does.
 ALTER TABLE collection_shares ADD COLUMN until_ms INTEGER NOT NULL DEFAULT 9223372036854775807;
 ALTER TABLE collections ADD COLUMN is_archived INTEGER NOT NULL DEFAULT 0;

@@ -22,7 +22,7 @@ use crate::{
 /// A debug build only shows that the case works.
 const LIBRARY_VIDEOS: u32 = if cfg!(debug_assertions) { VIDEOS / 50 } else { VIDEOS };
 /// The number of requests of each kind in one round.
-const REQUESTS: u32 = if cfg!(debug_assertions) { 3 } else { 30 };
+const REQUESTS: u32 = if cfg!(debug_assertions) { 3 } else { 10 };
 /// So few videos are public that a person without groups finds almost nothing.
 const PUBLIC_STEP: u32 = 4_000;
 /// The pupil is in the groups from 1 to this one.

@@ -143,12 +143,12 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     let row = sqlx::query(
         "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes,
              collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link,
-             title_order, listed_until_ms)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19)
+             title_order, listed_until_ms, is_lent)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20)
          ON CONFLICT (id) DO UPDATE SET state = ?3, visibility = ?4, title_key = ?5, generation = ?7, owner = ?8,
              original_bytes = ?9, collection = ?10, recorded_ms = ?11, duration_ms = ?12, listed_from_ms = ?13,
              has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17, title_order = ?18,
-             listed_until_ms = ?19
+             listed_until_ms = ?19, is_lent = ?20
          RETURNING row_id",
     )
     .bind(video.id.to_string())
@@ -170,6 +170,7 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     .bind(video.hand_in.as_ref().map(|hand_in| hand_in.link.to_string()))
     .bind(title_order::key(&video.title))
     .bind(video.available_until.map_or(i64::MAX, jiff::Timestamp::as_millisecond))
+    .bind(!video.loans.is_empty())
     .fetch_one(&mut **transaction)
     .await
     .during("listing a video")?;

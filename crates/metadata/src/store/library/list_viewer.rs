@@ -109,7 +109,7 @@ impl ListViewer {
     }
 
     /// All names that stand for the person in the tables of shares, as a JSON array.
-    pub(super) fn principals(&self) -> String {
+    pub(in crate::store) fn principals(&self) -> String {
         match self {
             Self::Person { id, groups, .. } => {
                 json_list(principals(&[*id], groups).chain([EVERYBODY, PEOPLE].map(str::to_owned)))
@@ -147,19 +147,26 @@ impl<'a> Condition<'a> {
 
     /// True if the person is in the audience of the home, or of a borrower.
     fn is_in_found_collection(&mut self) -> &mut QueryBuilder<Sqlite> {
+        self.is_finder("v.collection");
+        // Collecting all lent videos of a teacher would take longer than a page of a list. So SQLite looks up the loans of each
+        // video, unless the person finds no borrower at all. It evaluates that only once.
+        self.query.push(" OR (");
+        if self.candidates == Candidates::Many {
+            self.query.push(
+                "EXISTS (SELECT 1 FROM collection_shares s CROSS JOIN video_loans l ON l.collection = s.collection
+                         WHERE s.role = 'finder' AND s.principal IN (SELECT value FROM json_each(",
+            );
+            self.query.push_bind(self.principals.clone()).push("))) AND ");
+        }
+        self.query.push("v.is_lent AND EXISTS (SELECT 1 FROM video_loans l WHERE l.video = v.row_id AND l.from_ms <= ");
+        self.query.push_bind(self.now_ms).push(" AND ");
+        self.is_finder("l.collection").push("))")
+    }
+
+    fn is_finder(&mut self, collection: &str) -> &mut QueryBuilder<Sqlite> {
         let now_ms = self.now_ms;
-        self.has_row("v.collection", "s.collection", "collection_shares s WHERE s.role = 'finder' AND");
-        self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(") OR ");
-        let tables = match self.candidates {
-            Candidates::Few => "video_loans l CROSS JOIN collection_shares s",
-            Candidates::Many => "collection_shares s CROSS JOIN video_loans l",
-        };
-        self.has_row(
-            "v.row_id",
-            "l.video",
-            &format!("{tables} WHERE l.collection = s.collection AND s.role = 'finder' AND"),
-        );
-        self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(" AND l.from_ms <= ").push_bind(now_ms).push(")")
+        self.has_row(collection, "s.collection", "collection_shares s WHERE s.role = 'finder' AND");
+        self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(")")
     }
 
     fn is_shared(&mut self) -> &mut QueryBuilder<Sqlite> {
