@@ -42,6 +42,7 @@ test('a person of an allowed group gets an account with the groups of the provid
   const user = await anna.user();
   assert.deepEqual([user.name, user.display_name, user.role], ['anna', 'Anna Berg', 'viewer']);
   assert.deepEqual(user.groups, ['class 7b', 'staff']);
+  assert.equal(user.email, 'anna@school.example');
   assert.deepEqual([user.has_password, (await admin.user()).has_password], [false, true]);
   const { secret } = await (await anna.post('/api/v1/tokens', { name: 'backup', scopes: ['read'] })).json();
   const listed = await fetch(`${origin}/api/v1/videos`, { headers: { authorization: `Bearer ${secret}` } });
@@ -55,6 +56,7 @@ test('the same e-mail address with another subject is another person', async () 
   const other = site.browser();
   await other.signIn('anna-2');
   assert.deepEqual([(await other.user()).name, (await other.user()).display_name], ['anna2', 'Another Anna']);
+  assert.equal((await other.user()).email, undefined, 'the provider has not verified it');
 });
 
 test('a stranger with a valid account at the provider gets none here, unless somebody invites them', async () => {

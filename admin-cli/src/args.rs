@@ -8,10 +8,11 @@ use reqwest::Url;
 
 use crate::backup::BackupArguments;
 use crate::commands::{
-    cluster_command::ClusterCommand, collection::CollectionCommand, group_command::GroupCommand,
-    job_command::JobCommand, metadata::MetadataCommand, node_command::NodeCommand, rebalance_command::RebalanceCommand,
-    search_command::SearchCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
-    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand, year_command::YearCommand,
+    cluster_command::ClusterCommand, collection::CollectionCommand, comment_command::CommentCommand,
+    group_command::GroupCommand, job_command::JobCommand, mail_command::MailCommand, metadata::MetadataCommand,
+    node_command::NodeCommand, rebalance_command::RebalanceCommand, search_command::SearchCommand,
+    slides_command::SlidesCommand, stream_command::StreamCommand, token_command::TokenCommand,
+    user_command::UserCommand, video_command::VideoCommand, webhook_command::WebhookCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
 
@@ -76,6 +77,9 @@ pub(crate) enum Command {
     /// The slides in videos: list, read, hide, show
     #[command(subcommand)]
     Slides(SlidesCommand),
+    /// Comments on videos, and open questions
+    #[command(subcommand)]
+    Comment(CommentCommand),
     /// Show transcoding jobs
     #[command(subcommand)]
     Job(JobCommand),
@@ -95,12 +99,24 @@ pub(crate) enum Command {
     /// Manage groups: list, add, rename, join, leave, remove
     #[command(subcommand)]
     Group(GroupCommand),
+    /// Manage e-mail: test, address, notices
+    #[command(subcommand)]
+    Mail(MailCommand),
     /// End the school year: propose, end, status, continue, cancel
     #[command(subcommand)]
     Year(YearCommand),
     /// Manage your API tokens: list, create, revoke
     #[command(subcommand)]
     Token(TokenCommand),
+    /// Tell other programs about events: list, create, show, test, pause, resume, delete
+    #[command(subcommand)]
+    Webhook(WebhookCommand),
+    /// List your notices
+    Notifications {
+        /// Mark the listed notices as read
+        #[arg(long)]
+        read: bool,
+    },
     /// Show who changed people and permissions, created links, and deleted videos
     Activity {
         /// Show all pages instead of only the first
@@ -213,6 +229,8 @@ mod tests {
             "token list",
             "token create backup --scope read,upload --expires 30d",
             "token revoke AZqxJ2QkcYuS5T3mVb0aXw",
+            "webhook create http://127.0.0.1:1 --event video.ready,live.ended",
+            "notifications --read",
             "activity --all",
             "login anna --password-file x",
             "login anna --code 287082",

@@ -55,6 +55,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     LIBRARY,
     LOANS,
     ATTENDANCE,
+    COMMENTS,
     ZIP,
     UNIVERSITY,
     GROWTH,
@@ -328,6 +329,21 @@ const ATTENDANCE: Topic = Topic {
     goals: &[
         ratio("attendance-pages", "time per person for all pages: 5,000 people / 500", AtMost(1.3)),
         ratio("attendance-csv", "time per person for the CSV file: 5,000 people / 500", AtMost(1.3)),
+    ],
+    remarks: &[],
+};
+
+const COMMENTS: Topic = Topic {
+    title: "Comments",
+    method: "A comment has 100 characters. Three of four begin a thread at a moment, and the fourth is a reply. A viewer \
+             asks for 20 threads; the first page also has the marks of the timeline. The space is that of 100,000 \
+             comments by 1,000 people in discussions of 50, times ten.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("comments-first", "time of the first page: 10,000 comments / 100", AtMost(2.0)),
+        ratio("comments-middle", "time of a page in the middle: 10,000 comments / 100", AtMost(2.0)),
+        figure("comments-sqlite", "a million comments in SQLite", Unbounded, "MiB"),
+        figure("comments-etcd", "a million comments in etcd's file", Unbounded, "MiB"),
     ],
     remarks: &[],
 };

@@ -69,6 +69,7 @@ class Installation:
             "--reclaim-grace-seconds": "0",
             "--x264-preset": "ultrafast",
             "--slides": "on",
+            "--webhook-allow": "127.0.0.1",
             # Transcriptions can be started, but they wait for a model.
             "--speech-model": str(self.folder / "no-model"),
         }

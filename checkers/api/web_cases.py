@@ -10,6 +10,7 @@ from hashlib import sha256
 from pathlib import Path
 
 import collection_cases
+import comment_cases
 import edit_cases
 import people_cases
 import requests
@@ -55,7 +56,7 @@ def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
         known = collection_cases.existing(operation, case.operation.path, VIDEO) or statistics_cases.existing(operation)
-        known = known or stream_cases.existing(operation, case.operation.path)
+        known = known or stream_cases.existing(operation, case.operation.path) or comment_cases.existing(operation)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
@@ -107,6 +108,8 @@ def existing(operation: str) -> dict[str, str]:
             return {"token": api.post("/api/v1/invitations", json={})["url"].rsplit("/", 1)[1]}
         case "deleteInvitation":
             return {"token": api.post("/api/v1/invitations", json={})["id"]}
+        case "showWebhook" | "editWebhook" | "deleteWebhook" | "testWebhook":
+            return {"id": webhook()}
         case "deleteToken":
             return {"id": api.post("/api/v1/tokens", json={"name": "old", "scopes": ["read"]})["id"]}
         case "deleteSession":
@@ -126,6 +129,13 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": VIDEO}
 
 
+def webhook() -> str:
+    """A new webhook, whose receiver is the web service itself."""
+    for former in api.get("/api/v1/webhooks")["items"]:
+        api.send("DELETE", f"/api/v1/webhooks/{former['id']}")
+    return api.post("/api/v1/webhooks", json={"url": f"{FACTS['web']}/healthz", "events": ["live.ended"]})["id"]
+
+
 def share_link() -> dict:
     api.send("PATCH", VIDEO_PATH, json={"available_from": None})
     for link in api.get(f"{VIDEO_PATH}/links")["items"][50:]:
@@ -141,6 +151,7 @@ def complete(operation: str, case, kwargs: dict):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     people_cases.complete(operation, case, kwargs)
+    comment_cases.complete(operation, case)
     statistics_cases.complete(operation, case)
     stream_cases.complete(operation, case, kwargs)
     edit_cases.complete(operation, case, kwargs)

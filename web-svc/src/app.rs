@@ -17,8 +17,10 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
+    comments::CommentRates,
     https::Https,
     live::Live,
+    mail::smtp::Smtp,
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::Speech,
     statistics::Reports,
@@ -27,6 +29,7 @@ use crate::{
         job_summary::{JobSummaries, JobSummary},
         lifecycle::backlog::Beginning,
     },
+    webhooks::sender::Sender,
 };
 
 /// The state of the service. Cloning is cheap.
@@ -70,6 +73,10 @@ pub struct App {
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
     pub(crate) reports: Reports,
+    /// Limits how fast people write comments.
+    pub(crate) comment_rates: CommentRates,
+    /// Sends the requests of webhooks.
+    pub(crate) webhooks: Sender,
     /// The live processes of the cluster, and their leader.
     pub membership: Membership,
     /// A unique id of this process. It is never reused.
@@ -90,6 +97,8 @@ pub struct App {
     pub queued_minutes_max: u32,
     /// The public URL of this installation, if it is configured.
     pub public_url: Option<Arc<PublicUrl>>,
+    /// The mail server, if there is one.
+    pub(crate) smtp: Option<Arc<Smtp>>,
     /// The certificate, if this process offers HTTPS.
     pub(crate) https: Option<Https>,
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.

@@ -6,13 +6,16 @@ pub(crate) mod audience_flags;
 mod captions_command;
 pub(crate) mod cluster_command;
 pub(crate) mod collection;
+pub(crate) mod comment_command;
 mod doctor_command;
 mod download_command;
 mod editing;
 pub(crate) mod group_command;
 pub(crate) mod job_command;
+pub(crate) mod mail_command;
 pub(crate) mod metadata;
 pub(crate) mod node_command;
+mod notifications_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod search_command;
@@ -25,6 +28,7 @@ pub(crate) mod user_command;
 mod user_import;
 pub(crate) mod video_command;
 mod video_edit_command;
+pub(crate) mod webhook_command;
 pub(crate) mod year_command;
 
 use crate::{args::Command, backup, completions, connection::Session, failure::Failure, import};
@@ -39,6 +43,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Search(command) => search_command::run(session, command).await,
         Command::Import(arguments) => import::run(session, arguments).await,
         Command::Slides(command) => slides_command::run(session, command).await,
+        Command::Comment(command) => comment_command::run(session, command).await,
         Command::Job(command) => job_command::run(session, command).await,
         Command::Cluster(command) => cluster_command::run(session, command).await,
         Command::Backup(arguments) => backup::run(session, arguments).await,
@@ -46,8 +51,11 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Group(command) => group_command::run(session, command).await,
+        Command::Mail(command) => mail_command::run(session, command).await,
         Command::Year(command) => year_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,
+        Command::Webhook(command) => webhook_command::run(session, command).await,
+        Command::Notifications { read } => notifications_command::run(session, read).await,
         Command::Activity { all } => activity_command::run(session, all).await,
         Command::Login { name, password_file, code } => {
             account_command::login(session, name, password_file.as_deref(), code).await

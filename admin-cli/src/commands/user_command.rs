@@ -48,6 +48,9 @@ pub(crate) enum UserCommand {
         /// File with the password [default: ask for it]
         #[arg(long, value_name = "FILE")]
         password_file: Option<PathBuf>,
+        /// The address for mails
+        #[arg(long, value_name = "ADDRESS")]
+        email: Option<String>,
     },
     /// Change a person
     Set {
@@ -73,6 +76,9 @@ pub(crate) enum UserCommand {
     PasswordLink {
         /// The name for signing in
         name: String,
+        /// Also mail the link to the person
+        #[arg(long)]
+        send: bool,
     },
     /// Remove the second factor of a person who has lost it, and end their sessions
     ResetSecondFactor {
@@ -99,6 +105,9 @@ pub(crate) enum UserCommand {
         /// The number of people who can use the link [default: 1]
         #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=i64::from(INVITATION_USES_MAX)))]
         uses: Option<u32>,
+        /// Also mail the link to this address
+        #[arg(long, value_name = "ADDRESS")]
+        email: Option<String>,
     },
     /// Give a person their earlier account when they sign in with the identity provider
     ///
@@ -198,9 +207,9 @@ impl From<RoleName> for Role {
 pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), Failure> {
     match command {
         UserCommand::List { text } => session.output.show(&session.client.users(&text).await?, render),
-        UserCommand::Add { name, role, groups, display_name, password_file } => {
+        UserCommand::Add { name, role, groups, display_name, password_file, email } => {
             let password = Some(password_input::read_new(password_file.as_deref())?);
-            let new = NewUser { name, password, display_name, role: role.into(), groups };
+            let new = NewUser { name, password, display_name, role: role.into(), groups, email };
             session.output.show(&session.client.add_user(&new).await?, render_one)
         }
         UserCommand::Set { name, changes } => {
@@ -216,6 +225,7 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
                 groups: changes.groups,
                 quota_bytes: changes.quota,
                 disabled: (changes.disable || changes.enable).then_some(changes.disable),
+                ..UserPatch::default()
             };
             session.output.show(&session.client.edit_user(user.id, &patch).await?, render_one)
         }
@@ -223,12 +233,15 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             edit_people(session, &names, PeoplePatch { role: Some(role.into()), ..PeoplePatch::default() }).await
         }
         UserCommand::Import(import) => user_import::run(session, import).await,
-        UserCommand::PasswordLink { name } => {
+        UserCommand::PasswordLink { name, send } => {
             let id = match super::group_command::led_member(session, &name).await? {
                 Some(id) => id,
                 None => find(session, &name).await?.id,
             };
             let link = session.client.create_password_link(id).await?;
+            if send {
+                session.client.mail_password_link(id).await?;
+            }
             session.output.show(&link, |link| link.url.clone())
         }
         UserCommand::ResetSecondFactor { name } => {
@@ -241,8 +254,8 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             let patch = SitePatch { second_factor_roles: Some(Some(roles)), ..SitePatch::default() };
             session.output.show(&session.client.edit_site(&patch).await?, render_demand)
         }
-        UserCommand::Invite { role, groups, uses } => {
-            let new = NewInvitation { role: role.into(), groups, expires_at: None, uses_max: uses };
+        UserCommand::Invite { role, groups, uses, email } => {
+            let new = NewInvitation { role: role.into(), groups, expires_at: None, uses_max: uses, email };
             session.output.show(&session.client.invite(&new).await?, |invitation| invitation.url.clone())
         }
         UserCommand::Link { name, from } => {
@@ -295,7 +308,7 @@ pub(super) async fn edit_people(session: &Session, names: &[String], mut patch: 
     session.output.show(&session.client.edit_users(&patch).await?, render)
 }
 
-async fn find(session: &Session, name: &str) -> Result<User, Failure> {
+pub(super) async fn find(session: &Session, name: &str) -> Result<User, Failure> {
     let mut found = session.client.users(name).await?.items;
     // Earlier versions allowed two names that differ only in invisible characters.
     found.sort_by_key(|user| user.name != name);

@@ -18,7 +18,7 @@ use crate::{
 
 #[derive(Debug, Args)]
 pub(crate) struct UserImport {
-    /// A CSV file with the columns user name, display name, group and role. Only the user name is required
+    /// A CSV file with the columns user name, display name, group, role and e-mail. Only the user name is required
     file: PathBuf,
     /// Only show what would happen
     #[arg(long)]
@@ -26,13 +26,21 @@ pub(crate) struct UserImport {
     /// Also save the links in this new CSV file
     #[arg(long, value_name = "FILE", conflicts_with = "dry_run")]
     links: Option<PathBuf>,
+    /// Also mail each link to its person
+    #[arg(long, conflicts_with = "dry_run")]
+    send_links: bool,
 }
 
-pub(super) async fn run(session: &Session, UserImport { file, dry_run, links }: UserImport) -> Result<(), Failure> {
+pub(super) async fn run(
+    session: &Session,
+    UserImport { file, dry_run, links, send_links }: UserImport,
+) -> Result<(), Failure> {
     if let Some(path) = links.as_ref().filter(|path| path.exists()) {
         return Err(Failure::Usage(format!("{} exists already. Choose another file for the links.", path.display())));
     }
-    let import = session.client.import_users(read(&file)?, dry_run).await?;
+    let (client, file) = (&session.client, read(&file)?);
+    let import =
+        if send_links { client.import_and_mail_users(file).await? } else { client.import_users(file, dry_run).await? };
     session.output.show(&import, render)?;
     for (label, names) in [("New groups", &import.new_groups), ("Ignored columns", &import.ignored_columns)] {
         if !names.is_empty() {
@@ -88,7 +96,9 @@ fn summary(import: &PeopleImport, dry_run: bool) -> String {
 
 fn render(import: &PeopleImport) -> String {
     let mut rows = table::with_headings(&[">ROW", "USER", "NAME", "ROLE", "GROUPS", "ACCOUNT", "LINK"]);
-    for ImportedPerson { row, name, display_name, role, groups, is_new, added_groups, link } in import.people.clone() {
+    for ImportedPerson { row, name, display_name, role, groups, is_new, added_groups, link, .. } in
+        import.people.clone()
+    {
         let account = match (is_new, added_groups.is_empty()) {
             (true, _) => "new".to_owned(),
             (false, true) => "exists".to_owned(),

@@ -390,6 +390,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Ends", time(video.available_until)),
         ("Handed in", hand_in(video)),
         ("Tags", video.tags.join(", ")),
+        ("Comments", if video.allow_comments { "on".to_owned() } else { String::new() }),
         ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),
         ("Notices", notices.map(|notice| notice.message.as_str()).collect::<Vec<_>>().join(" ")),
         ("Owner", video.owner.clone().unwrap_or_default()),

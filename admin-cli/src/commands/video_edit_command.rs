@@ -67,6 +67,9 @@ pub(crate) struct EditCommand {
     /// End the access of their audience, their loans and their links at this time, or `none`. A day alone means its end
     #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
     available_until: Option<NewTime>,
+    /// With `on`, all audiences of the videos can write comments, each in its own discussion
+    #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
+    comments: Option<String>,
     /// Release recorded, handed-in or recovered videos to their audience
     #[arg(long)]
     release: bool,
@@ -99,6 +102,7 @@ impl EditCommand {
             recorded_at: self.recorded_at.map(|time| time.0),
             available_from: self.available_from.map(|time| time.0),
             available_until: self.available_until.map(|time| time.0),
+            allow_comments: self.comments.as_ref().map(|state| state == "on"),
             released: (self.release || self.withhold).then_some(self.release),
             ..VideoPatch::default()
         }

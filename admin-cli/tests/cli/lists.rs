@@ -16,6 +16,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         cuts: None,
         files: None,
         takes_attendance: false,
+        allow_comments: false,
         id: "AZqxJ2QkcYuS5T3mVb0aXw".parse().unwrap(),
         title: title.to_owned(),
         description: String::new(),

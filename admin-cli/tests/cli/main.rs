@@ -3,6 +3,7 @@
 
 mod backup_keys;
 mod captions_cli;
+mod comment_cli;
 mod connection_loss;
 mod doctor_cli;
 mod lists;

@@ -51,6 +51,8 @@ pub(crate) const REPORTED: &[&str] = &[
     "library",
     "loans",
     "attendance",
+    "comment-pages",
+    "comment-space",
     "etcd-university",
 ];
 
@@ -125,6 +127,8 @@ pub(crate) const CASES: &[Case] = &[
     },
     Case { name: "loans", what: "100,000 videos with and without a third lent", run: large_library::loans::a_third },
     Case { name: "attendance", what: "the attendance of 500 and 5,000 people", run: large_library::attendance::growth },
+    Case { name: "comment-pages", what: "a page of 100 and of 10,000 comments", run: large_library::comments::pages },
+    Case { name: "comment-space", what: "a million comments in SQLite and etcd", run: large_library::comments::space },
     Case { name: "etcd-growth", what: "a hundredth and a tenth of a university in etcd", run: university::growth },
     Case { name: "etcd-university", what: "100,000 videos and 20,000 people in etcd", run: university::full_size },
     Case { name: "statistics", what: "commits for the reports of 2,000 viewers", run: viewer_reports::two_thousand },

@@ -40,6 +40,7 @@ use crate::{
     audit::{AuditDetail, Unaudited},
     grant::Grants,
     identity::open_mode::is_from_this_machine,
+    mail::limits::MailLimits,
     passwords::login_limits::LoginLimits,
     records::{KeyRecord, ProtectedRecord, UserRecord},
     routes::users,
@@ -64,6 +65,8 @@ pub struct AccountsConfig {
     /// True if only this machine can reach the service, as far as the configuration tells. While there are no accounts,
     /// direct requests from this machine may do everything then.
     pub is_local: bool,
+    /// True if there is a mail server, and a public URL for the links in mails.
+    pub sends_mail: bool,
 }
 
 /// The accounts of an installation. Cloning is cheap.
@@ -79,6 +82,7 @@ struct Inner {
     is_protected: AtomicBool,
     keys: OnceCell<Keys>,
     login_limits: LoginLimits,
+    mail_limits: MailLimits,
     signature_check: Option<SignatureCheck>,
 }
 
@@ -87,6 +91,7 @@ struct Keys {
     setup_token: String,
     known_browsers: [u8; 32],
     password_links: [u8; 32],
+    mail_links: [u8; 32],
 }
 
 impl Accounts {
@@ -101,6 +106,7 @@ impl Accounts {
             is_protected: AtomicBool::new(false),
             keys: OnceCell::new(),
             login_limits: LoginLimits::default(),
+            mail_limits: MailLimits::default(),
             signature_check,
         };
         Self(Arc::new(inner), None)
@@ -140,6 +146,15 @@ impl Accounts {
 
     pub(crate) fn login_limits(&self) -> &LoginLimits {
         &self.0.login_limits
+    }
+
+    pub(crate) fn mail_limits(&self) -> &MailLimits {
+        &self.0.mail_limits
+    }
+
+    /// See [`AccountsConfig::sends_mail`].
+    pub fn sends_mail(&self) -> bool {
+        self.0.config.sends_mail
     }
 
     /// Identifies the caller of all routes that `router` has so far, and logs their changes.
@@ -293,6 +308,11 @@ impl Accounts {
         Ok(&self.keys().await?.password_links)
     }
 
+    /// The key for the links in mails.
+    pub(crate) async fn mail_link_key(&self) -> Result<&[u8; 32], ApiError> {
+        Ok(&self.keys().await?.mail_links)
+    }
+
     async fn keys(&self) -> Result<&Keys, ApiError> {
         let read = || async {
             let stored = self.0.store.get::<KeyRecord>(&RecordKey::access_key()).await?;
@@ -313,7 +333,8 @@ impl Accounts {
             let setup_token = blake3::Hash::from(setup).to_hex().chars().take(32).collect();
             let known_browsers = blake3::derive_key("tritontube 2026-12 known browsers", key.as_bytes());
             let password_links = blake3::derive_key("tritontube 2026-12 password links", key.as_bytes());
-            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers, password_links })
+            let mail_links = blake3::derive_key("tritontube 2026-12 links in mails", key.as_bytes());
+            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers, password_links, mail_links })
         });
         keys.await
     }

@@ -15,6 +15,7 @@ pub mod grant;
 mod identity;
 pub mod links;
 mod loans;
+pub mod mail;
 mod passwords;
 mod permission;
 pub mod records;

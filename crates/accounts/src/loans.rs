@@ -7,7 +7,7 @@ use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, LoanRecord, VideoRecord},
+    records::{CollectionRecord, LoanRecord, NoticeEntry, NoticeRecord, VideoRecord},
     store::{AlikeLoans, LoanScope, StoreError, Stored},
 };
 
@@ -24,6 +24,15 @@ impl Accounts {
         &self,
         ids: &[VideoId],
         edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError> + Sync,
+    ) -> Result<Vec<VideoId>, ApiError> {
+        self.edit_loans_with_notices(ids, |video| edit(video).map(|()| Vec::new())).await
+    }
+
+    /// Like [`Self::edit_loans`], and commits the notices that `edit` returns.
+    pub async fn edit_loans_with_notices(
+        &self,
+        ids: &[VideoId],
+        edit: impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError> + Sync,
     ) -> Result<Vec<VideoId>, ApiError> {
         let (mut rest, mut changed) = (ids, Vec::new());
         while !rest.is_empty() {
@@ -126,14 +135,15 @@ impl Accounts {
     async fn edit_first(
         &self,
         ids: &[VideoId],
-        edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError>,
+        edit: impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError>,
     ) -> Result<((usize, Vec<VideoId>), Option<Change>), ApiError> {
+        let mut notices = Vec::new();
         let (mut change, mut changed, mut count, mut bytes) = (Change::new(), Vec::new(), 0, 0);
         while let Some(id) = ids.get(count).filter(|_| count < VIDEOS_PER_CHANGE && bytes < FULL_CHANGE_BYTES) {
             count += 1;
             let Some(Stored { value: mut video, revision }) = self.store().video(*id).await? else { continue };
             let before = video.loans.clone();
-            edit(&mut video)?;
+            notices.extend(edit(&mut video)?);
             if video.loans != before {
                 let record = serde_json::value::to_raw_value(&video).map_err(ApiError::internal)?;
                 bytes += record.get().len();
@@ -141,7 +151,7 @@ impl Accounts {
                 changed.push(*id);
             }
         }
-        let change = (!changed.is_empty()).then_some(change);
+        let change = (!changed.is_empty()).then_some(NoticeRecord::add_to(change, notices)?);
         Ok(((count, changed), change))
     }
 }

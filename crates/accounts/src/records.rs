@@ -4,13 +4,17 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     InvitationId, TokenId, UnknownFields, UserId, clock,
-    rest::account::{Role, Scope, Session, Token, User},
+    rest::{
+        account::{Role, Scope, Session, Token, User},
+        mail::MailNotices,
+    },
 };
 
 pub use crate::second_factor::SecondFactorRecord;
 
 /// The record of a person.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct UserRecord {
     /// The version of this shape.
     pub v: u32,
@@ -49,6 +53,24 @@ pub struct UserRecord {
     /// The second factor, from the moment at which the person begins to set it up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub second_factor: Option<SecondFactorRecord>,
+    /// An address that the person has confirmed, or that an administrator or the identity provider has given.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    /// True if the address comes from somebody who knew the password.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_email_self_chosen: bool,
+    /// The address that waits for its confirmation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_email: Option<String>,
+    /// How often the person gets their notices by mail.
+    #[serde(default, skip_serializing_if = "MailNotices::is_never")]
+    pub mail_notices: MailNotices,
+    /// True if "never" was a choice, and not just the default. The person gets no reminders by mail then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unsubscribed: bool,
+    /// The language in which the person last used the page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
     /// The time at which the account was created.
     pub created_at: Timestamp,
     /// Fields of newer versions.
@@ -77,6 +99,12 @@ impl UserRecord {
             provider_sign_in_at: None,
             password_link: None,
             second_factor: None,
+            email: None,
+            is_email_self_chosen: false,
+            pending_email: None,
+            mail_notices: MailNotices::Never,
+            unsubscribed: false,
+            language: None,
             created_at: clock::now(),
             rest: UnknownFields::new(),
         }
@@ -97,6 +125,28 @@ impl UserRecord {
     pub(crate) fn set_password(&mut self, hash: String) {
         (self.password_hash, self.password_link) = (Some(hash), None);
         self.second_factor.take_if(|factor| factor.view().is_none());
+    }
+
+    /// Call this when an administrator or a leader has helped with the password. A thief, or an earlier leader, could otherwise
+    /// return through an address of their own.
+    pub(crate) fn forget_self_chosen_email(&mut self) {
+        let is_self_chosen = std::mem::take(&mut self.is_email_self_chosen);
+        self.email.take_if(|_| is_self_chosen);
+        self.pending_email = None;
+    }
+
+    /// Returns true if the identity provider has not vouched for the person for a while. They may have left the organisation.
+    pub fn may_have_left(&self) -> bool {
+        self.provider_sign_in_at.is_some() && !self.may_use_tokens(clock::now())
+    }
+
+    pub(crate) fn choose_mail_notices(&mut self, choice: MailNotices) {
+        (self.mail_notices, self.unsubscribed) = (choice, choice.is_never());
+    }
+
+    /// Returns true if a reminder reaches the person by mail.
+    pub fn takes_reminders(&self) -> bool {
+        self.email.is_some() && !self.unsubscribed
     }
 
     /// Ends the wait after wrong codes. Only an administrator's help may do this. If a change of one's own password did,
@@ -147,6 +197,10 @@ impl UserRecord {
             disabled: self.disabled,
             has_password: self.password_hash.is_some(),
             second_factor: self.second_factor.as_ref().and_then(SecondFactorRecord::view),
+            email: self.email.clone(),
+            pending_email: self.pending_email.clone(),
+            mail_notices: self.mail_notices,
+            language: self.language.clone(),
             created_at: self.created_at,
         }
     }
@@ -159,6 +213,10 @@ impl UserRecord {
             quota_bytes: None,
             has_password: false,
             second_factor: None,
+            email: None,
+            pending_email: None,
+            mail_notices: MailNotices::Never,
+            language: None,
             created_at: Timestamp::UNIX_EPOCH,
             ..self.view(0)
         }
@@ -341,6 +399,9 @@ pub struct InvitationRecord {
     /// The number of people who have accepted it.
     #[serde(default)]
     pub uses: u32,
+    /// The address to which it was mailed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
     /// The person who created it.
     #[serde(default)]
     pub created_by: Option<UserId>,
@@ -354,6 +415,18 @@ pub struct InvitationRecord {
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
+}
+
+impl InvitationRecord {
+    /// The path of its page.
+    pub(crate) fn path(&self) -> String {
+        format!("/invite/{}{}", self.id, self.secret)
+    }
+
+    /// The address of the new account. An address can reset the password, so a leader must not choose it.
+    pub(crate) fn trusted_email(&self) -> Option<String> {
+        self.email.clone().filter(|_| self.appointment.is_none() && self.uses_max.unwrap_or(1) == 1)
+    }
 }
 
 /// Marks an installation as protected. It is created together with the first administrator, and never deleted.

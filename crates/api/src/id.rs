@@ -189,6 +189,20 @@ base64_id!(
 );
 
 base64_id!(
+    /// The id of a comment.
+    CommentId,
+    "a comment id",
+    "The id of a comment: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+base64_id!(
+    /// The id of a webhook.
+    WebhookId,
+    "a webhook id",
+    "The id of a webhook: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+base64_id!(
     /// The id of an invitation.
     InvitationId,
     "an invitation id",

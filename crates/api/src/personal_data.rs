@@ -51,12 +51,13 @@ impl RecordKind {
             Stream => Extracts(STREAM),
             Saved => Extracts(SAVED),
             Attendance => Extracts(ATTENDANCE),
+            Comment => Extracts(COMMENT),
             Activity => Extracts(ACTIVITY),
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
-            UserName | Identity | WrongPasswords | Worker | YearEnd => PersonalData::Internal,
+            UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox => PersonalData::Internal,
             Plan | Track | Renditions | Job | Trash | Link | Entries | Group | Statistics | Signature | Access
-            | Site | Cluster | BackupFile | Unknown => PersonalData::None,
+            | Site | Cluster | BackupFile | Webhook | Unknown => PersonalData::None,
         }
     }
 }
@@ -72,6 +73,11 @@ const ACCOUNT_FIELDS: &[&str] = &[
     "quota_bytes",
     "disabled",
     "created_at",
+    "email",
+    "pending_email",
+    "mail_notices",
+    "unsubscribed",
+    "language",
     "provider_sign_in_at",
     "second_factor/enabled_at",
     "password_link/expires_at",
@@ -120,8 +126,12 @@ const STREAM: &[Extract] = &[
     links("guest-links", "links"),
 ];
 const SHARES: Extract = by_field("shared-with-you", "access/users", &[]);
-const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned"])];
+const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_read_at"])];
 const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished"])];
+const COMMENT: &[Extract] = &[
+    by_field("comments", "author", &["video_id", "text", "at_ms", "private", "created_at"]),
+    by_field("feedback-for-you", "sender", &["video_id", "text", "at_ms", "created_at"]),
+];
 const ACTIVITY: &[Extract] = &[
     // The detail of such a change may name another person.
     by_field("changes-by-you", "who_id", &["at", "kind", "event", "video_id", "collection_id", "stream_id"]),

@@ -32,6 +32,14 @@ pub enum RecordKind {
     Saved,
     /// A stream, with its audience, its links and the hash of its key.
     Stream,
+    /// A comment, or the state of a discussion.
+    Comment,
+    /// The notices of one change.
+    Notice,
+    /// A mail or an event that waits for its delivery.
+    Outbox,
+    /// The webhooks with their secrets.
+    Webhook,
     /// A person.
     User,
     /// Reserves a user name.
@@ -127,6 +135,10 @@ impl RecordKind {
         Entries = "entries",
         Saved = "saved",
         Stream = "stream",
+        Comment = "comment",
+        Notice = "notice",
+        Outbox = "outbox",
+        Webhook = "webhook",
         User = "user",
         UserName = "user-name",
         Identity = "identity",
@@ -155,10 +167,10 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
             | Stream | Site | Unknown => Exported::Always,
-            User | UserName | Identity | Group | YearEnd | Saved => Exported::WithPeople,
+            User | UserName | Identity | Group | YearEnd | Saved | Comment => Exported::WithPeople,
             Position | History | Attendance => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
-            | BackupFile => Exported::Never,
+            | BackupFile | Notice | Outbox | Webhook => Exported::Never,
         }
     }
 
@@ -168,9 +180,10 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
             | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site | Stream
-            | YearEnd | BackupFile | Unknown => true,
+            | YearEnd | Comment | Webhook | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
-            Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker => false,
+            Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker | Notice
+            | Outbox => false,
         }
     }
 
@@ -181,7 +194,7 @@ impl RecordKind {
             User | UserName | Identity | Invitation | Token | Session => true,
             Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
             | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
-            | Stream | YearEnd | Cluster | Worker | BackupFile | Unknown => false,
+            | Stream | YearEnd | Cluster | Worker | Comment | Notice | Outbox | Webhook | BackupFile | Unknown => false,
         }
     }
 
@@ -190,10 +203,10 @@ impl RecordKind {
     pub fn expires(self) -> bool {
         use RecordKind::*;
         match self {
-            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker => true,
+            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker | Notice | Outbox => true,
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
             | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
-            | Stream | YearEnd | BackupFile | Unknown => false,
+            | Stream | YearEnd | Comment | Webhook | BackupFile | Unknown => false,
         }
     }
 
@@ -205,7 +218,7 @@ impl RecordKind {
             Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
             | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
             | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | YearEnd | BackupFile
-            | Unknown => 0,
+            | Comment | Notice | Outbox | Webhook | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

@@ -151,7 +151,7 @@ async fn authorization(fleet: &FleetInfo, caller: &Caller) -> anyhow::Result<Hea
     let credentials = Credentials { name: "chaos".to_owned(), password: "chaos test password".to_owned(), code: None };
     let Credentials { name, password, .. } = credentials.clone();
     let (display_name, role, groups) = (None, Role::Admin, Vec::new());
-    let new = NewUser { name, password: Some(password), display_name, role, groups };
+    let new = NewUser { name, password: Some(password), display_name, role, groups, email: None };
     match WebClient::new(caller.clone(), origin).add_user(&new).await {
         Err(error) if error.problem_type() != Some(ProblemType::Conflict) => return Err(error.into()),
         // An earlier run has created the account.

@@ -70,6 +70,7 @@ impl Visit<'_> {
             pinned: pinned.contains(&collection.id),
             is_saved: collection.saver().is_some(),
             takes_attendance: collection.attendance_since.is_some(),
+            allow_comments: collection.allow_comments,
             due_at: collection.due_at,
             available_until: collection.available_until,
             archived: collection.is_archived,

@@ -36,7 +36,9 @@ pub(crate) async fn copy(
         }
     }
     let (description, order) = (Some(original.description.clone()), Some(original.order));
-    let details = CollectionPatch { title: Some(title), description, order, ..CollectionPatch::default() };
+    let allow_comments = Some(original.allow_comments);
+    let details =
+        CollectionPatch { title: Some(title), description, order, allow_comments, ..CollectionPatch::default() };
     let copy = create(app, caller, &details).await?;
     if let Err(error) = fill(app, caller, &copy, &lent).await {
         delete(app, caller, copy.id).await.ok();

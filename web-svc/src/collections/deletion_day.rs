@@ -1,4 +1,4 @@
-//! The day on which the videos of a collection go to the trash, and its attendance is deleted.
+//! The day on which the videos of a collection go to the trash, and its attendance and its comments are deleted.
 //!
 //! Each commit requires that the collection is unchanged, so a cancellation stops the work at once. The day is removed last, so
 //! the next round continues an interrupted one.
@@ -21,7 +21,7 @@ use triton_metadata::{
 };
 
 use super::noted;
-use crate::{access::require_on_collection, app::App, statistics::attendance, videos::lifecycle::Commit};
+use crate::{access::require_on_collection, app::App, comments, statistics::attendance, videos::lifecycle::Commit};
 
 /// The last year of a day of deletion.
 pub(crate) const YEAR_MAX: i16 = 2200;
@@ -60,6 +60,11 @@ pub(super) fn set(
 /// Returns true if the collection is to be emptied now.
 pub(crate) fn is_due(collection: &CollectionRecord) -> bool {
     !collection.deletion_waits && collection.delete_on.is_some_and(|day| has_come(day, clock::now()))
+}
+
+/// The time of the deletion, unless it waits for a confirmation.
+pub(crate) fn time_of(collection: &CollectionRecord) -> Option<Timestamp> {
+    TimeZone::UTC.to_timestamp(collection.delete_on.filter(|_| !collection.deletion_waits)?.at(12, 0, 0, 0)).ok()
 }
 
 /// At noon UTC, it is the same day in most time zones.
@@ -129,6 +134,7 @@ async fn empty(app: &App, id: CollectionId) -> Result<(), ApiError> {
         return Ok(());
     }
     attendance::forget(app, id).await?;
+    comments::sweep::forget(app, id).await?;
     change_if_due(&app.store, &*app.journal, id, |collection| collection.delete_on = None).await?;
     app.accounts.note(&Identity::Operator { is_signed: true }, vec![noted("collection-emptied", id)]).await;
     Ok(())

@@ -5,6 +5,7 @@
 
 use std::collections::HashSet;
 
+use jiff::Timestamp;
 use triton_accounts::{Identity, is_in_charge_of, list_viewer};
 use triton_api::{
     CollectionId, ProblemType, UserId, VideoId,
@@ -126,6 +127,15 @@ pub(crate) async fn set_pins(
         pinned.extend(added.filter(|id| !pinned.contains(id)));
         let detail = format!("You can pin at most {PINS_MAX} collections. Unpin one first.");
         if pinned.len() > PINS_MAX { Err(ApiError::new(ProblemType::Conflict, detail)) } else { Ok(()) }
+    })
+    .await
+}
+
+/// Marks a person's notices up to this time as read.
+pub(crate) async fn set_notices_read(app: &App, person: UserId, until: Timestamp) -> Result<(), ApiError> {
+    change(app, &CollectionRecord::saved_by(person), |entries| {
+        entries.notices_read_at = entries.notices_read_at.max(Some(until));
+        Ok(())
     })
     .await
 }

@@ -12,7 +12,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, LoanRecord, VideoRecord},
+    records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord},
     store::{AlikeLoans, LoanScope, StoreError},
 };
 
@@ -20,6 +20,7 @@ use super::{entries, noted};
 use crate::{
     access::{Authorized, Manage, visible_video},
     app::App,
+    notices::causes,
     videos::details::checked_time,
 };
 
@@ -59,10 +60,21 @@ pub(super) async fn commit(
         }
         Ok(())
     };
-    let lent = app.accounts.edit_loans(ids, add).await?;
+    let lent = app.accounts.edit_loans_with_notices(ids, announced(caller, add)).await?;
     // The caller may have lost a right since the check.
     app.accounts.end_unentitled_loans(LoanScope::To(collection)).await?;
     Ok(lent)
+}
+
+/// Lets an edit return the notices that it causes.
+fn announced(
+    caller: &Identity,
+    edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError>,
+) -> impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError> {
+    move |video| {
+        let before = video.clone();
+        edit(video).map(|()| causes::of_video(Some(&before), video, caller.user_id()))
+    }
 }
 
 pub(super) fn check_lendable(video: &VideoRecord, collection: CollectionId) -> Result<(), ApiError> {
@@ -107,7 +119,7 @@ pub(crate) async fn schedule(
         loan.available_from = from;
         Ok(())
     };
-    if !app.accounts.edit_loans(&[id], set).await?.is_empty() {
+    if !app.accounts.edit_loans_with_notices(&[id], announced(caller, set)).await?.is_empty() {
         let detail = from.as_ref().map(AuditDetail::new);
         app.accounts.note(caller, vec![NotedChange { detail, ..noted_loan("loan-scheduled", id, collection) }]).await;
     }

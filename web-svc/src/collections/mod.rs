@@ -21,7 +21,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, People, Refusal, Title},
+    records::{CollectionRecord, NoticeRecord, People, Refusal, Title},
     store::Stored,
 };
 
@@ -29,6 +29,7 @@ use crate::{
     access::{no_collection, require_on_collection},
     app::App,
     links::collection_link_key,
+    notices::causes,
     statistics::attendance,
     streams,
     videos::details::{checked_time, ends_earlier},
@@ -46,7 +47,10 @@ pub(crate) async fn create(
 ) -> Result<CollectionRecord, ApiError> {
     let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id());
     let (collection, changes) = patched(app, caller, &empty, details).await?;
-    app.journal.commit(Change::new().put(RecordKey::collection(collection.id), Expect::Absent, &collection)?).await?;
+    let change = Change::new().put(RecordKey::collection(collection.id), Expect::Absent, &collection)?;
+    app.journal
+        .commit(NoticeRecord::add_to(change, causes::of_collection(&empty, &collection, caller.user_id()))?)
+        .await?;
     app.accounts.note(caller, changes).await;
     Ok(collection)
 }
@@ -62,6 +66,7 @@ pub(crate) async fn edit(
         require_on_collection(caller, Action::Manage, &before)?;
         let (collection, changes) = patched(app, caller, &before, patch).await?;
         let mut change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
+        change = NoticeRecord::add_to(change, causes::of_collection(&before, &collection, caller.user_id()))?;
         if is_widened(&before, &collection) {
             change = with_widening(app, caller, id, change).await?;
         }
@@ -152,6 +157,12 @@ async fn patched(
     let mut changes = Vec::from_iter(attendance::noted_switch(before, &after));
     changes.extend(deletion_day::set(app, caller, before, &mut after, patch)?);
     changes.extend(noted_ends(app, before, &after)?);
+    if after.allow_comments != before.allow_comments {
+        if after.allow_comments {
+            app.membership.require(Feature::Comments)?;
+        }
+        changes.push(noted(if after.allow_comments { "comments-on" } else { "comments-off" }, after.id));
+    }
     if after.due_at != before.due_at {
         changes.push(noted("collection-due-changed", after.id));
     }
@@ -209,6 +220,7 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
         after.available_until = until.map(|time| checked_time("available_until", time)).transpose()?;
     }
     after.is_archived = patch.archived.unwrap_or(after.is_archived);
+    after.allow_comments = patch.allow_comments.unwrap_or(after.allow_comments);
     after.order = patch.order.unwrap_or(after.order);
     after.visibility = patch.visibility.unwrap_or(after.visibility);
     Ok(after)

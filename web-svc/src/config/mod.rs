@@ -4,6 +4,7 @@ mod embed_origins;
 mod etcd;
 mod ladder;
 mod live_flags;
+mod mail_flags;
 mod s3_flags;
 mod stores;
 mod tls_flags;
@@ -29,10 +30,12 @@ use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
 
 use self::embed_origins::EmbedOrigins;
-use crate::speech::ModelChoice;
+use crate::webhooks::{address_rule::AddressRule, sender::Sender};
+use crate::{mail::smtp::Smtp, speech::ModelChoice};
 
 pub use etcd::EtcdArgsError;
 pub(crate) use live_flags::RtmpAddresses;
+pub use mail_flags::MailArgsError;
 pub use s3_flags::MoveArgs;
 pub use stores::{ConfigError, Metadata, Storage};
 pub use tls_flags::TlsArgsError;
@@ -72,10 +75,15 @@ pub struct Config {
     tls: tls_flags::TlsArgs,
     #[command(flatten)]
     pub(crate) live: live_flags::LiveArgs,
+    #[command(flatten)]
+    mail: mail_flags::MailArgs,
     /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site [default: all sites]
     #[arg(long, env = "TRITON_EMBED_ORIGINS", value_name = "URL,...", default_value = "", hide_default_value = true,
           value_parser = EmbedOrigins::from_str)]
     embed_origins: EmbedOrigins,
+    /// Addresses or networks (10.0.0.0/8) that webhooks may reach although they are not public
+    #[arg(long, env = "TRITON_WEBHOOK_ALLOW", value_name = "CIDR,...", value_parser = AddressRule::parse)]
+    webhook_allow: Vec<AddressRule>,
     /// The directory for all local data
     #[arg(long, global = true, env = "TRITON_DATA_DIR", default_value = "data", value_name = "DIR")]
     pub data_dir: PathBuf,
@@ -254,6 +262,11 @@ impl Config {
         if self.role.is_some() { Ok(None) } else { self.tls.settings(self.public_url.as_ref(), self.listen()) }
     }
 
+    /// The mail server, if this process uses one.
+    pub(crate) fn smtp(&self) -> Result<Option<Smtp>, MailArgsError> {
+        if self.role.is_some() { Ok(None) } else { self.mail.load(self.public_url.as_ref()) }
+    }
+
     /// The addresses on which this process receives live streams.
     pub(crate) fn rtmp(&self) -> Result<RtmpAddresses, TlsArgsError> {
         if self.role.is_some() { Ok(RtmpAddresses::default()) } else { self.live.addresses(self.tls()?.is_some()) }
@@ -267,6 +280,10 @@ impl Config {
     /// The time for which finished jobs stay. By default, a daily report sees all of them.
     pub(crate) fn keep_jobs_for(&self) -> SignedDuration {
         SignedDuration::from_mins(self.pack_after_minutes.map_or(24 * 60, i64::from))
+    }
+
+    pub(crate) fn webhook_sender(&self) -> Sender {
+        Sender::new(AddressRule::union(&self.webhook_allow))
     }
 
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.

@@ -137,6 +137,8 @@ fn open_routes() -> OpenApiRouter<App> {
         ],
     );
     OpenApiRouter::with_openapi(base)
+        .merge(crate::notices::notice_routes::routes())
+        .routes(routes!(crate::mail::test_route::test))
         .routes(routes!(video_list::list))
         .routes(routes!(videos::create))
         .routes(routes!(videos::show))
@@ -171,6 +173,8 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(statistics::routes())
         .merge(stream_routes::routes())
         .merge(live_routes::routes())
+        .merge(crate::comments::comment_routes::routes())
+        .merge(crate::webhooks::webhook_routes::routes())
 }
 
 /// The routes for players, which ignore cookies. Their state is a single pointer, because axum clones it for each of a

@@ -111,6 +111,7 @@ pub(super) async fn begin(
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
     video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }))?;
     video.recorded_at = Some(video.created_at);
+    let change = Box::pin(crate::notices::announce(app, change, None, Some(&video))).await?;
     app.journal.commit(change.put(RecordKey::video(video.id), Expect::Absent, &video)?).await?;
     if let Some(stream) = stream
         && let Some(former) = open_broadcast(app, &stream.value).await?

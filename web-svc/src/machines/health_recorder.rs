@@ -16,7 +16,7 @@ use triton_http::{ApiError, LongTimer, background::BackgroundWork};
 use triton_metadata::journal::{Change, Expect, RecordKey};
 
 use super::{facts, verdicts};
-use crate::app::App;
+use crate::{app::App, notices::warnings};
 
 const ROUND_INTERVAL: LongTimer = LongTimer::from_secs(60);
 
@@ -44,6 +44,7 @@ impl HealthRecorder {
         let facts = facts::collect(&self.app, &self.cluster).await?;
         let health = verdicts::judge(&facts);
         publish(&health);
+        warnings::update(&self.app, &health.findings).await?;
         // The sample would be too small if no replica of a partition answered.
         let is_whole =
             (0..PARTITIONS).map(PartitionId::new).zip(&facts.survey.partitions).all(|(partition, copies)| {

@@ -20,6 +20,9 @@ pub enum StartError {
     /// The flags for HTTPS do not fit together.
     #[error(transparent)]
     TlsArgs(#[from] crate::config::TlsArgsError),
+    /// The flags for mail are unusable.
+    #[error(transparent)]
+    MailArgs(#[from] crate::config::MailArgsError),
     /// A file for HTTPS is unusable.
     #[error("HTTPS: {0}")]
     Https(#[from] crate::https::HttpsError),

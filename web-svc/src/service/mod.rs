@@ -42,6 +42,7 @@ use self::{
 };
 use crate::{
     app::App,
+    comments::CommentRates,
     config::{Config, Role, RtmpAddresses},
     http::{self, HttpsSite},
     https::Renewer,
@@ -78,7 +79,7 @@ pub struct Running {
 
 /// Starts the service. It accepts requests when this function returns.
 pub async fn start(config: &Config) -> Result<Running, StartError> {
-    let (secret, tls) = (config.secret.load()?, config.tls()?);
+    let (secret, tls, smtp) = (config.secret.load()?, config.tls()?, config.smtp()?.map(Arc::new));
     let listeners = Listeners::bind(config.listen(), tls.as_ref(), secret.as_ref()).await?;
     let rtmp = RtmpListeners::bind(config.rtmp()?).await?;
     let (address, tls_address, rtmp_addresses) = (listeners.address, listeners.tls_address, rtmp.addresses);
@@ -104,9 +105,10 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     };
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
-    let accounts = accounts(config, address, &metadata, secret.clone())?;
+    let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
     let live = Live::new(config.live.settings(rtmp_addresses));
     let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), live, &tasks, stop.clone()).await?;
+    app.smtp = smtp;
     if let Some(renewer) = renewer {
         app.https = Some(renewer.https.clone());
         tasks.spawn(background::run(renewer, stop.clone()));
@@ -148,10 +150,17 @@ fn accounts(
     address: SocketAddr,
     metadata: &Metadata,
     secret: Option<ClusterSecret>,
+    has_smtp: bool,
 ) -> Result<Accounts, StartError> {
     let is_local = address.ip().is_loopback() && config.public_url.is_none() && config.proxies.trusted().is_empty();
-    let accounts_config =
-        AccountsConfig { secret, public_url: config.public_url.clone(), provider: config.provider.load()?, is_local };
+    let sends_mail = has_smtp && config.public_url.is_some();
+    let accounts_config = AccountsConfig {
+        secret,
+        public_url: config.public_url.clone(),
+        provider: config.provider.load()?,
+        is_local,
+        sends_mail,
+    };
     let (store, journal) = (metadata.store.clone(), Arc::clone(&metadata.journal));
     Ok(Accounts::new(store, journal, metadata.membership.clone(), accounts_config))
 }
@@ -199,6 +208,7 @@ async fn build_app(
         tasks: TaskTracker::new(),
         quota_checks: Arc::new(Semaphore::new(1)),
         reports: Reports::default(),
+        comment_rates: CommentRates::default(),
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
         work_dir: Arc::new(dirs::fresh_work_dir(&config.data_dir)?),
@@ -209,8 +219,10 @@ async fn build_app(
         upload_bytes_max: config.upload_bytes_max,
         queued_minutes_max: config.queued_minutes_max,
         public_url: config.public_url.clone().map(Arc::new),
+        smtp: None,
         https: None,
         embed_origins: config.embed_origins().map(Into::into),
+        webhooks: config.webhook_sender(),
         shutdown: stop,
     })
 }

@@ -17,6 +17,7 @@ use super::StartError;
 use crate::{
     collections::deletion_day,
     config::{self, Config, Role},
+    outbox,
 };
 
 /// The parts of this process that need open metadata.
@@ -44,6 +45,7 @@ impl Metadata {
                 let journal = Arc::new(SqliteJournal::new(store.clone()).with_reserve(reserve));
                 if is_restored {
                     deletion_day::hold_passed(&store, &*journal).await?;
+                    outbox::restored::silence(&store, &*journal).await?;
                 }
                 Ok(Self { store, journal, membership: Membership::alone(own), copies: Some(copies), etcd: None })
             }

@@ -110,6 +110,12 @@ fn is_of_streaming(record: &MetadataRecord) -> bool {
     kind == RecordKind::Stream || (kind == RecordKind::Video && has_broadcast())
 }
 
+fn is_of_comments(record: &MetadataRecord) -> bool {
+    let allows = || serde_json::from_str::<Value>(record.value.get()).is_ok_and(|one| one["allow_comments"] == true);
+    let kind = RecordKind::of(&record.key);
+    kind == RecordKind::Comment || (matches!(kind, RecordKind::Video | RecordKind::Collection) && allows())
+}
+
 fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
     match RecordKind::of(&record.key) {
         RecordKind::Collection => {
@@ -126,11 +132,17 @@ fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
 
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_of_comments(record) {
+        return Some(Feature::Comments);
+    }
     if let Some(feature) = feature_of_loans_and_ends(record) {
         return Some(feature);
     }
     if is_of_streaming(record) {
         return Some(Feature::Live);
+    }
+    if RecordKind::of(&record.key) == RecordKind::Webhook {
+        return Some(Feature::Outbox);
     }
     if RecordKind::of(&record.key) == RecordKind::YearEnd {
         return Some(Feature::YearEnd);

@@ -9,6 +9,7 @@ use triton_api::{
     Generation, RecordKind, VideoId,
     rest::{
         collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
+        comment::{COMMENT_CHARS_MAX, MOMENT_MS_MAX},
         hand_in::HAND_IN_LINKS_MAX,
         loan::LOANS_MAX,
         share::LINKS_MAX,
@@ -20,8 +21,8 @@ use triton_media::Plan;
 use triton_metadata::{
     journal::RecordKey,
     records::{
-        BroadcastRecord, CollectionRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RenditionsRecord,
-        StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
+        BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX,
+        RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
     },
     store::{Store, StoreError},
 };
@@ -29,6 +30,7 @@ use triton_metadata::{
 use crate::{
     collections::deletion_day,
     statistics::{Counters, attendance::AttendanceRecord},
+    webhooks::WebhooksRecord,
 };
 
 /// The maximum number of parts of an original: 8 TB.
@@ -77,6 +79,11 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
             read(json, |Deflated::<Counters>(all)| all.is_within_limits().then_some(()).ok_or(TOO_LARGE))
         }
         Kind::Attendance => read(json, |one: AttendanceRecord| one.is_within_limits().then_some(()).ok_or(TOO_LARGE)),
+        Kind::Webhook => read(json, |all: WebhooksRecord| all.is_within_limits().then_some(()).ok_or(TOO_LARGE)),
+        Kind::Comment => read(json, |comment: CommentRecord| {
+            at_most(comment.text.chars().count(), COMMENT_CHARS_MAX)?;
+            at_most(comment.at_ms.unwrap_or(0), 2 * MOMENT_MS_MAX)
+        }),
         Kind::Upload => read(json, |upload: UploadRecord| check_upload(key, &upload)),
         Kind::Trash => read(json, |trash: TrashRecord| {
             let is_own = key.as_str().starts_with(&RecordKey::trash_prefix(trash.video_id));
@@ -87,6 +94,8 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         | Kind::Identity
         | Kind::Group
         | Kind::YearEnd
+        | Kind::Notice
+        | Kind::Outbox
         | Kind::Position
         | Kind::History
         | Kind::Invitation

@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod accounts;
 pub(crate) mod collections;
+mod comments;
 mod https;
 mod live;
 mod newer_records;
@@ -10,3 +11,4 @@ mod search;
 pub(crate) mod statistics;
 pub(crate) mod tus;
 pub(crate) mod videos;
+mod webhooks;

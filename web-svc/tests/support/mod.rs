@@ -17,3 +17,4 @@ pub(crate) mod test_app;
 pub(crate) mod tls_site;
 pub(crate) mod tus_client;
 pub(crate) mod video_builder;
+pub(crate) mod webhook_receiver;

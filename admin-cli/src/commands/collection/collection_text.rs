@@ -70,6 +70,7 @@ pub(super) fn details(session: &Session, collection: &Collection) -> String {
         ("Editors", names(collection.editors.as_ref())),
         ("Lack role", names(collection.editors_without_role.as_ref())),
         ("Order", enum_name(&collection.order)),
+        ("Comments", if collection.allow_comments { "on".to_owned() } else { String::new() }),
         ("Attendance", if collection.takes_attendance { "recorded".to_owned() } else { String::new() }),
         ("Due", collection.due_at.map(utc).unwrap_or_default()),
         ("Ends", collection.available_until.map(utc).unwrap_or_default()),

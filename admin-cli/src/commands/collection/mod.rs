@@ -73,13 +73,16 @@ pub(crate) enum CollectionCommand {
         /// With `on`, it records who watches its videos, and tells them. `off` deletes these records
         #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
         attendance: Option<String>,
+        /// With `on`, its audience can write comments on all its videos
+        #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
+        comments: Option<String>,
         /// The time by which people should have watched, such as 2026-07-12 or "2026-07-12 14:30", or `none`
         #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
         due: Option<NewTime>,
         /// End the access of its audience and its links at this time, or `none`. A day alone means its end
         #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
         available_until: Option<NewTime>,
-        /// The day on which its own videos go to the trash, except lent ones, and its attendance is deleted, or `none`
+        /// The day on which its own videos go to the trash, except lent ones, and its attendance and comments are deleted, or `none`
         #[arg(long, value_name = "DAY", value_parser = NewDay::parse)]
         delete_on: Option<NewDay>,
     },
@@ -242,7 +245,17 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             let new = NewCollection { title, description, visibility, shared_with, editors, order };
             show(client.create_collection(&new).await?)
         }
-        CollectionCommand::Edit { collection, title, details, owner, attendance, due, available_until, delete_on } => {
+        CollectionCommand::Edit {
+            collection,
+            title,
+            details,
+            owner,
+            attendance,
+            comments,
+            due,
+            available_until,
+            delete_on,
+        } => {
             let takes_attendance = attendance.map(|state| state == "on");
             let due_at = due.map(|time| time.0);
             let (available_until, delete_on) = (available_until.map(|time| time.0), delete_on.map(|day| day.0));
@@ -250,6 +263,7 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
                 title,
                 owner,
                 takes_attendance,
+                allow_comments: comments.map(|state| state == "on"),
                 due_at,
                 available_until,
                 delete_on,

@@ -1,6 +1,7 @@
 //! Measures lists and searches of a person in many groups, and the memory of a large ZIP file.
 
 pub(super) mod attendance;
+pub(super) mod comments;
 pub(super) mod loans;
 
 use std::{

@@ -266,7 +266,8 @@ mod tests {
             knows_accounts: true,
             ..Worker::default()
         });
-        let config = AccountsConfig { secret: None, public_url: None, provider: None, is_local: false };
+        let config =
+            AccountsConfig { secret: None, public_url: None, provider: None, is_local: false, sends_mail: false };
         (Accounts::new(store, journal, membership, config), id, token_id)
     }
 

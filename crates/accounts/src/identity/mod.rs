@@ -12,7 +12,10 @@ use axum::extract::FromRequestParts;
 use http::request::Parts;
 use triton_api::{
     ProblemType, UserId,
-    rest::account::{Role, Scope, User},
+    rest::{
+        account::{Role, Scope, User},
+        mail::MailNotices,
+    },
 };
 use triton_http::{ApiError, request::extract::Path};
 use triton_metadata::journal::RecordKey;
@@ -196,6 +199,10 @@ impl Identity {
             disabled: false,
             has_password: false,
             second_factor: None,
+            email: None,
+            pending_email: None,
+            mail_notices: MailNotices::Never,
+            language: None,
             created_at: jiff::Timestamp::UNIX_EPOCH,
         }
     }

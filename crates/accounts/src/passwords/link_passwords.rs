@@ -72,7 +72,8 @@ mod tests {
         let store = Store::open(&dir.join("catalog.db"), Durability::Full).await.unwrap();
         let journal = Arc::new(SqliteJournal::new(store.clone()));
         let worker = Worker { started_at: Timestamp::now(), knows_accounts: true, ..Worker::default() };
-        let config = AccountsConfig { secret: None, public_url: None, provider: None, is_local: true };
+        let config =
+            AccountsConfig { secret: None, public_url: None, provider: None, is_local: true, sends_mail: false };
         Accounts::new(store, journal, Membership::alone(worker), config)
     }
 

@@ -38,6 +38,7 @@ use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Person, Unaudited,
     identity::group_authority::GroupAuthority,
     links,
+    mail::{self, Letter, limits::Counted},
     records::{InvitationRecord, UserRecord},
 };
 
@@ -57,13 +58,14 @@ const OTHER_CONFLICTS_MAX: u32 = 8;
 fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> Invitation {
     Invitation {
         id: record.id,
-        url: accounts.page_address(headers, &format!("/invite/{}{}", record.id, record.secret)),
+        url: accounts.page_address(headers, &record.path()),
         role: record.role,
         groups: record.groups.clone(),
         expires_at: record.expires_at,
         created_at: record.created_at,
         uses_max: record.uses_max.unwrap_or(1),
         uses: record.uses,
+        email: record.email.clone(),
     }
 }
 
@@ -127,6 +129,15 @@ async fn appointment_for(
     Ok(appointment)
 }
 
+async fn check_mail(accounts: &Accounts, caller: &Identity, address: &str) -> Result<(), ApiError> {
+    mail::check_address(address)?;
+    accounts.require_mail().await?;
+    match caller.user_id().filter(|_| !caller.is_admin()) {
+        Some(leader) => accounts.mail_limits().count(Counted::InvitationsBy(leader)).await,
+        None => Ok(()),
+    }
+}
+
 /// The entry in the list of changes for a leader's invitation. It names the group.
 fn of_leader(event: &'static str, kind: ActivityKind, invitation: &InvitationRecord) -> Vec<NotedChange> {
     vec![NotedChange { kind, ..NotedChange::of_people(event, None, invitation.groups.first().map(AuditDetail::new)) }]
@@ -141,8 +152,9 @@ fn of_leader(event: &'static str, kind: ActivityKind, invitation: &InvitationRec
     responses(
         (status = 201, description = "The new invitation.", body = Invitation),
         (status = 403, description = "Only administrators can invite anybody. Leaders can invite viewers to one of their groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is no administrator yet, there are too many open invitations, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A group, the end or the number of uses is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "There is no administrator yet, there are too many open invitations, no mail can be sent, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
+        (status = 429, description = "The leader has mailed 50 invitations within an hour.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "A group, the end, the address or the number of uses is not allowed.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn create_invitation(
@@ -172,6 +184,9 @@ pub(super) async fn create_invitation(
     }
     let groups = accounts.meant_groups(&new.groups, &[]).await?;
     let appointment = appointment_for(&accounts, &authority, &new, &groups).await?;
+    if let Some(address) = &new.email {
+        check_mail(&accounts, &identity, address).await?;
+    }
     let record = InvitationRecord {
         v: 1,
         id: InvitationId::generate(),
@@ -180,6 +195,7 @@ pub(super) async fn create_invitation(
         groups: checked_groups(&groups)?,
         uses_max: new.uses_max,
         uses: 0,
+        email: new.email,
         created_by: identity.user_id(),
         appointment,
         expires_at,
@@ -193,6 +209,9 @@ pub(super) async fn create_invitation(
     links::check_limit(open.len(), max, !expired.is_empty(), "open invitations", "Withdraw some first.")?;
     for (key, _) in expired.into_iter().take(100) {
         change = change.delete(key.clone(), Expect::Anything);
+    }
+    if record.email.is_some() {
+        change = Letter::Invitation { id: record.id }.record().add_to(change)?;
     }
     accounts.journal().commit(change).await?;
     let invitation = Json(view(&accounts, &headers, &record));
@@ -272,7 +291,7 @@ pub(super) async fn accept_invitation(
     let invitation = find(&accounts, &token).await?.value;
     let AcceptedInvitation { name, password, display_name } = accepted;
     let (role, groups) = (invitation.role, invitation.groups.clone());
-    let new = NewUser { name, password: Some(password), display_name, role, groups };
+    let new = NewUser { name, password: Some(password), display_name, role, groups, email: invitation.trusted_email() };
     let user = create_with(&accounts, new, Some(&invitation), None).await?;
     audit_acceptance(&accounts, &user, invitation.created_by).await;
     // If somebody else is still signed in to this browser, that person has not accepted anything.

@@ -21,7 +21,9 @@ use utoipa::openapi::{
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use self::bulk::{import_routes, password_link_routes, selection_routes};
-use crate::{Accounts, identity::credentials::COOKIE, second_factor::routes as second_factor_routes};
+use crate::{
+    Accounts, identity::credentials::COOKIE, mail::routes as mail_routes, second_factor::routes as second_factor_routes,
+};
 
 /// The routes. They need the layer of [`Accounts::identify`].
 pub fn routes() -> OpenApiRouter<Accounts> {
@@ -41,6 +43,10 @@ pub fn routes() -> OpenApiRouter<Accounts> {
             second_factor_routes::delete_second_factor
         ))
         .routes(routes!(import_routes::import_users))
+        .routes(routes!(mail_routes::reset_password))
+        .routes(routes!(mail_routes::mail_password_link))
+        .routes(routes!(mail_routes::confirm_email))
+        .routes(routes!(mail_routes::unsubscribe, mail_routes::open_unsubscription))
         .routes(routes!(password_link_routes::create_password_link))
         .routes(routes!(password_link_routes::show_password_link, password_link_routes::use_password_link))
         .routes(routes!(

@@ -250,14 +250,8 @@ async fn account(
                 tracing::warn!(?error, "cannot add an invitation to an existing account");
             }
         }
-        let user = accounts.user(known.value.user_id).await?;
-        return match (user, groups) {
-            (Some(user), Some(groups)) if user.groups != groups => {
-                let patch = UserPatch { groups: Some(groups), ..UserPatch::default() };
-                users::edit(accounts, user.id, patch).await.map(Some)
-            }
-            (user, _) => Ok(user),
-        };
+        let Some(user) = accounts.user(known.value.user_id).await? else { return Ok(None) };
+        return with_claims(accounts, user, groups, claims.verified_email()).await.map(Some);
     }
     if !accounts.is_protected().await? || (invitation.is_none() && !provider.allows(claims)) {
         return Ok(None);
@@ -272,6 +266,7 @@ async fn account(
         display_name: claims.display_name().and_then(usable_name),
         role,
         groups: groups.unwrap_or(invited_groups),
+        email: claims.verified_email().map(str::to_owned),
     };
     let identity = NewIdentity { key, needs_claim: invitation.is_none() };
     let invitation = invitation.map(|invitation| invitation.value);
@@ -280,6 +275,24 @@ async fn account(
         invitation_routes::audit_acceptance(accounts, &user, invitation.created_by).await;
     }
     Ok(Some(user))
+}
+
+/// Gives an account the groups and the address that the provider has sent.
+async fn with_claims(
+    accounts: &Accounts,
+    user: UserRecord,
+    groups: Option<Vec<String>>,
+    email: Option<&str>,
+) -> Result<UserRecord, ApiError> {
+    // People with a password can choose their address here.
+    let follows_provider = user.email.is_none() || user.password_hash.is_none();
+    let email = email.filter(|_| follows_provider && email != user.email.as_deref());
+    let patch = UserPatch {
+        groups: groups.filter(|groups| *groups != user.groups),
+        email: email.map(|address| Some(address.to_owned())),
+        ..UserPatch::default()
+    };
+    if patch == UserPatch::default() { Ok(user) } else { users::edit(accounts, user.id, patch).await }
 }
 
 /// Creates a person, and adds a number to their user name if it is taken. Namesakes in a class can sign in at the same

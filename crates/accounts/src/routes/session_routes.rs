@@ -61,7 +61,8 @@ pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Re
     };
     let (open, needs_setup) =
         (matches!(identity, Identity::Operator { is_signed: false }), !accounts.is_protected().await?);
-    Ok(SessionInfo { user, open, needs_setup, provider: accounts.provider_name(), needs_second_factor })
+    let (provider, sends_mail) = (accounts.provider_name(), accounts.sends_mail());
+    Ok(SessionInfo { user, open, needs_setup, provider, needs_second_factor, sends_mail })
 }
 
 /// Sign in.
@@ -120,8 +121,8 @@ pub(super) async fn signed_in(
     // A recovery code may be used up now.
     let current = accounts.user(user.id).await?;
     let user = Some(accounts.view(current.as_ref().unwrap_or(user)).await?);
-    let info =
-        SessionInfo { user, open: false, needs_setup: false, provider: accounts.provider_name(), needs_second_factor };
+    let (provider, sends_mail) = (accounts.provider_name(), accounts.sends_mail());
+    let info = SessionInfo { user, open: false, needs_setup: false, provider, needs_second_factor, sends_mail };
     Ok(with_cookies(Json(info).into_response(), cookies))
 }
 
@@ -252,7 +253,14 @@ pub(super) async fn set_up(
         let detail = "The code is missing or wrong. Open the address that web-svc printed in its log when it started.";
         return Err(ApiError::new(ProblemType::Unauthorized, detail));
     }
-    let new = NewUser { name, password: Some(password), display_name: None, role: Role::Admin, groups: Vec::new() };
+    let new = NewUser {
+        name,
+        password: Some(password),
+        display_name: None,
+        role: Role::Admin,
+        groups: Vec::new(),
+        email: None,
+    };
     let user = users::create(&accounts, new).await?;
     tracing::info!(target: "audit", who = user.name, "created the first administrator");
     Ok((StatusCode::CREATED, signed_in(&accounts, &user, None, &headers).await?).into_response())

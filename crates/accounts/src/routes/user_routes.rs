@@ -19,8 +19,9 @@ use utoipa::IntoParams;
 
 use super::{session_routes::with_cookies, users};
 use crate::{
-    Accounts, AuditDetail, Identity, NotedChange,
+    Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::{Admin, OwnOrAdmin},
+    mail::{check_address, routes::request_address},
     records::{SessionKind, UserRecord},
 };
 
@@ -121,8 +122,8 @@ pub(super) async fn show_user(
 
 /// Change a person.
 ///
-/// People can change their own name and password. Everything else is for administrators. A new password ends all
-/// sessions of the person, except the one that sent this request.
+/// People can change their own name, password and mail settings. Everything else is for administrators. A new password
+/// ends all sessions of the person, except the one that sent this request.
 #[utoipa::path(
     patch, path = route::USER, tag = "accounts", operation_id = "editUser",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = UserPatch,
@@ -130,9 +131,9 @@ pub(super) async fn show_user(
         (status = 200, description = "The changed person.", body = User),
         (status = 403, description = "The current password is wrong, or only administrators may do this.", body = Problem, content_type = "application/problem+json"),
         (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "This is the only administrator.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "This is the only administrator, or no mail can confirm the address.", body = Problem, content_type = "application/problem+json"),
         (status = 422, description = "A name or the password is not allowed.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 429, description = "There were too many wrong passwords or new addresses.", body = Problem, content_type = "application/problem+json"),
     )
 )]
 pub(super) async fn edit_user(
@@ -150,12 +151,22 @@ pub(super) async fn edit_user(
     }
     if is_self {
         identity.require_full_access()?;
-        if patch.password.is_some() {
+        if patch.password.is_some() || patch.email.is_some() {
             check_current_password(&accounts, id, client, &headers, patch.current_password.as_deref()).await?;
         }
     }
     let has_new_password = patch.password.is_some();
     let before = accounts.user(id).await?;
+    let is_new = |address: &String| is_self && before.as_ref().and_then(|user| user.email.as_ref()) != Some(address);
+    let new_address = patch.email.take_if(|address| address.as_ref().is_some_and(is_new)).flatten();
+    if let Some(address) = &new_address {
+        check_address(address)?;
+        accounts.require_mail().await?;
+    }
+    let notes = mail_notes(id, &patch, is_self);
+    let is_only_of_mail =
+        UserPatch { email: None, mail_notices: None, language: None, current_password: None, ..patch.clone() }
+            == UserPatch::default();
     let mut new_groups = None;
     if let (Some(groups), Some(before)) = (&mut patch.groups, &before) {
         *groups = accounts.meant_groups(groups, &before.groups).await?;
@@ -164,7 +175,13 @@ pub(super) async fn edit_user(
     let former_role = before.map(|user| user.role);
     // Another request may change the role at the same time, so only the role in this one counts.
     let new_role = patch.role.filter(|role| former_role != Some(*role)).map(|role| AuditDetail::new(&role));
-    let user = users::edit(&accounts, id, patch).await?;
+    let mut user = users::edit(&accounts, id, patch).await?;
+    accounts.note(&identity, notes).await;
+    // The link in the mail depends on the password, so this comes after a new one.
+    if let Some(address) = &new_address {
+        request_address(&accounts, id, address).await?;
+        user.pending_email = new_address;
+    }
     // The entry of the request has room for one detail.
     if new_role.is_some()
         && let Some(detail) = new_groups.take()
@@ -173,8 +190,17 @@ pub(super) async fn edit_user(
     }
     let cookies =
         if is_self && has_new_password { next_session(&accounts, &identity, &user, &headers).await? } else { None };
-    let response = (new_role.or(new_groups).map(Extension), Json(accounts.view(&user).await?)).into_response();
+    let unaudited = is_only_of_mail.then_some(Extension(Unaudited));
+    let response =
+        (unaudited, new_role.or(new_groups).map(Extension), Json(accounts.view(&user).await?)).into_response();
     Ok(with_cookies(response, cookies.into_iter().flatten()))
+}
+
+/// The entries for the list of changes. They have no addresses, which would outlive the person there.
+fn mail_notes(id: UserId, patch: &UserPatch, is_self: bool) -> Vec<NotedChange> {
+    let address = patch.email.is_some().then_some("email-changed");
+    let notices = (patch.mail_notices.is_some() && !is_self).then_some("mail-notices-changed");
+    address.into_iter().chain(notices).map(|event| NotedChange::of_people(event, Some(id), None)).collect()
 }
 
 /// The cookies of the session that follows a change of one's own password.
@@ -202,8 +228,8 @@ async fn check_current_password(
     let user = accounts.user(id).await?.ok_or_else(|| users::not_found(id))?;
     if user.password_hash.is_none() {
         // Otherwise, people who leave the organisation of the identity provider could keep their access.
-        let detail =
-            "You sign in with an identity provider, so you cannot set a password yourself. Ask another administrator.";
+        let detail = "You sign in with an identity provider, so you cannot set a password or an address yourself. Ask \
+                      another administrator.";
         return Err(ApiError::new(ProblemType::Forbidden, detail));
     }
     accounts.confirm_password(&user, password.unwrap_or_default(), client, request).await

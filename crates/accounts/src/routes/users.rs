@@ -20,7 +20,7 @@ use super::{
     names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
-    Accounts, passwords,
+    Accounts, mail, passwords,
     records::{InvitationRecord, NameRecord, ProtectedRecord, UserRecord},
 };
 
@@ -94,6 +94,7 @@ pub(super) async fn create_with(
     }
     let name = checked_visible_name(&new.name, "user name")?;
     let display_name = new.display_name.as_deref().map(cleaned_name).transpose()?;
+    new.email.as_deref().map(mail::check_address).transpose()?;
     // Check the name before the slow hash. Otherwise, one open invitation could delay all sign-ins.
     if is_reserved(&name) || find_by_name(accounts, &name).await?.is_some() {
         return Err(name_taken(&name));
@@ -105,6 +106,7 @@ pub(super) async fn create_with(
     let display_name = display_name.unwrap_or_else(|| name.clone());
     let user = UserRecord {
         password_hash,
+        email: new.email.clone(),
         needs_claim: identity.is_some_and(|identity| identity.needs_claim),
         ..UserRecord::new(name, display_name, new.role, checked_groups(&new.groups)?)
     };
@@ -188,6 +190,8 @@ fn check_first(accounts: &Accounts, role: Role) -> Result<(), ApiError> {
 pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> Result<UserRecord, ApiError> {
     let display_name = patch.display_name.as_deref().map(cleaned_name).transpose()?;
     let groups = patch.groups.as_deref().map(checked_groups).transpose()?;
+    patch.email.as_ref().and_then(Option::as_deref).map(mail::check_address).transpose()?;
+    patch.language.as_deref().map(mail::check_language).transpose()?;
     let password_hash = match &patch.password {
         Some(password) => Some(passwords::hash(password).await?),
         None => None,
@@ -201,9 +205,18 @@ pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         user.quota_bytes = patch.quota_bytes.unwrap_or(user.quota_bytes);
         user.disabled = patch.disabled.unwrap_or(user.disabled);
         user.password_link = user.password_link.filter(|_| !user.disabled);
+        user.language = patch.language.clone().or(user.language);
+        if let Some(email) = patch.email.clone() {
+            user.is_email_self_chosen &= user.email == email;
+            (user.email, user.pending_email) = (email, None);
+        }
+        if let Some(choice) = patch.mail_notices {
+            user.choose_mail_notices(choice);
+        }
         if let Some(hash) = &password_hash {
             user.set_password(hash.clone());
             if patch.current_password.is_none() {
+                user.forget_self_chosen_email();
                 user.forget_wrong_codes();
             }
         }

@@ -68,6 +68,11 @@ impl ProviderClaims {
         matches!(self.0.get("email_verified"), Some(Value::Bool(true))) || self.text("email_verified") == Some("true")
     }
 
+    /// The e-mail address, if the provider has verified it.
+    pub(crate) fn verified_email(&self) -> Option<&str> {
+        self.text("email").filter(|address| self.has_verified_email() && triton_api::rest::mail::is_address(address))
+    }
+
     /// The name that others see.
     pub(crate) fn display_name(&self) -> Option<&str> {
         self.text("name")

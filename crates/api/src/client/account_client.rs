@@ -16,6 +16,7 @@ use crate::{
             SessionInfo, Token, User, UserPatch, route,
         },
         activity::{self, ActivityPage, ActivityQuery},
+        mail::{self, MailTest, MailTestResult},
         people::{
             self, Belongings, GroupMember, GroupQuery, Handover, NewGroup, NewLeaders, PasswordLink, PeopleImport,
             PeoplePatch,
@@ -76,7 +77,16 @@ impl WebClient {
 
     /// Creates people from a CSV file, or only returns the preview.
     pub async fn import_users(&self, file: Vec<u8>, dry_run: bool) -> Result<PeopleImport, ClientError> {
-        let url = format!("{}{}?dry_run={dry_run}", self.origin, people::route::IMPORT);
+        self.import_users_with(file, &format!("dry_run={dry_run}")).await
+    }
+
+    /// Creates people from a CSV file, and mails them their links.
+    pub async fn import_and_mail_users(&self, file: Vec<u8>) -> Result<PeopleImport, ClientError> {
+        self.import_users_with(file, "send_links=true").await
+    }
+
+    async fn import_users_with(&self, file: Vec<u8>, query: &str) -> Result<PeopleImport, ClientError> {
+        let url = format!("{}{}?{query}", self.origin, people::route::IMPORT);
         let request = self.caller.request(Method::POST, &url).timeout(BULK_TIMEOUT);
         self.caller.json(&url, request.header(header::CONTENT_TYPE, "text/csv").body(file)).await
     }
@@ -84,6 +94,17 @@ impl WebClient {
     /// Creates a link with which a person chooses a password.
     pub async fn create_password_link(&self, id: UserId) -> Result<PasswordLink, ClientError> {
         self.post(&people::route::USER_PASSWORD_LINK.replace("{id}", &id.to_string())).await
+    }
+
+    /// Mails a person their password link.
+    pub async fn mail_password_link(&self, id: UserId) -> Result<(), ClientError> {
+        let url = format!("{}{}", self.origin, mail::route::PASSWORD_LINK_MAIL.replace("{id}", &id.to_string()));
+        self.caller.send(&url, self.caller.request(Method::POST, &url).timeout(ANSWER_TIMEOUT)).await.map(drop)
+    }
+
+    /// Sends a test mail.
+    pub async fn test_mail(&self, test: &MailTest) -> Result<MailTestResult, ClientError> {
+        self.call(Method::POST, mail::route::TEST, Some(test)).await
     }
 
     /// Removes the second factor of somebody else, and ends their sessions.

@@ -3,10 +3,12 @@
 mod account_client;
 mod backup_client;
 mod cluster_client;
+mod comment_client;
 mod editing_client;
 mod event_stream;
 mod first_contact;
 mod library_client;
+mod message_client;
 mod node_secrets;
 mod node_tls;
 mod receivers;

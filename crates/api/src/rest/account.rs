@@ -9,6 +9,7 @@ use utoipa::{
 };
 
 use super::{
+    mail::{EmailAddress, MailNotices},
     schema::{Name, NewPassword},
     second_factor::SecondFactor,
 };
@@ -136,6 +137,18 @@ pub struct User {
     /// Present if the person needs a code beside their password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub second_factor: Option<SecondFactor>,
+    /// The address for mails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    /// The address that the person has entered, but not confirmed yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_email: Option<String>,
+    /// How often the person gets their notices by mail. Absent means `never`.
+    #[serde(default, skip_serializing_if = "MailNotices::is_never")]
+    pub mail_notices: MailNotices,
+    /// The language of the person's mails, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
     /// The time at which the account was created.
     pub created_at: Timestamp,
 }
@@ -179,6 +192,7 @@ pub struct GroupShares {
 
 /// The sender of a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct SessionInfo {
     /// The person. Null if nobody is signed in.
     #[schema(required)]
@@ -196,6 +210,9 @@ pub struct SessionInfo {
     /// count as anonymous.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_second_factor: bool,
+    /// True if this installation sends mail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub sends_mail: bool,
 }
 
 /// A browser or program in which a person is signed in.
@@ -269,6 +286,10 @@ pub struct NewUser {
     #[serde(default)]
     #[schema(value_type = Vec<GroupName>, max_items = 500)]
     pub groups: Vec<String>,
+    /// The address for mails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EmailAddress>)]
+    pub email: Option<String>,
 }
 
 /// Changes to a person. Absent fields stay unchanged.
@@ -283,7 +304,7 @@ pub struct UserPatch {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<NewPassword>)]
     pub password: Option<String>,
-    /// The current password. Required if you change your own password.
+    /// The current password. Required if you change your own password or address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(format = Password)]
     pub current_password: Option<String>,
@@ -301,6 +322,17 @@ pub struct UserPatch {
     /// True to prevent the person from signing in, and to end their sessions. Only for administrators.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disabled: Option<bool>,
+    /// The address for mails. Null removes it. Your own new address counts after you have confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<EmailAddress>)]
+    pub email: Option<Option<String>>,
+    /// How often the person gets their notices by mail. `never` also stops reminders by mail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail_notices: Option<MailNotices>,
+    /// The language of the person's mails. `de` is German, and all others get English.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(pattern = "^[a-z]{2}$")]
+    pub language: Option<String>,
 }
 
 /// Distinguishes a field that is null from one that is absent.
@@ -337,6 +369,10 @@ pub struct NewInvitation {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1, maximum = 1000)]
     pub uses_max: Option<u32>,
+    /// Mail the invitation to this address. If an administrator invites one person, the new account gets it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EmailAddress>)]
+    pub email: Option<String>,
 }
 
 /// An invitation, with which people create their accounts.
@@ -364,6 +400,9 @@ pub struct Invitation {
     #[serde(default)]
     #[schema(required)]
     pub uses: u32,
+    /// The address to which it was mailed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
 }
 
 /// The invitations of servers without the field work once.

@@ -80,8 +80,10 @@ pub struct Activity {
     /// `role-changed`, `groups-changed`, `group-created`, `group-renamed`, `group-deleted`, `group-shares-ended`,
     /// `group-leader-added`, `group-leader-removed`, `group-invitation-created`, `group-invitation-withdrawn`,
     /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
+    /// For e-mail: `email-changed`, `email-confirmed`, `mail-notices-changed`, `password-link-mailed` or `reminder-sent`.
     /// For the data of a person: `data-exported` or `videos-trashed`.
     /// For the end of a year: `year-end-started`, `year-end-cancelled`, `year-ended` or `leaver-disabled`.
+    /// For webhooks: `webhook-created`, `webhook-paused`, `webhook-resumed` or `webhook-deleted`.
     /// Later releases may add names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,

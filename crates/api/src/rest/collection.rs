@@ -104,6 +104,10 @@ pub struct Collection {
     #[serde(default)]
     #[schema(required)]
     pub takes_attendance: bool,
+    /// True if its audience can discuss all its videos.
+    #[serde(default)]
+    #[schema(required)]
+    pub allow_comments: bool,
     /// The time by which the audience should have watched the videos. It ends no access.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_at: Option<Timestamp>,
@@ -226,6 +230,9 @@ pub struct CollectionPatch {
     /// True records who watches its videos from now on. False deletes these records, which cannot be undone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub takes_attendance: Option<bool>,
+    /// True lets its audience discuss all its videos. False hides the comments, except on videos that allow comments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_comments: Option<bool>,
     /// The time by which the audience should have watched the videos, in the years 1800 to 2200. Null for none.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Timestamp>)]

@@ -43,11 +43,15 @@ pub enum Feature {
     Ends,
     /// The end of a year, which locks groups while it moves them.
     YearEnd,
+    /// Comments and their discussions.
+    Comments,
+    /// Mails and webhooks.
+    Outbox,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 20] = [
+    pub const ALL: [Self; 22] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -68,6 +72,8 @@ impl Feature {
         Self::Loans,
         Self::Ends,
         Self::YearEnd,
+        Self::Comments,
+        Self::Outbox,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -93,6 +99,8 @@ impl Feature {
             Self::Loans => "loans",
             Self::Ends => "ends",
             Self::YearEnd => "year-end",
+            Self::Comments => "comments",
+            Self::Outbox => "outbox",
         }
     }
 
@@ -119,6 +127,8 @@ impl Feature {
             Self::Loans => "let the editors of a collection show lent videos to anybody",
             Self::Ends => "show videos after their end, and accept hand-ins for archived collections",
             Self::YearEnd => "let people join a group whose name is about to pass to another class",
+            Self::Comments => "keep the comments of removed people and of deleted videos",
+            Self::Outbox => "miss events, and deliver nothing as the leader",
         }
     }
 
@@ -145,6 +155,8 @@ impl Feature {
             Self::Loans => "Lending videos",
             Self::Ends => "Setting an end, and archiving collections",
             Self::YearEnd => "Ending the year",
+            Self::Comments => "Allowing comments",
+            Self::Outbox => "Sending mails and webhooks",
         }
     }
 }

@@ -6,6 +6,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::{
     account::{GroupName, Role},
+    mail::MailNotices,
     schema::NewPassword,
 };
 use crate::{CollectionId, UserId};
@@ -102,6 +103,9 @@ pub struct PeoplePatch {
     #[serde(default)]
     #[schema(value_type = Vec<GroupName>, max_items = 500)]
     pub remove_groups: Vec<String>,
+    /// How often they get their notices by mail. People who have unsubscribed keep their choice.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail_notices: Option<MailNotices>,
 }
 
 /// A link with which a person chooses a password.
@@ -142,6 +146,9 @@ pub struct PeopleImportQuery {
     /// Change nothing, and return a preview.
     #[serde(default)]
     pub dry_run: bool,
+    /// Mail each link to its person, if they have an address.
+    #[serde(default)]
+    pub send_links: bool,
 }
 
 /// The result or the preview of an import of people.
@@ -181,6 +188,9 @@ pub struct ImportedPerson {
     pub is_new: bool,
     /// The groups in the row that the person did not have before.
     pub added_groups: Vec<String>,
+    /// The address that the import gives to the person. People who have one keep it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
     /// The link for choosing the first password. Null in a preview, and for people who need none.
     #[schema(required)]
     pub link: Option<PasswordLink>,
@@ -206,8 +216,8 @@ pub struct RowProblem {
 pub struct ImportNote {
     /// The row, as a spreadsheet counts it.
     pub row: usize,
-    /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out`, `keeps-account` or
-    /// `shared-group`. Later releases may add names.
+    /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out`, `keeps-account`,
+    /// `bad-email` or `shared-group`. Later releases may add names.
     pub reason: String,
     /// The beginning of the header, the cell or the user name that the note is about.
     pub value: String,

@@ -75,6 +75,10 @@ impl References {
             | Kind::Identity
             | Kind::Group
             | Kind::YearEnd
+            | Kind::Comment
+            | Kind::Notice
+            | Kind::Outbox
+            | Kind::Webhook
             | Kind::Position
             | Kind::History
             | Kind::Statistics

@@ -17,6 +17,10 @@ const BEFORE_SECRETS: &[&str] = &[
     "/api/v1/invitations/",
     "/password/",
     "/api/v1/password-links/",
+    "/confirm/",
+    "/api/v1/email-confirmations/",
+    "/unsubscribe/",
+    "/api/v1/unsubscriptions/",
 ];
 /// The number of characters of a secret that logs contain, so that requests can be told apart.
 const SHOWN_CHARS: usize = 6;

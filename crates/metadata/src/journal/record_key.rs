@@ -3,7 +3,7 @@
 use std::fmt;
 
 use triton_api::{
-    CollectionId, Generation, InvitationId, RecordKind, StreamId, TokenId, UserId, VideoId,
+    CollectionId, Generation, InvitationId, RecordKind, StreamId, TokenId, UserId, VideoId, WebhookId,
     rest::certificate::AUTHORITY_RECORDS,
 };
 
@@ -12,6 +12,9 @@ use triton_api::{
 pub struct RecordKey(String);
 
 impl RecordKey {
+    /// The common prefix of the keys of all [`Self::deliveries`].
+    pub const DELIVERIES_PREFIX: &str = "cluster/deliveries-";
+
     /// The record of a video.
     pub fn video(id: VideoId) -> Self {
         Self(format!("video/{id}"))
@@ -125,6 +128,36 @@ impl RecordKey {
     /// The last complete backup.
     pub fn last_backup() -> Self {
         Self("cluster/last-backup".to_owned())
+    }
+
+    /// The findings that administrators were told about.
+    pub fn warnings() -> Self {
+        Self("cluster/warnings".to_owned())
+    }
+
+    /// The progress of one kind of mails about notices.
+    pub fn notice_mails(round: &str) -> Self {
+        Self(format!("cluster/notice-mails-{round}"))
+    }
+
+    /// The notices of one change.
+    pub fn notice(id: &str) -> Self {
+        Self(format!("notice/{id}"))
+    }
+
+    /// A message that waits for a receiver.
+    pub fn outbox(receiver: &str, id: &str) -> Self {
+        Self(format!("outbox/{receiver}/{id}"))
+    }
+
+    /// All webhooks.
+    pub fn webhooks() -> Self {
+        Self("webhook/all".to_owned())
+    }
+
+    /// The last deliveries of a webhook. They belong to this installation, so backups leave them out.
+    pub fn deliveries(webhook: WebhookId) -> Self {
+        Self(format!("{}{webhook}", Self::DELIVERIES_PREFIX))
     }
 
     /// The backup that is being restored, or was restored.

@@ -49,6 +49,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         }),
         download: record.check_has_original().is_ok().then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
+        allow_comments: record.allow_comments,
         notices: Vec::new(),
         captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),

@@ -33,9 +33,15 @@ pub struct CollectionRecord {
     /// The time since which it records who has watched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attendance_since: Option<Timestamp>,
+    /// True if its discussions are on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_comments: bool,
     /// The time by which the audience should have watched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_at: Option<Timestamp>,
+    /// The time of the last reminder to those who have not watched.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reminded_at: Option<Timestamp>,
     /// The time from which it admits only the people in charge of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available_until: Option<Timestamp>,
@@ -71,7 +77,9 @@ impl CollectionRecord {
             links: Vec::new(),
             hand_in_links: Vec::new(),
             attendance_since: None,
+            allow_comments: false,
             due_at: None,
+            reminded_at: None,
             available_until: None,
             is_archived: false,
             delete_on: None,
@@ -135,6 +143,9 @@ pub struct EntriesRecord {
     pub shortcuts: Vec<VideoId>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pinned: Vec<CollectionId>,
+    /// The time up to which the person has read their notices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notices_read_at: Option<Timestamp>,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -142,7 +153,14 @@ pub struct EntriesRecord {
 
 impl Default for EntriesRecord {
     fn default() -> Self {
-        Self { v: 1, order: Vec::new(), shortcuts: Vec::new(), pinned: Vec::new(), rest: UnknownFields::new() }
+        Self {
+            v: 1,
+            order: Vec::new(),
+            shortcuts: Vec::new(),
+            pinned: Vec::new(),
+            notices_read_at: None,
+            rest: UnknownFields::new(),
+        }
     }
 }
 

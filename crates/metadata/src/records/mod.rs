@@ -12,6 +12,7 @@ mod job_kind;
 mod job_record;
 mod job_result;
 mod loan_record;
+mod messages;
 mod packed;
 mod position_record;
 mod poster;
@@ -32,6 +33,9 @@ pub use job_kind::{Ability, After, JobKind, JobRules, Piece};
 pub use job_record::{JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};
 pub use loan_record::{Availability, LoanRecord, VideoCollections, Within};
+pub use messages::{
+    CommentRecord, DiscussionId, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient,
+};
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
 pub use restore_record::RestoreRecord;

@@ -41,6 +41,9 @@ pub struct VideoRecord {
     /// True if only the people who manage it may download it. Older versions would drop a field of `access`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub downloads_off: bool,
+    /// True if all its discussions are on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_comments: bool,
     /// The links with which people without an account can watch it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<LinkRecord>,
@@ -261,6 +264,7 @@ impl VideoRecord {
             replaces: None,
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
+            allow_comments: false,
             links: Vec::new(),
             collection: None,
             loans: Vec::new(),

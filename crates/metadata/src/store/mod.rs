@@ -2,9 +2,11 @@
 
 pub mod caption_index;
 pub mod catalog_copies;
+mod comments;
 mod disk_fault;
 mod job_queries;
 mod library;
+mod message_queries;
 mod packed_queries;
 mod projection;
 mod publications;
@@ -30,6 +32,7 @@ use sqlx::{
 use thiserror::Error;
 use tokio::sync::{broadcast, watch};
 
+pub use comments::thread_queries::{ListedComment, ThreadAccess, ThreadReader};
 pub(crate) use disk_fault::DISK_FULL;
 pub use job_queries::JobRow;
 pub use library::{
@@ -37,6 +40,7 @@ pub use library::{
     list_viewer::ListViewer,
     loan_queries::{AlikeLoans, LoanScope},
 };
+pub use message_queries::{NoticeMark, NoticeReader, NoticeWindow};
 pub use projection::check as check_record;
 pub use publications::{MediaAudience, MediaState, Publication};
 pub(crate) use reload::{IncomingBatch, PROGRESS_INTERVAL};
@@ -201,6 +205,8 @@ fn migrator() -> Migrator {
         migration(9, "collections", include_str!("../../../../migrations/0009_collections.sql")),
         migration(10, "search sources", include_str!("../../../../migrations/0010_search_sources.sql")),
         migration(11, "loans and ends", include_str!("../../../../migrations/0011_loans_and_ends.sql")),
+        migration(12, "notices and outbox", include_str!("../../../../migrations/0012_notices_and_outbox.sql")),
+        migration(13, "comments", include_str!("../../../../migrations/0013_comments.sql")),
     ])
 }
 

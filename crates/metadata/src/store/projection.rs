@@ -9,7 +9,8 @@ use triton_api::{
 };
 
 use super::{
-    During, StoreError, caption_index::sources::shown_texts, library::audience_rows, search_words, title_order,
+    During, StoreError, caption_index::sources::shown_texts, comments, library::audience_rows, message_queries,
+    search_words, title_order,
 };
 use crate::{
     journal::RecordKey,
@@ -33,6 +34,9 @@ enum Listed {
     Video,
     Collection,
     Job,
+    Notice,
+    Comment,
+    Outbox,
 }
 
 impl Listed {
@@ -43,11 +47,13 @@ impl Listed {
             Video => Some(Self::Video),
             Collection => Some(Self::Collection),
             Job => Some(Self::Job),
+            Notice => Some(Self::Notice),
+            Comment => Some(Self::Comment),
+            Outbox => Some(Self::Outbox),
             Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Saved | User | UserName
             | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
-            | Statistics | Attendance | Stream | YearEnd | Access | Site | Cluster | Worker | BackupFile | Unknown => {
-                None
-            }
+            | Statistics | Attendance | Stream | YearEnd | Webhook | Access | Site | Cluster | Worker | BackupFile
+            | Unknown => None,
         }
     }
 }
@@ -82,6 +88,9 @@ pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) 
                 put_unknown_job(transaction, key).await
             }
         },
+        Some(Listed::Comment) => comments::put(transaction, key, json).await,
+        Some(Listed::Notice) => message_queries::put_notices(transaction, key, json).await,
+        Some(Listed::Outbox) => message_queries::put_message(transaction, key, json).await,
         None => Ok(()),
     }
 }
@@ -97,6 +106,15 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
              UNION ALL
              SELECT key, value FROM records r WHERE key >= 'collection/' AND key < 'collection0' AND key > ?1
                AND NOT EXISTS (SELECT 1 FROM collections c WHERE c.id = substr(r.key, 12))
+             UNION ALL
+             SELECT key, value FROM records r WHERE key >= 'comment/' AND key < 'comment0' AND key > ?1
+               AND NOT EXISTS (SELECT 1 FROM comments c WHERE c.id = substr(r.key, 9))
+             UNION ALL
+             SELECT key, value FROM records r WHERE key >= 'notice/' AND key < 'notice0' AND key > ?1
+               AND NOT EXISTS (SELECT 1 FROM notices n WHERE n.record_key = r.key)
+             UNION ALL
+             SELECT key, value FROM records r WHERE key >= 'outbox/' AND key < 'outbox0' AND key > ?1
+               AND NOT EXISTS (SELECT 1 FROM outbox o WHERE o.record_key = r.key)
              UNION ALL
              SELECT r.key, r.value FROM jobs j JOIN records r ON r.key = j.record_key WHERE j.state = ?2 AND r.key > ?1
              ORDER BY 1 LIMIT ?3",
@@ -121,7 +139,7 @@ pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
         Some(Listed::Video) => serde_json::from_str::<VideoRecord>(json).map(drop),
         Some(Listed::Collection) => serde_json::from_str::<CollectionRecord>(json).map(drop),
         Some(Listed::Job) => serde_json::from_str::<JobRecord>(json).map(drop),
-        None => Ok(()),
+        Some(Listed::Comment | Listed::Notice | Listed::Outbox) | None => Ok(()),
     };
     decoded.map_err(|source| StoreError::Decode { key: key.clone(), source })
 }
@@ -135,6 +153,9 @@ pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result
             let query = sqlx::query("DELETE FROM jobs WHERE record_key = ?").bind(key.as_str());
             query.execute(&mut **transaction).await.during("unlisting a job").map(drop)
         }
+        Some(Listed::Comment) => comments::delete(transaction, key).await,
+        Some(Listed::Notice) => message_queries::delete_notices(transaction, key).await,
+        Some(Listed::Outbox) => message_queries::delete_message(transaction, key).await,
         None => Ok(()),
     }
 }

@@ -10,6 +10,7 @@ use triton_accounts::Unaudited;
 use triton_api::{
     CollectionId, Problem, VideoId,
     rest::{
+        mail::{self, Reminded},
         statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
         video::ShowQuery,
     },
@@ -24,6 +25,7 @@ use crate::{
     access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::recording_collection},
     app::App,
     http::video_list::page_limit,
+    mail::reminders,
     statistics::attendance,
 };
 
@@ -76,6 +78,27 @@ pub(super) async fn list(
     let limit = page_limit(query.limit)? as usize;
     let videos = attended_videos_of(&app, &caller, &collection).await?;
     Ok(Json(attendance::page(&app, &caller, &collection, videos, query, limit).await?))
+}
+
+/// Remind the people who have not watched a collection.
+///
+/// Everybody in the audience who has not finished all its videos gets a notice. Those with an address also get a mail, unless
+/// they have unsubscribed. A collection can send one reminder a day.
+#[utoipa::path(
+    post, path = mail::route::REMINDERS, tag = "collections", operation_id = "remind", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    responses(
+        (status = 200, description = "The people are reminded.", body = Reminded),
+        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The collection records no attendance, has no videos, has ended or is archived.", body = Problem, content_type = "application/problem+json"),
+        (status = 429, description = "The last reminder is less than a day old.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+pub(super) async fn remind(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+) -> Result<Json<Reminded>, ApiError> {
+    let videos = attended_videos_of(&app, &caller, &collection).await?;
+    Ok(Json(Box::pin(reminders::remind(&app, &caller, &collection, &videos)).await?))
 }
 
 /// Download the people who have watched the videos of a collection.

@@ -26,6 +26,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(attendance_routes::attend))
         .routes(routes!(attendance_routes::list))
         .routes(routes!(attendance_routes::list_as_csv))
+        .routes(routes!(attendance_routes::remind))
 }
 
 /// The route for players. It has the state of the other media routes, but also needs the caller's identity.

@@ -26,6 +26,7 @@ use crate::{
     collections::deletion_day,
     transfer::{batch::Batch, error::ImportError, import, spool::Spool},
     videos::lifecycle,
+    webhooks::WebhooksRecord,
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
@@ -102,6 +103,11 @@ impl RestoredFiles {
             restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
             let jobs = video.new_jobs(&before).into_iter().map(|job| written(job.key().to_string(), &job));
             return Ok(Some((written(record.key, &video)?, jobs.collect::<Result<_, _>>()?)));
+        }
+        if kind == RecordKind::Webhook {
+            let mut webhooks: WebhooksRecord = read(&record)?;
+            webhooks.pause_restored();
+            return Ok(Some((written(record.key, &webhooks)?, Vec::new())));
         }
         let is_of_generation = matches!(kind, RecordKind::Plan | RecordKind::Track | RecordKind::Renditions);
         let is_here = |(id, number)| self.0.get(&id).is_some_and(|blobs| blobs.contains(&BlobSet::Generation(number)));

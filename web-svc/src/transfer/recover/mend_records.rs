@@ -27,7 +27,7 @@ use super::{
     found_files::{Inventory, Place},
     report::{Origin, Report},
 };
-use crate::collections::deletion_day;
+use crate::{collections::deletion_day, outbox};
 
 /// A withheld video skips this many access epochs, so that the grants from after the copy end, too.
 const LOST_EPOCHS_MAX: u32 = 10_000;
@@ -52,6 +52,7 @@ impl Records<'_> {
             self.delete_all("session/").await?;
             // The uploads went on after the copy. Their expiry would delete finished originals.
             self.delete_all("upload/").await?;
+            outbox::restored::silence(self.store, self.journal).await?;
         }
         let mut found = inventory.videos;
         for (_, trash) in self.store.list::<TrashRecord>("trash/", u32::MAX).await? {

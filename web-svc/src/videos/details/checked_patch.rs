@@ -117,6 +117,7 @@ impl CheckedPatch {
             video.apply(Event::SlidesHidden(is_hidden))?;
         }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
+        video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);
         let home = video.collection;
@@ -164,6 +165,7 @@ fn require_features(app: &App, before: &VideoRecord, after: &VideoRecord) -> Res
     for (is_used, feature) in [
         (after.visibility.is_restricted() && after.visibility != before.visibility, Feature::Accounts),
         (after.downloads_off && !before.downloads_off, Feature::DownloadSwitch),
+        (after.allow_comments && !before.allow_comments, Feature::Comments),
         (after.is_draft() && !before.is_draft(), Feature::Drafts),
         (after.available_until.is_some() && after.available_until != before.available_until, Feature::Ends),
         (
@@ -210,6 +212,8 @@ fn noted_changes(
             detail: after.available_until.as_ref().map(AuditDetail::new),
             ..noted("video-end-changed")
         }),
+        (before.allow_comments != after.allow_comments)
+            .then(|| noted(if after.allow_comments { "comments-on" } else { "comments-off" })),
         (before.awaits_release() && !after.awaits_release()).then(|| noted("video-released")),
     ];
     changes.into_iter().flatten().collect()

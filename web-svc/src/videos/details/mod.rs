@@ -12,7 +12,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, Revision, decide},
-    records::{People, VideoRecord},
+    records::{NoticeRecord, People, VideoRecord},
     store::Stored,
 };
 
@@ -21,6 +21,7 @@ use crate::{
     access::{Authorized, Manage, require_on_collection},
     app::App,
     collections::{self, entries},
+    notices::causes,
 };
 
 pub(crate) use self::checked_patch::{checked_time, ends_earlier};
@@ -104,13 +105,14 @@ impl<'a> Edit<'a> {
         precondition: impl Fn(Revision) -> Result<(), ApiError>,
     ) -> Result<(Vec<NotedChange>, Option<Change>), ApiError> {
         let Self { app, caller, patch, .. } = self;
-        let (mut change, mut noted, mut moved) = (Change::new(), Vec::new(), Vec::new());
+        let (mut change, mut noted, mut moved, mut notices) = (Change::new(), Vec::new(), Vec::new(), Vec::new());
         for planned in batch {
             let Stored { value: before, revision } = changeable(app, caller, planned.id).await?;
             precondition(revision)?;
             let (after, changes) = patch.apply(app, caller, &before).await?;
             moved.extend((before.collection != after.collection).then_some(after.id));
             noted.extend(changes);
+            notices.extend(causes::of_video(Some(&before), &after, caller.user_id()));
             change = change.put(RecordKey::video(after.id), Expect::At(revision), &after)?;
         }
         if let Some(home) = patch.new_home().filter(|_| !moved.is_empty()) {
@@ -119,7 +121,7 @@ impl<'a> Edit<'a> {
             change = change.require(RecordKey::collection(home.id), Expect::At(revision));
             change = entries::with_moved_in(app, &home, &moved, change).await?;
         }
-        Ok((noted, Some(change)))
+        Ok((noted, Some(NoticeRecord::add_to(change, notices)?)))
     }
 }
 

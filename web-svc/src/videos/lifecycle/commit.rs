@@ -1,4 +1,4 @@
-//! Turns the difference between two records of a video into one change: with its trash, its note and its new job.
+//! Turns the difference between two records of a video into one change: with its trash, its note, its new job and its notices.
 
 use std::collections::BTreeSet;
 
@@ -15,6 +15,7 @@ use triton_ring::RingError;
 use super::{backlog, generation::delete_jobs};
 use crate::{
     app::App,
+    notices,
     videos::{over_quota, store_blob},
 };
 
@@ -61,6 +62,7 @@ impl<'a> Commit<'a> {
         }
         if commit.changes_video() {
             change = change.put(RecordKey::video(after.id), Expect::At(*revision), after)?;
+            change = Box::pin(notices::announce(app, change, Some(before), Some(after))).await?;
         }
         Ok((commit, change))
     }

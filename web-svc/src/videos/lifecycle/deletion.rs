@@ -16,6 +16,7 @@ use crate::{
     access::{Manage, Own, Permit},
     app::App,
     links::link_key,
+    notices,
     videos::find,
 };
 
@@ -59,6 +60,7 @@ pub(crate) async fn delete_permanently(
         for link in &video.value.links {
             change = change.delete(link_key(&link.token), Expect::Anything);
         }
+        let change = Box::pin(notices::announce(app, change, Some(&video.value), None)).await?;
         Ok::<_, ApiError>((video.value.generation, Some(change)))
     })
     .await?;

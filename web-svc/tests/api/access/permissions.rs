@@ -65,6 +65,10 @@ fn access(operation: &str) -> Option<Access> {
         | "acceptInvitation"
         | "showPasswordLink"
         | "usePasswordLink"
+        | "resetPassword"
+        | "confirmEmail"
+        | "unsubscribe"
+        | "openUnsubscription"
         | "beginProviderSignIn"
         | "finishProviderSignIn" => Access::Everybody,
         "showVideo"
@@ -107,6 +111,11 @@ fn access(operation: &str) -> Option<Access> {
         | "readSlides"
         | "startTranscription"
         | "cancelTranscription"
+        | "listComments"
+        | "createComment"
+        | "editComment"
+        | "deleteComment"
+        | "editDiscussion"
         | "putSlice"
         | "showBroadcast"
         | "endBroadcast" => Access::OfVideo,
@@ -117,15 +126,15 @@ fn access(operation: &str) -> Option<Access> {
         | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
         | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
-        | "listStreams" => Access::SignedIn,
+        | "listQuestions" | "listNotices" | "readNotices" | "listStreams" => Access::SignedIn,
         "listInvitations" | "createInvitation" | "deleteInvitation" | "createPasswordLink" | "listGroupMembers"
-        | "removeGroupMember" => Access::GroupLeaders,
-        "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity" | "listActivity"
-        | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup" | "renameGroup"
-        | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser" | "removeUser"
-        | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd" | "cancelYearEnd" => {
-            Access::Admins
-        }
+        | "removeGroupMember" | "mailPasswordLink" => Access::GroupLeaders,
+        "listWebhooks" | "createWebhook" | "showWebhook" | "editWebhook" | "deleteWebhook" | "testWebhook"
+        | "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity"
+        | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup"
+        | "renameGroup" | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser"
+        | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
+        | "cancelYearEnd" | "testMail" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => return access_in_library(operation),
     })
@@ -153,6 +162,7 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "downloadCollectionStatistics"
         | "listAttendance"
         | "downloadAttendance"
+        | "remind"
         | "listHandInLinks"
         | "listMissingHandIns"
         | "createHandInLink"
@@ -227,7 +237,8 @@ async fn every_operation_refuses_callers_without_permission() {
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
         let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
-        let target = target.replace("{number}", "0").replace("{collection_id}", &collection);
+        let target =
+            target.replace("{comment_id}", &id).replace("{number}", "0").replace("{collection_id}", &collection);
         let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };
         for (method, operation) in operations.as_object().unwrap() {
             let name = operation["operationId"].as_str().unwrap();

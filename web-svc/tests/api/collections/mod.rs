@@ -7,6 +7,7 @@ pub(crate) mod hand_ins;
 mod links;
 pub(crate) mod loans;
 mod many_videos;
+mod notices;
 mod podcasts;
 pub(crate) mod ways_to_watch;
 
@@ -29,11 +30,11 @@ pub(crate) const VIDEOS: &str = "/api/v1/videos";
 
 /// An installation with a private course. `people.owner` owns it, `editor` edits it, and `pupil` is in its audience.
 pub(crate) struct School {
-    web: TestApp,
+    pub(crate) web: TestApp,
     dir: TempDir,
-    clip: PathBuf,
+    pub(crate) clip: PathBuf,
     pub(crate) people: People,
-    editor: Caller,
+    pub(crate) editor: Caller,
     pub(crate) pupil: Caller,
     pub(crate) course: String,
 }
@@ -55,7 +56,7 @@ impl School {
     }
 
     /// A ready video of the owner in the course.
-    async fn lecture(&self, title: &str) -> String {
+    pub(crate) async fn lecture(&self, title: &str) -> String {
         self.web.video().of(&self.people.owner).title(title).within(&self.course).create().await
     }
 

@@ -44,7 +44,7 @@ async fn curve_follows_cuts_and_begins_again_with_a_new_file() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn statistics_and_attendance_survive_a_restore_and_an_import_and_end_with_their_video() {
+async fn statistics_attendance_and_comments_survive_a_restore_and_an_import_and_end_with_their_video() {
     let mut course = Course::on(TestApp::start(&[]).await, "public").await;
     course.take_attendance(true).await;
     course.attend(&course.people.viewer, &[[0, 10_000]], 204).await;
@@ -54,7 +54,12 @@ async fn statistics_and_attendance_survive_a_restore_and_an_import_and_end_with_
     course.restart().await;
     let (statistics, attendance) =
         (format!("{}/statistics", course.video), format!("{}/attendance", course.collection));
-    let read = async |owner: &Caller| (owner.json(&statistics).await, owner.json(&attendance).await);
+    let comments = format!("{}/comments", course.video);
+    course.people.owner.send(Method::PATCH, &course.collection, json!({"allow_comments": true}), 200).await;
+    course.people.viewer.send(Method::POST, &comments, json!({"text": "Why?", "at_ms": 1000}), 201).await;
+    let read = async |owner: &Caller| {
+        (owner.json(&statistics).await, owner.json(&attendance).await, owner.json(&comments).await)
+    };
     let before = read(&course.people.owner).await;
     assert_eq!((plays_at(&before.0, [0, 4100]), &before.1["items"][0]["finished"]), ([5, 1], &json!(1)));
 

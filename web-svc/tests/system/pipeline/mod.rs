@@ -7,4 +7,4 @@ mod lifecycle;
 mod originals;
 mod playing_while_encoding;
 mod quiet_videos;
-mod retried_captions;
+pub(super) mod retried_captions;

@@ -37,7 +37,7 @@ async fn retry_keeps_uploaded_captions_and_reads_embedded_ones_again() {
 }
 
 /// Returns a `PATH` with a fake ffmpeg that fails to encode while the file `broken` exists.
-fn failing_ffmpeg(dir: &Path, broken: &Path) -> String {
+pub(crate) fn failing_ffmpeg(dir: &Path, broken: &Path) -> String {
     use std::os::unix::fs::PermissionsExt as _;
     let bin = dir.join("bin");
     std::fs::create_dir(&bin).unwrap();

@@ -13,6 +13,7 @@ pub(super) enum Note {
     LeftOut,
     KeepsAccount,
     SharedGroup,
+    BadEmail,
 }
 
 impl Note {
@@ -33,6 +34,7 @@ impl Note {
                 "keeps-account",
                 format!("{value} is left out ({context}), but has an account here. Disable it if the person has left."),
             ),
+            Self::BadEmail => ("bad-email", format!("\"{value}\" is skipped, because it is not an e-mail address.")),
             Self::SharedGroup => (
                 "shared-group",
                 format!("The empty group \"{value}\" has shares, which its new members get. Among them: {context}."),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use triton_api::rest::{
-    account::{GROUPS_MAX, folded_name},
+    account::{GROUPS_MAX, Role, folded_name},
     people::{ImportedPerson, PeopleImport, RowProblem},
 };
 
@@ -68,7 +68,7 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn person(&mut self, row: PersonRow) -> Result<ImportedPerson, RowProblem> {
-        let PersonRow { number, name, display_name, former_display_name, role, groups } = row;
+        let PersonRow { number, name, display_name, former_display_name, role, groups, email } = row;
         let is_bad = |name: &&String| checked_visible_name(name, "name").is_err();
         if let Some(bad) = display_name.iter().chain([&name]).find(is_bad).or(is_reserved(&name).then_some(&name)) {
             return Err(Reason::BadName.at(number, bad));
@@ -84,6 +84,10 @@ impl Planner<'_> {
         if let Some(surplus) = added_groups.get(GROUPS_MAX.saturating_sub(former_groups.len())) {
             return Err(Reason::BadGroup.at(number, surplus));
         }
+        // An address can reset the password. So that of a namesake must not reach an account with more rights.
+        let takes_email =
+            |user: &UserRecord| user.email.is_none() && (user.role == Role::Viewer || display_name.is_some());
+        let email = email.filter(|_| user.is_none_or(takes_email));
         let (name, display_name, role) = if let Some(user) = user {
             let differs = |given: String| folded_name(&given) != folded_name(&user.display_name);
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.
@@ -97,7 +101,7 @@ impl Planner<'_> {
             (name.clone(), display_name.unwrap_or(name), role.unwrap_or_default())
         };
         let is_new = user.is_none();
-        Ok(ImportedPerson { row: number, name, display_name, role, groups, is_new, added_groups, link: None })
+        Ok(ImportedPerson { row: number, name, display_name, role, groups, is_new, added_groups, email, link: None })
     }
 
     fn groups_of(&mut self, cells: &[GroupCell], row: usize) -> Result<Vec<String>, RowProblem> {

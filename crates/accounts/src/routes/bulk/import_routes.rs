@@ -31,6 +31,7 @@ use super::{group_references, import_note::Note, import_plan, links_file, passwo
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::Admin,
+    mail::Letter,
     records::{PasswordLinkRecord, UserRecord},
     routes::{
         names::checked_groups,
@@ -43,8 +44,9 @@ const FILE_TIME_MAX: Duration = Duration::from_secs(60);
 
 /// Import people from a CSV file.
 ///
-/// The columns are the user name, the display name, the group and the role. Each new person gets a link for choosing a
-/// password. People who already have an account only gain groups. If any row has a problem, nothing changes. Repeating an
+/// The columns are the user name, the display name, the group, the role and the e-mail address. Each new person gets a link
+/// for choosing a password. People who already have an account only gain groups, and an address if they have none.
+/// If any row has a problem, nothing changes. Repeating an
 /// import returns the links again that nobody has used yet.
 #[utoipa::path(
     post, path = route::IMPORT, tag = "accounts", operation_id = "importUsers", params(PeopleImportQuery),
@@ -61,13 +63,16 @@ pub(crate) async fn import_users(
     State(accounts): State<Accounts>,
     _: Admin,
     identity: Identity,
-    Query(PeopleImportQuery { dry_run }): Query<PeopleImportQuery>,
+    Query(PeopleImportQuery { dry_run, send_links }): Query<PeopleImportQuery>,
     headers: HeaderMap,
     request: Request,
 ) -> Result<(Extension<Unaudited>, Json<PeopleImport>), ApiError> {
     let file = receive(request).await?;
     if !accounts.is_protected().await? {
         return Err(ApiError::new(ProblemType::Conflict, "Create the first administrator before you import people."));
+    }
+    if send_links {
+        accounts.require_mail().await?;
     }
     let accounts = accounts.between_years().await?;
     let (users, groups) = (users::all(&accounts).await?, accounts.existing_groups().await?);
@@ -83,6 +88,9 @@ pub(crate) async fn import_users(
         for people in import.people.chunks_mut(PEOPLE_PER_CHANGE) {
             let mut saved = create(&accounts, &identity, people).await?;
             saved.extend(update(&accounts, &identity, people, &existing).await?);
+            if send_links {
+                mail_links(&accounts, &saved).await?;
+            }
             let saved = import_plan::by_name(&saved);
             for person in people {
                 if let Some(user) = saved.get(&folded_name(&person.name)).filter(|user| awaits_password(user)) {
@@ -142,9 +150,19 @@ fn awaits_password(user: &UserRecord) -> bool {
     user.password_link.is_some() && user.password_hash.is_none() && !user.disabled
 }
 
+async fn mail_links(accounts: &Accounts, people: &[UserRecord]) -> Result<(), ApiError> {
+    let waiting = people.iter().filter(|user| awaits_password(user) && user.email.is_some());
+    let letters: Vec<Letter> = waiting.map(|user| Letter::PasswordLink { person: user.id }).collect();
+    if !letters.is_empty() {
+        accounts.journal().commit(Letter::Bundle { letters }.record().add_to(Change::new())?).await?;
+    }
+    Ok(())
+}
+
 /// Creates the new people among these.
 async fn create(accounts: &Accounts, who: &Identity, people: &[ImportedPerson]) -> Result<Vec<UserRecord>, ApiError> {
-    let record = |ImportedPerson { name, display_name, role, groups, .. }: ImportedPerson| UserRecord {
+    let record = |ImportedPerson { name, display_name, role, groups, email, .. }: ImportedPerson| UserRecord {
+        email,
         password_link: Some(PasswordLinkRecord::new(who.user_id())),
         ..UserRecord::new(name, display_name, role, groups)
     };
@@ -160,7 +178,7 @@ async fn create(accounts: &Accounts, who: &Identity, people: &[ImportedPerson]) 
     Ok(new)
 }
 
-/// Adds groups to the existing people among these, and replaces links that have ended unused.
+/// Adds groups and missing addresses to the existing people among these, and replaces links that have ended unused.
 async fn update(
     accounts: &Accounts,
     who: &Identity,
@@ -171,15 +189,17 @@ async fn update(
     for person in people {
         let Some(user) = existing.get(&folded_name(&person.name)) else { continue };
         let needs_link = awaits_password(user) && !accounts.password_link_works(user).await?;
-        rows.insert(user.id, (&person.groups, needs_link));
+        rows.insert(user.id, (person, needs_link));
+        notes.extend(person.email.as_ref().map(|_| NotedChange::of_people("email-changed", Some(user.id), None)));
         let joined = AuditDetail::of_groups(&[], &person.added_groups);
         notes.extend(joined.map(|detail| NotedChange::of_groups(user.id, detail)));
         notes.extend(needs_link.then(|| NotedChange::of_people("password-link-created", Some(user.id), None)));
     }
     let ids: Vec<_> = rows.keys().copied().collect();
     let changed = users::edit_many(accounts, &ids, |user| {
-        let Some((groups, needs_link)) = rows.get(&user.id) else { return Ok(()) };
-        user.groups = checked_groups(&[&user.groups[..], groups].concat())?;
+        let Some((person, needs_link)) = rows.get(&user.id) else { return Ok(()) };
+        user.groups = checked_groups(&[&user.groups[..], &person.groups].concat())?;
+        user.email = user.email.take().or_else(|| person.email.clone());
         if *needs_link && awaits_password(user) {
             user.password_link = Some(PasswordLinkRecord::new(who.user_id()));
         }

@@ -6,7 +6,7 @@ mod import_note;
 mod import_plan;
 pub(super) mod import_routes;
 mod links_file;
-pub(super) mod password_link_routes;
+pub(crate) mod password_link_routes;
 mod people_file;
 mod row_problem;
 pub(super) mod selection_routes;

@@ -28,7 +28,9 @@ use triton_metadata::{
 use crate::{
     Accounts, Identity, NotedChange, Unaudited,
     identity::group_authority::GroupAuthority,
-    links, passwords,
+    links,
+    mail::Purpose,
+    passwords,
     records::{PasswordLinkRecord, UserRecord},
     routes::{
         end_access::{end_sessions, with_end_of_sessions},
@@ -90,8 +92,9 @@ pub(crate) async fn show_password_link(
     State(accounts): State<Accounts>,
     Path(token): Path<String>,
 ) -> Result<Json<OpenPasswordLink>, ApiError> {
-    let UserRecord { name, display_name, password_link, .. } = find(&accounts, &token).await?.value;
-    let created_by = match password_link.and_then(|link| link.created_by) {
+    let (user, link) = find(&accounts, &token).await?;
+    let UserRecord { name, display_name, .. } = user.value;
+    let created_by = match link.and_then(|link| link.created_by) {
         Some(id) => accounts.user(id).await?.map(|maker| maker.display_name),
         None => None,
     };
@@ -125,9 +128,12 @@ pub(crate) async fn use_password_link(
     find(&accounts, &token).await?;
     let password_hash = passwords::hash(&chosen.password).await?;
     let user = decide(accounts.journal(), || async {
-        let Stored { value: mut user, revision } = find(&accounts, &token).await?;
-        // Otherwise, the leader of a group could guess codes without a limit, with one link after another.
-        if user.password_link.as_ref().is_some_and(|link| link.appointment.is_none()) {
+        let (Stored { value: mut user, revision }, link) = find(&accounts, &token).await?;
+        if link.is_some() {
+            user.forget_self_chosen_email();
+        }
+        // Otherwise, a leader or a thief of the mailbox could guess codes without a limit, with one link after another.
+        if link.is_some_and(|link| link.appointment.is_none()) {
             user.forget_wrong_codes();
         }
         user.set_password(password_hash.clone());
@@ -153,9 +159,13 @@ pub(super) async fn view(
     headers: &HeaderMap,
     user: &UserRecord,
 ) -> Result<Option<PasswordLink>, ApiError> {
-    let Some(link) = &user.password_link else { return Ok(None) };
-    let path = format!("/password/{}{}", user.id, secret(accounts, user, link).await?);
+    let Some((path, link)) = path(accounts, user).await?.zip(user.password_link.as_ref()) else { return Ok(None) };
     Ok(Some(PasswordLink { url: accounts.page_address(headers, &path), expires_at: link.expires_at }))
+}
+
+pub(crate) async fn path(accounts: &Accounts, user: &UserRecord) -> Result<Option<String>, ApiError> {
+    let Some(link) = &user.password_link else { return Ok(None) };
+    Ok(Some(format!("/password/{}{}", user.id, secret(accounts, user, link).await?)))
 }
 
 async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecord) -> Result<String, ApiError> {
@@ -164,12 +174,15 @@ async fn secret(accounts: &Accounts, user: &UserRecord, link: &PasswordLinkRecor
     Ok(hash.to_hex().chars().take(links::SECRET_CHARS).collect())
 }
 
-/// Finds the person of a token: their id, followed by the secret.
-async fn find(accounts: &Accounts, token: &str) -> Result<Stored<UserRecord>, ApiError> {
+/// Finds the person of a token: their id, followed by the secret. The link after a forgotten password has no record.
+async fn find(accounts: &Accounts, token: &str) -> Result<(Stored<UserRecord>, Option<PasswordLinkRecord>), ApiError> {
+    if let Some(user) = accounts.signed_for(Purpose::PasswordReset, token).await? {
+        return Ok((user, None));
+    }
     let absent = || ApiError::not_found("This link has expired, or somebody has used it. Ask for a new one.");
     let (id, given) = links::split_token(token).ok_or_else(absent)?;
     let user = users::find(accounts, id).await?.ok_or_else(absent)?;
-    let link = user.value.password_link.as_ref().ok_or_else(absent)?;
-    let is_right = links::is_same_secret(given, &secret(accounts, &user.value, link).await?);
-    if is_right && accounts.password_link_works(&user.value).await? { Ok(user) } else { Err(absent()) }
+    let link = user.value.password_link.clone().ok_or_else(absent)?;
+    let is_right = links::is_same_secret(given, &secret(accounts, &user.value, &link).await?);
+    if is_right && accounts.password_link_works(&user.value).await? { Ok((user, Some(link))) } else { Err(absent()) }
 }

@@ -23,7 +23,7 @@ use crate::{
     },
 };
 
-/// Change the role and the groups of several people.
+/// Change the role, the groups and the notices by mail of several people.
 ///
 /// If the change is not possible for one of them, nobody changes.
 #[utoipa::path(
@@ -77,6 +77,7 @@ pub(crate) async fn edit_users(
 
 fn apply(patch: &PeoplePatch, user: &mut UserRecord) -> Result<(), ApiError> {
     user.role = patch.role.unwrap_or(user.role);
+    user.mail_notices = patch.mail_notices.filter(|_| !user.unsubscribed).unwrap_or(user.mail_notices);
     user.groups.retain(|group| !patch.remove_groups.contains(group));
     user.groups = checked_groups(&[&user.groups[..], &patch.add_groups].concat())?;
     Ok(())
@@ -89,5 +90,7 @@ fn notes(before: &UserRecord, user: &UserRecord) -> impl Iterator<Item = NotedCh
     });
     let groups =
         AuditDetail::of_groups(&before.groups, &user.groups).map(|detail| NotedChange::of_groups(user.id, detail));
-    role.into_iter().chain(groups)
+    let notices = (before.mail_notices != user.mail_notices)
+        .then(|| NotedChange::of_people("mail-notices-changed", Some(user.id), None));
+    role.into_iter().chain(groups).chain(notices)
 }

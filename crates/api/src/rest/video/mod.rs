@@ -206,6 +206,10 @@ pub struct Video {
     #[serde(default = "downloads_are_allowed")]
     #[schema(required)]
     pub allow_download: bool,
+    /// True if all discussions of the video are on. A collection can also turn on its own.
+    #[serde(default)]
+    #[schema(required)]
+    pub allow_comments: bool,
     /// Facts about the uploaded file. Empty if the caller may not manage the video.
     #[serde(default)]
     #[schema(required)]

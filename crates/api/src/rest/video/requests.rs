@@ -35,6 +35,9 @@ pub struct VideoPatch {
     /// Set this to false so that only the people who manage the video can download it. It also applies to share links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// True turns on all discussions of the video. False hides their comments, except in collections that allow comments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_comments: Option<bool>,
     /// Set this to true to hide the slides from their list and from the search.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slides_hidden: Option<bool>,

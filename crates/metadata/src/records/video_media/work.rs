@@ -199,6 +199,12 @@ impl Media {
         self.last_generation = Some(self.next_generation().max(Generation::new(seconds)));
     }
 
+    /// Returns true if it comes from a restore or a recovery, and is being encoded again. Only these skip so many numbers.
+    pub fn is_being_restored(&self) -> bool {
+        let is_incomplete = self.published.as_ref().is_none_or(|published| published.growing_since.is_some());
+        is_incomplete && self.last_generation.is_some_and(|last| last.get() > 100_000)
+    }
+
     /// Lets an open transcription begin anew if the video is ready.
     pub(super) fn begin_transcription(&mut self, now: Timestamp) {
         let Some(former) = self.open_transcription().filter(|_| self.state == VideoState::Ready) else { return };

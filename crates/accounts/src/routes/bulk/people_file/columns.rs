@@ -120,6 +120,16 @@ pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
     columns.contains(&Column::UserName).then_some(columns)
 }
 
+/// The place of the column with people's addresses. It may give the user names, too.
+pub(super) fn email_column(headers: &[String]) -> Option<usize> {
+    let rank = |header: &str| match look_up(header) {
+        (Column::Email, rank) => Some(rank),
+        // These never give user names.
+        _ => is_among(&letters(header), "addressemail mailadresse").then_some(usize::MAX),
+    };
+    headers.iter().enumerate().filter_map(|(index, header)| Some((rank(header)?, index))).min().map(|(_, index)| index)
+}
+
 /// The columns without the foreign headers, as release 0.2.0 read them. Empty if none of them has user names.
 pub(super) fn own_columns(headers: &[String]) -> Vec<Column> {
     let own = |(column, rank): (Column, usize)| (if rank < OWN.len() { column } else { Column::Ignored }, rank);

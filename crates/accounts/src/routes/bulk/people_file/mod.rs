@@ -10,6 +10,7 @@ use triton_api::{
     clock,
     rest::{
         account::{Role, folded_name},
+        mail::is_address,
         people::{IMPORTED_PEOPLE_MAX, ImportNote, RowProblem},
     },
 };
@@ -50,6 +51,7 @@ pub(super) struct PersonRow {
     pub(super) former_display_name: Option<String>,
     pub(super) role: Option<Role>,
     pub(super) groups: Vec<GroupCell>,
+    pub(super) email: Option<String>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -71,6 +73,7 @@ struct Header {
     row: Row,
     columns: Vec<Column>,
     own_columns: Vec<Column>,
+    email_column: Option<usize>,
 }
 
 impl Row {
@@ -100,7 +103,7 @@ pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
         if !column.may_repeat() && header.columns[..index].contains(column) {
             return Err(Reason::RepeatedColumn.at(header.row.number, name));
         }
-        if *column == Column::Ignored && !name.is_empty() {
+        if *column == Column::Ignored && !name.is_empty() && header.email_column != Some(index) {
             found.ignored_columns.push(name.clone());
         }
         let guess = column.guessed_meaning(name);
@@ -143,6 +146,10 @@ impl PeopleFile {
                     self.notes.push(Note::GuessedRole.at(row.number, word, role));
                 }
             }
+            // Files with such cells were accepted before the column was read.
+            if let Some(bad) = person.as_mut().ok().and_then(|person| person.email.take_if(|cell| !is_address(cell))) {
+                self.notes.push(Note::BadEmail.at(row.number, &bad, ""));
+            }
             self.rows.push(person);
         }
     }
@@ -175,7 +182,8 @@ fn find_header(text: &str) -> Option<Header> {
         let header = move |row: Row| {
             let columns = columns::columns(&row.cells)?;
             let own_columns = columns::own_columns(&row.cells);
-            Some(Header { separator, row, columns, own_columns })
+            let email_column = columns::email_column(&row.cells);
+            Some(Header { separator, row, columns, own_columns, email_column })
         };
         rows(text, separator).take(HEADER_ROWS_MAX).filter_map(header)
     });
@@ -241,6 +249,7 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
         former_display_name,
         role: cell(Column::Role).map(role).transpose()?,
         groups: groups.map(group).collect(),
+        email: header.email_column.and_then(|index| row.cells.get(index)).filter(|cell| !cell.is_empty()).cloned(),
     })
 }
 

@@ -28,6 +28,20 @@ fn other_columns_decide_what_name_means() {
 }
 
 #[test]
+fn address_is_read_without_changing_the_user_name() {
+    for (file, name, email) in [
+        ("Name;Vorname;E-Mail\nBerg;Ida;i@s.example", "i@s.example", Some("i@s.example")),
+        ("userPrincipalName,mail\nida@s.example,berg@s.example", "ida@s.example", Some("berg@s.example")),
+        ("name,longName,address.email\nBergIda,Berg,i@s.example", "BergIda", Some("i@s.example")),
+        ("user,Recovery Email\nida,home@x.example", "ida", None),
+        ("user,email\nida,none", "ida", None),
+    ] {
+        let row = read(file.as_bytes()).unwrap().rows.remove(0).unwrap();
+        assert_eq!((row.name.as_str(), row.email.as_deref()), (name, email), "{file}");
+    }
+}
+
+#[test]
 fn ambiguous_files_are_refused_with_the_row() {
     let too_many = format!("user\n{}", "anna\n".repeat(IMPORTED_PEOPLE_MAX + 1));
     for (file, reason, row) in [
@@ -97,6 +111,7 @@ fn every_form_of_a_table_gives_the_same_people() {
                 former_display_name: None,
                 role,
                 groups,
+                email: None,
             }));
         }
         let text = lines.join(["\n", "\r\n", "\r"].choose(rng).unwrap());

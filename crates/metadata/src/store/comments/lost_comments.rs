@@ -1,0 +1,57 @@
+//! Finds the records of comments that have to be deleted.
+
+use sqlx::Row as _;
+use triton_api::{CollectionId, UserId};
+
+use crate::{
+    journal::RecordKey,
+    records::DiscussionId,
+    store::{During, Store, StoreError},
+};
+
+impl Store {
+    /// The discussions whose video or collection no longer exists.
+    pub async fn lost_discussions(&self) -> Result<Vec<DiscussionId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT video, collection FROM discussions d
+             WHERE NOT EXISTS (SELECT 1 FROM records WHERE key = 'video/' || d.video)
+                OR (collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection))",
+        );
+        let rows = query.fetch_all(&self.readers).await.during("looking for lost discussions")?;
+        Ok(rows.iter().filter_map(super::thread_queries::discussion_in).collect())
+    }
+
+    /// The discussions of a collection.
+    pub async fn discussions_of(&self, collection: CollectionId) -> Result<Vec<DiscussionId>, StoreError> {
+        let query = sqlx::query("SELECT video, collection FROM discussions WHERE collection = ?");
+        let rows = query.bind(collection.to_string()).fetch_all(&self.readers).await.during("listing discussions")?;
+        Ok(rows.iter().filter_map(super::thread_queries::discussion_in).collect())
+    }
+
+    /// The keys of all records of a discussion.
+    pub async fn discussion_records(&self, id: DiscussionId) -> Result<Vec<RecordKey>, StoreError> {
+        let query = sqlx::query(
+            "SELECT 'comment/' || c.id FROM discussions d CROSS JOIN comments c ON c.discussion = d.row_id
+             WHERE d.video = ? AND d.collection = ?",
+        );
+        let rows =
+            query.bind(id.video_id.to_string()).bind(super::collection_column(id)).fetch_all(&self.readers).await;
+        let rows = rows.during("listing the comments of a discussion")?;
+        Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).chain([id.closing_key()]).collect())
+    }
+
+    /// The keys of comments whose author or thread no longer exists, at most `limit`.
+    pub async fn lost_comments(&self, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
+        let query = sqlx::query(
+            "SELECT 'comment/' || id FROM comments WHERE author IN
+                 (SELECT author FROM (SELECT DISTINCT author FROM comments) a
+                  WHERE author <> ? AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'user/' || a.author))
+             UNION
+             SELECT 'comment/' || id FROM comments c
+             WHERE thread IS NOT NULL AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'comment/' || c.thread)
+             LIMIT ?",
+        );
+        let rows = query.bind(UserId::LOCAL.to_string()).bind(limit).fetch_all(&self.readers).await;
+        Ok(rows.during("looking for lost comments")?.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+}

@@ -1,0 +1,206 @@
+//! Decides in which discussions of a video a caller takes part, and which comments they read there.
+
+use serde::de::IgnoredAny;
+use triton_accounts::{Action, Identity, finds, may, may_borrowed, may_collection};
+use triton_api::{
+    CollectionId, CommentId, UserId,
+    rest::{account::Scope, comment::Discussion as DiscussionView, video::Visibility},
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::RecordKey,
+    records::{CollectionRecord, CommentRecord, DiscussionId, EntriesRecord, VideoCollections, VideoRecord},
+    store::{ListedComment, StoreError, Stored, ThreadAccess, ThreadReader},
+};
+
+use crate::app::App;
+
+/// A caller who is signed in, at a video that they may watch.
+pub(super) struct Visit<'a> {
+    pub(super) app: &'a App,
+    pub(super) caller: &'a Identity,
+    pub(super) person: UserId,
+    pub(super) video: &'a VideoRecord,
+    collections: &'a VideoCollections,
+}
+
+/// A discussion in which the caller takes part.
+pub(super) struct Discussion {
+    pub(super) id: DiscussionId,
+    pub(super) collection: Option<CollectionRecord>,
+    pub(super) access: ThreadAccess,
+    pub(super) is_enabled: bool,
+    /// True if the caller may learn the id of its collection. That of an unlisted one opens all its videos.
+    is_known: bool,
+}
+
+/// A comment that the caller may read.
+pub(super) struct Found {
+    pub(super) discussion: Discussion,
+    pub(super) comment: Stored<CommentRecord>,
+    /// The first comment of its thread.
+    pub(super) thread: ListedComment,
+}
+
+impl Discussion {
+    /// A caller who names an unlisted collection knows its id already.
+    pub(super) fn named_by(self, collection: Option<CollectionId>) -> Self {
+        let is_named = collection.is_some() && collection == self.id.collection_id && self.access != ThreadAccess::Own;
+        Self { is_known: self.is_known || is_named, ..self }
+    }
+
+    pub(super) fn is_managed(&self) -> bool {
+        self.access == ThreadAccess::All
+    }
+}
+
+impl<'a> Visit<'a> {
+    pub(super) fn new(
+        app: &'a App,
+        caller: &'a Identity,
+        video: &'a VideoRecord,
+        collections: &'a VideoCollections,
+    ) -> Result<Self, ApiError> {
+        Ok(Self { app, caller, person: reader_id(caller)?, video, collections })
+    }
+
+    /// The discussion that a request names, or else the default one.
+    pub(super) async fn choose(&self, collection: Option<CollectionId>, own: bool) -> Result<Discussion, ApiError> {
+        let chosen = match collection {
+            _ if own => self.own(),
+            Some(_) => self.named(collection).await?.map(|one| one.named_by(collection)),
+            None => self.by_default(),
+        };
+        chosen.ok_or_else(|| ApiError::not_found("The video has no such discussion."))
+    }
+
+    /// The discussion of a collection, or without one that of the video's own audience.
+    pub(super) async fn named(&self, collection: Option<CollectionId>) -> Result<Option<Discussion>, StoreError> {
+        let Some(id) = collection else { return Ok(self.own()) };
+        if let Some(known) = self.collections.home.iter().chain(&self.collections.borrowers).find(|one| one.id == id) {
+            return Ok(self.within(known));
+        }
+        let entries = self.app.store.get::<EntriesRecord>(&RecordKey::entries(id)).await?;
+        if !entries.is_some_and(|entries| entries.value.shortcuts.contains(&self.video.id)) {
+            return Ok(None);
+        }
+        Ok(self.app.store.collection(id).await?.and_then(|collection| self.within(&collection.value)))
+    }
+
+    /// The discussions that the caller finds without knowing an address. A private video with a home has no audience of its own.
+    pub(super) fn choices(&self) -> Vec<Discussion> {
+        let VideoRecord { visibility, access, .. } = self.video;
+        let has_audience = *visibility != Visibility::Private || !access.users.is_empty() || !access.groups.is_empty();
+        let home = self.home().filter(|home| home.is_known || self.is_sender());
+        let own = self.own().filter(|own| (has_audience && own.access != ThreadAccess::Own) || home.is_none());
+        let mut lent: Vec<Discussion> =
+            self.collections.borrowers.iter().filter_map(|one| self.within(one)).filter(|one| one.is_known).collect();
+        lent.sort_by_key(|one| one.collection.as_ref().is_some_and(|collection| collection.is_archived));
+        home.into_iter().chain(own).chain(lent).collect()
+    }
+
+    /// A comment, if the caller may read it.
+    pub(super) async fn find(&self, id: CommentId) -> Result<Option<Found>, StoreError> {
+        let comment = self.app.store.get::<CommentRecord>(&CommentRecord::key(id)).await?;
+        let Some(comment) = comment.filter(|comment| comment.value.video_id == self.video.id) else { return Ok(None) };
+        let Some(discussion) = self.named(comment.value.collection_id).await?.filter(|one| one.is_enabled) else {
+            return Ok(None);
+        };
+        let thread = self.app.store.thread(self.reader(&discussion), comment.value.reply_to.unwrap_or(id)).await?;
+        Ok(thread.map(|thread| Found { discussion, comment, thread }))
+    }
+
+    pub(super) fn reader(&self, discussion: &Discussion) -> ThreadReader<'a> {
+        ThreadReader { discussion: discussion.id, person: self.person, access: discussion.access, media: self.video }
+    }
+
+    pub(super) async fn is_closed(&self, discussion: &Discussion) -> Result<bool, StoreError> {
+        Ok(self.app.store.get::<IgnoredAny>(&discussion.id.closing_key()).await?.is_some())
+    }
+
+    /// Returns true if all new threads of the caller are private. So feedback on a hand-in stays private after its release.
+    pub(super) fn is_only_private(&self, discussion: &Discussion) -> bool {
+        self.video.is_unreleased() || discussion.access == ThreadAccess::Own
+    }
+
+    pub(super) fn view(&self, discussion: &Discussion) -> DiscussionView {
+        let known = discussion.collection.as_ref().filter(|_| discussion.is_known);
+        DiscussionView {
+            collection: known.map(|collection| collection.id),
+            title: known.map(|collection| collection.title.clone()),
+            own: discussion.collection.is_none(),
+            enabled: discussion.is_enabled,
+            can_manage: discussion.is_managed(),
+            only_private: self.is_only_private(discussion),
+        }
+    }
+
+    /// An unlisted home comes last, so that people who only know the video do not end up among its class.
+    fn by_default(&self) -> Option<Discussion> {
+        self.choices().into_iter().next().or_else(|| self.home())
+    }
+
+    fn home(&self) -> Option<Discussion> {
+        self.within(self.collections.home.as_ref()?)
+    }
+
+    /// The discussion of the home, of a borrower, or of a collection with a shortcut.
+    fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
+        let (caller, video) = (self.caller, self.video);
+        let is_in_audience = if video.loan_to(collection.id).is_some() {
+            may_borrowed(caller, video, collection)
+        } else {
+            may_collection(caller, Action::Watch, collection) && (!video.is_withheld() || self.manages_video())
+        };
+        let is_sender = video.collection == Some(collection.id) && self.is_sender();
+        let access = access(may_collection(caller, Action::Manage, collection), is_in_audience, is_sender)?;
+        Some(Discussion {
+            id: DiscussionId { video_id: video.id, collection_id: Some(collection.id) },
+            collection: Some(collection.clone()),
+            access,
+            is_enabled: video.allow_comments || collection.allow_comments,
+            is_known: finds(caller, collection),
+        })
+    }
+
+    fn own(&self) -> Option<Discussion> {
+        let is_in_audience = if self.is_sender() {
+            let mut without_sender = self.video.clone();
+            without_sender.hand_in.iter_mut().for_each(|hand_in| hand_in.sender = None);
+            may(self.caller, Action::Watch, &without_sender, None)
+        } else {
+            may(self.caller, Action::Watch, self.video, None)
+        };
+        Some(Discussion {
+            id: DiscussionId { video_id: self.video.id, collection_id: None },
+            collection: None,
+            access: access(self.manages_video(), is_in_audience, self.is_sender())?,
+            is_enabled: self.video.allow_comments,
+            is_known: true,
+        })
+    }
+
+    fn manages_video(&self) -> bool {
+        may(self.caller, Action::Manage, self.video, self.collections)
+    }
+
+    fn is_sender(&self) -> bool {
+        self.video.watching_sender() == Some(self.person)
+    }
+}
+
+fn access(manages: bool, is_in_audience: bool, is_sender: bool) -> Option<ThreadAccess> {
+    let all = [(manages, ThreadAccess::All), (is_in_audience, ThreadAccess::Audience), (is_sender, ThreadAccess::Own)];
+    all.into_iter().find_map(|(holds, access)| holds.then_some(access))
+}
+
+/// The person who reads comments. Operators act as the built-in administrator.
+pub(super) fn reader_id(caller: &Identity) -> Result<UserId, ApiError> {
+    match caller {
+        Identity::Operator { .. } => Ok(UserId::LOCAL),
+        Identity::Person(person) if person.scopes.iter().any(|scope| matches!(scope, Scope::Read | Scope::Manage)) => {
+            Ok(person.id)
+        }
+        _ => Err(caller.refusal("To read comments, an API token needs the scope `read`.")),
+    }
+}

@@ -1,0 +1,162 @@
+//! The API for webhooks.
+
+use axum::{
+    Extension,
+    extract::{FromRequestParts, State},
+};
+use http::{StatusCode, request::Parts};
+use triton_accounts::{AuditDetail, Identity, NotedChange, Unaudited};
+use triton_api::{
+    Page, Problem, WebhookId,
+    rest::webhook::{Delivery, NewWebhook, Webhook, WebhookPatch, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Path},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::{Subscription, find, view};
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(show, edit, delete)).routes(routes!(send_test))
+}
+
+/// Refuses everybody else before the path and the body are parsed.
+struct Administrator(Identity);
+
+impl FromRequestParts<App> for Administrator {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+        let caller = Identity::from_request_parts(parts, app).await?;
+        caller.require_admin().map(|()| Self(caller))
+    }
+}
+
+/// List the webhooks.
+#[utoipa::path(
+    get, path = route::WEBHOOKS, tag = "site", operation_id = "listWebhooks",
+    responses(
+        (status = 200, description = "All webhooks, the oldest first.", body = Page<Webhook>),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Webhook>>, ApiError> {
+    let mut items = Vec::new();
+    for webhook in super::all(&app.store).await? {
+        items.push(view(&app, &webhook).await?);
+    }
+    Ok(Json(Page { items, next_cursor: None }))
+}
+
+/// Create a webhook.
+///
+/// The service posts each event as JSON with `type`, `timestamp` and `data`, and signs it by the Standard Webhooks
+/// specification. The receiver also learns of private videos.
+#[utoipa::path(
+    post, path = route::WEBHOOKS, tag = "site", operation_id = "createWebhook", request_body = NewWebhook,
+    responses(
+        (status = 201, description = "The webhook. No other answer has its `secret`.", body = Webhook),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "There are 20 webhooks, or a service is too old to send events.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The address is invalid or not allowed, or an event is unknown.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn create(
+    State(app): State<App>,
+    Administrator(caller): Administrator,
+    Json(new): Json<NewWebhook>,
+) -> Result<(StatusCode, Extension<Unaudited>, Json<Webhook>), ApiError> {
+    let webhook = super::create(&app, &new).await?;
+    note(&app, &caller, "webhook-created", &webhook).await;
+    let shown = view(&app, &webhook).await?;
+    Ok((StatusCode::CREATED, Extension(Unaudited), Json(Webhook { secret: Some(webhook.secret), ..shown })))
+}
+
+/// Show a webhook and its last deliveries.
+#[utoipa::path(
+    get, path = route::WEBHOOK, tag = "site", operation_id = "showWebhook",
+    params(("id" = WebhookId, Path, description = "The id of the webhook.")),
+    responses(
+        (status = 200, description = "The webhook.", body = Webhook),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn show(State(app): State<App>, _: Administrator, Path(id): Path<WebhookId>) -> Result<Json<Webhook>, ApiError> {
+    Ok(Json(view(&app, &find(&app, id).await?).await?))
+}
+
+/// Pause or resume a webhook.
+#[utoipa::path(
+    patch, path = route::WEBHOOK, tag = "site", operation_id = "editWebhook", request_body = WebhookPatch,
+    params(("id" = WebhookId, Path, description = "The id of the webhook.")),
+    responses(
+        (status = 200, description = "The webhook.", body = Webhook),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn edit(
+    State(app): State<App>,
+    Administrator(caller): Administrator,
+    Path(id): Path<WebhookId>,
+    Json(patch): Json<WebhookPatch>,
+) -> Result<(Extension<Unaudited>, Json<Webhook>), ApiError> {
+    let mut webhook = find(&app, id).await?;
+    if let Some(paused) = patch.paused.filter(|paused| *paused != webhook.paused) {
+        super::set_paused(&app, id, paused, None).await?;
+        (webhook.paused, webhook.pause_reason) = (paused, None);
+        note(&app, &caller, if paused { "webhook-paused" } else { "webhook-resumed" }, &webhook).await;
+    }
+    Ok((Extension(Unaudited), Json(view(&app, &webhook).await?)))
+}
+
+/// Delete a webhook.
+#[utoipa::path(
+    delete, path = route::WEBHOOK, tag = "site", operation_id = "deleteWebhook",
+    params(("id" = WebhookId, Path, description = "The id of the webhook.")),
+    responses(
+        (status = 204, description = "It is deleted, and waiting events are dropped."),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn delete(
+    State(app): State<App>,
+    Administrator(caller): Administrator,
+    Path(id): Path<WebhookId>,
+) -> Result<(Extension<Unaudited>, StatusCode), ApiError> {
+    let webhook = find(&app, id).await?;
+    super::remove(&app, id).await?;
+    note(&app, &caller, "webhook-deleted", &webhook).await;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
+
+/// Send a test event.
+///
+/// The service sends `webhook.test` once, even to a paused webhook, and waits up to 15 seconds for the answer.
+#[utoipa::path(
+    post, path = route::TEST, tag = "site", operation_id = "testWebhook",
+    params(("id" = WebhookId, Path, description = "The id of the webhook.")),
+    responses(
+        (status = 200, description = "The result, which may be a failure.", body = Delivery),
+        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+    )
+)]
+async fn send_test(
+    State(app): State<App>,
+    _: Administrator,
+    Path(id): Path<WebhookId>,
+) -> Result<Json<Delivery>, ApiError> {
+    super::send_test(&app, id).await.map(Json)
+}
+
+/// Names only the host, because the rest of an address often is a password.
+async fn note(app: &App, caller: &Identity, event: &'static str, webhook: &Subscription) {
+    let detail = Some(AuditDetail::new(&webhook.url.host_str()));
+    app.accounts.note(caller, vec![NotedChange { detail, ..NotedChange::of_access(event) }]).await;
+}

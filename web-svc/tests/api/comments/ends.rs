@@ -1,0 +1,69 @@
+//! Comments end with their author, their collection and their video.
+
+use jiff::{SignedDuration, tz::TimeZone};
+use reqwest::Method;
+use serde_json::{Value, json};
+use triton_api::{CommentId, UserId, VideoId, clock};
+use triton_metadata::records::{CommentRecord, DiscussionId};
+use triton_testkit::eventually;
+
+use super::{allow, lesson, read, write};
+use crate::{
+    SETTLE_DEADLINE,
+    api::{
+        accounts::many_people::user_id,
+        collections::{School, collection, loans, unzip},
+    },
+    support::test_app::{TestApp, pass_hours},
+};
+
+async fn wait_for_records(web: &TestApp, count: usize) {
+    let records = async || web.running().store().list::<Value>("comment/", 99).await.unwrap().len();
+    eventually(SETTLE_DEADLINE, async || records().await == count).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn comments_end_with_their_author_their_collection_and_their_video() {
+    let (mut school, video) = lesson().await;
+    // A leader has crashed before it could delete this one.
+    let lost = DiscussionId { video_id: VideoId::generate(), collection_id: None };
+    let record = CommentRecord::new(lost, UserId::LOCAL, "lost".to_owned());
+    school.web.put_record(CommentRecord::key(CommentId::generate()), json!(record)).await;
+    school.web.restart().await;
+    wait_for_records(&school.web, 0).await;
+
+    let School { web, people, editor, pupil, course, .. } = &school;
+    let (owner, second) = (&people.owner, loans::second_course(&school).await);
+    loans::lend(owner, video.rsplit('/').next().unwrap(), &second, 200).await;
+    allow(owner, &video).await;
+    let question = write(pupil, &video, json!({"text": "question"}), 201).await;
+    write(editor, &video, json!({"text": "answer", "reply_to": question}), 201).await;
+    write(editor, &video, json!({"text": "home"}), 201).await;
+    write(&people.viewer, &video, json!({"text": "lent"}), 201).await;
+    write(owner, &video, json!({"text": "own", "own": true}), 201).await;
+    owner.send(Method::PATCH, &format!("{video}/discussion"), json!({"closed": true, "own": true}), 200).await;
+
+    let person = format!("/api/v1/users/{}", user_id(&people.admin, "pupil").await);
+    let files = unzip(pupil, &format!("{person}/export")).await;
+    let exported: Value =
+        serde_json::from_slice(&files.iter().find(|file| file.0 == "comments.json").unwrap().1).unwrap();
+    assert_eq!(
+        [&exported[0]["text"], &exported[0]["title"], &exported[1]],
+        [&json!("question"), &json!("Mitosis"), &json!(null)]
+    );
+    assert_eq!(people.admin.status(Method::DELETE, &person).await, 204);
+    assert_eq!(read(editor, &video, "").await, ["home"]);
+    wait_for_records(web, 4).await;
+
+    let day = TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(48)).date();
+    owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
+    pass_hours(3 * 24);
+    wait_for_records(web, 3).await;
+    assert_eq!(owner.status(Method::DELETE, &video).await, 204);
+    assert_eq!(people.creator.status(Method::DELETE, &collection(&second, "")).await, 204);
+    wait_for_records(web, 2).await;
+    owner.send(Method::POST, &format!("{video}/restore"), Value::Null, 200).await;
+    assert_eq!(read(owner, &video, "own=true").await, ["own"]);
+    assert_eq!(owner.status(Method::DELETE, &format!("{video}?now=true")).await, 204);
+    wait_for_records(web, 0).await;
+}
