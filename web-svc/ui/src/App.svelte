@@ -3,11 +3,13 @@
   import Toast from './components/Toast.svelte';
   import { explain } from './api/problem';
   import Notice from './components/Notice.svelte';
+  import { language } from './lib/language.svelte';
   import { isReachable } from './lib/load-code';
   import { followLink, navigation } from './lib/navigation.svelte';
   import { loginPath, type Route } from './lib/route';
   import { isIsolated, session } from './lib/session.svelte';
   import { toaster } from './lib/toast.svelte';
+  import { rememberLanguage } from './mail/remember-language';
   import { PAGES } from './pages';
   import { m } from './paraglide/messages';
   import { recordingStatus } from './record/recording-status.svelte';
@@ -23,7 +25,7 @@
   const PLAYS_ON: Route['page'][] = ['watch', 'guest-collection'];
 
   /** Pages that need no account. Those of embedded players do not either. */
-  const WITHOUT_ACCOUNT: Route['page'][] = ['login', 'invite', 'password', 'guest', 'guest-collection', 'guest-stream', 'hand-in'];
+  const WITHOUT_ACCOUNT: Route['page'][] = ['login', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in'];
 
   /** The page in the document. It stays until the code of the next one has arrived. */
   let shown: { route: Route; path: string; Page: Component<Route> } | null = $state.raw(null);
@@ -95,6 +97,10 @@
     untrack(() => {
       if (!recordingStatus.label && !navigation.beforeLeaving) navigation.replace(loginPath(navigation.path));
     });
+  });
+
+  $effect(() => {
+    if (session.sendsMail && session.hasAccount && session.user) rememberLanguage(session.user, language.current);
   });
 
   function warnBeforeLeaving(event: BeforeUnloadEvent): void {

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { session } from '../lib/session.svelte';
+  import OwnMail from '../mail/OwnMail.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
@@ -22,6 +23,7 @@
     <div class="parts">
       <div>
         <NameForm user={session.user} />
+        {#if session.sendsMail}<OwnMail user={session.user} />{/if}
         {#if session.user.has_password}
           <PasswordForm user={session.user} onChange={() => (changes += 1)} />
           <SecondFactor user={session.user} onChange={() => (changes += 1)} />

@@ -17,8 +17,8 @@ export async function listInvitations(): Promise<Invitation[]> {
   return (await bodyOf(api.GET('/api/v1/invitations'))).items;
 }
 
-export function addInvitation(role: Role, groups: string[], uses_max: number): Promise<Invitation> {
-  return bodyOf(api.POST('/api/v1/invitations', { body: { role, groups, uses_max } }));
+export function addInvitation(role: Role, groups: string[], uses_max: number, email?: string): Promise<Invitation> {
+  return bodyOf(api.POST('/api/v1/invitations', { body: { role, groups, uses_max, email } }));
 }
 
 export async function withdrawInvitation(id: string): Promise<void> {

@@ -61,9 +61,9 @@ export async function changeUsers(patch: PeoplePatch): Promise<User[]> {
 }
 
 /** The server reads the file, so that the page and `tritonctl` agree. */
-export async function importUsers(file: ArrayBuffer, isPreview: boolean): Promise<PeopleImport> {
+export async function importUsers(file: ArrayBuffer, isPreview: boolean, sendsLinks = false): Promise<PeopleImport> {
   const init = { method: 'POST', headers: { 'content-type': 'text/csv' }, body: file };
-  const response = await request(`/api/v1/user-imports?dry_run=${isPreview}`, init, PATIENCE_MS);
+  const response = await request(`/api/v1/user-imports?dry_run=${isPreview}${sendsLinks ? '&send_links=true' : ''}`, init, PATIENCE_MS);
   return (await response.json()) as PeopleImport;
 }
 

@@ -24,6 +24,8 @@
   let due_at = $state(collection?.due_at ?? null);
   // svelte-ignore state_referenced_locally
   let end = $state(collection?.available_until ?? null);
+  // svelte-ignore state_referenced_locally
+  let allowsComments = $state(collection?.allow_comments ?? false);
 
   $effect(() => {
     if (!open) onClose();
@@ -32,9 +34,14 @@
   function submit(event: SubmitEvent): void {
     event.preventDefault();
     void attempt.run(async () => {
-      // An older web service would refuse the field.
+      // An older web service would refuse these fields.
       const available_until = end === (collection?.available_until ?? null) ? undefined : end;
-      onSave(await (collection ? changeCollection(collection.id, { ...draft, due_at, available_until }) : createCollection(draft)));
+      const allow_comments = allowsComments === Boolean(collection?.allow_comments) ? undefined : allowsComments;
+      onSave(
+        await (collection
+          ? changeCollection(collection.id, { ...draft, due_at, available_until, allow_comments })
+          : createCollection(draft)),
+      );
       open = false;
     });
   }
@@ -53,6 +60,12 @@
     {#if collection}
       <TimeField label={m.collections_due_field()} hint={m.collections_due_hint()} value={due_at} onChange={(time) => (due_at = time)} />
       <TimeField label={m.ends_field()} hint={m.ends_collection_hint()} value={end} onChange={(time) => (end = time)} />
+      <div class="field">
+        <label class="check-row">
+          <input class="switch" type="checkbox" role="switch" bind:checked={allowsComments} />{m.comments_switch()}
+        </label>
+        <p class="hint">{m.comments_switch_hint()}</p>
+      </div>
     {:else}
       <p class="muted">{m.collections_new_hint()}</p>
     {/if}

@@ -8,6 +8,7 @@
   import { navigation } from '../lib/navigation.svelte';
   import type { ProviderProblem } from '../lib/route';
   import { session } from '../lib/session.svelte';
+  import ForgotPassword from '../mail/ForgotPassword.svelte';
   import { m } from '../paraglide/messages';
   import { pageTitle } from '../site/site.svelte';
   import CodeForm from './CodeForm.svelte';
@@ -41,6 +42,7 @@
   let name = $state('');
   let password = $state('');
   let asksForCode = $state(false);
+  let hasForgotten = $state(false);
   /** The person who sets up a demanded second factor. They stay here until they have saved their recovery codes. */
   let settingUp: User | null = $state.raw(null);
 
@@ -73,6 +75,10 @@
   <Entrance title={m.account_code_title()} hint={m.account_code_hint()} {picture}>
     <CodeForm name={name.trim()} {password} onCancel={() => ([asksForCode, password] = [false, ''])} />
   </Entrance>
+{:else if hasForgotten}
+  <Entrance title={m.mail_forgot()} hint={m.mail_forgot_hint()} {picture}>
+    <ForgotPassword bind:name onDone={() => (hasForgotten = false)} />
+  </Entrance>
 {:else}
   <Entrance title={m.shell_sign_in()} hint={session.needsSetup ? m.account_none_yet() : m.account_sign_in_hint()} {picture}>
     <form onsubmit={submit} {@attach focusFirstEmpty}>
@@ -84,7 +90,11 @@
       <UserNameField bind:value={name} />
       <div>
         <PasswordField label={m.account_password()} bind:value={password} />
-        <p class="muted">{m.account_forgotten()}</p>
+        {#if session.sendsMail}
+          <button class="forgot" type="button" onclick={() => (hasForgotten = true)}>{m.mail_forgot()}</button>
+        {:else}
+          <p class="muted">{m.account_forgotten()}</p>
+        {/if}
       </div>
       <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_sign_in()}</button>
       <ProviderLink {next} {invitation} />
@@ -97,6 +107,16 @@
   p {
     margin-top: 0.375rem;
     font-size: var(--text-s);
+  }
+
+  .forgot {
+    padding: var(--space-2) 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    font-size: var(--text-s);
+    text-decoration: underline;
+    cursor: pointer;
   }
 
   form > a {

@@ -16,7 +16,8 @@ export type Route =
   | { page: 'live'; id: string }
   | { page: 'guest-stream'; token: string }
   | { page: 'hand-in'; token: string }
-  | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string }
+  | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string; comment?: string }
+  | { page: 'questions' }
   | { page: 'edit'; id: string }
   | { page: 'cut'; id: string }
   | { page: 'statistics'; id: string; of: 'video' | 'collection' }
@@ -28,6 +29,7 @@ export type Route =
   | { page: 'embed-collection-link'; token: string; autoplay: boolean }
   | { page: 'invite'; token: string }
   | { page: 'password'; token: string }
+  | { page: 'mail-link'; purpose: 'confirm' | 'unsubscribe'; token: string }
   | { page: 'trash' }
   | { page: 'login'; next: string; problem?: ProviderProblem; invitation?: string }
   | { page: 'setup' }
@@ -37,6 +39,7 @@ export type Route =
   | { page: 'year-end' }
   | { page: 'activity'; person?: string }
   | { page: 'settings' }
+  | { page: 'webhooks' }
   | { page: 'account' }
   | { page: 'unknown' };
 
@@ -84,7 +87,19 @@ export interface SearchFilters {
 }
 
 /** Pages whose address is their name. */
-type SimplePage = 'history' | 'collections' | 'streams' | 'trash' | 'machines' | 'people' | 'classes' | 'settings' | 'account' | 'setup';
+type SimplePage =
+  | 'history'
+  | 'questions'
+  | 'collections'
+  | 'streams'
+  | 'trash'
+  | 'machines'
+  | 'people'
+  | 'classes'
+  | 'settings'
+  | 'webhooks'
+  | 'account'
+  | 'setup';
 
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
@@ -135,6 +150,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/year-end':
       return { page: 'year-end' };
     case '/history':
+    case '/questions':
     case '/collections':
     case '/streams':
     case '/trash':
@@ -142,6 +158,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/people':
     case '/classes':
     case '/settings':
+    case '/webhooks':
     case '/account':
     case '/setup':
       return { page: path.slice(1) as SimplePage };
@@ -152,7 +169,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
 
 /** Addresses that end with an id or a token. */
 function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchParams): Route {
-  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/streams|\/live|\/l|\/hand-in|\/invite|\/password|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/cut|\/edit|\/statistics)?$/.exec(path) ?? [];
+  const [, folder, encoded = '', action] = /^(\/v|\/s|\/c|\/cs|\/streams|\/live|\/l|\/hand-in|\/invite|\/password|\/confirm|\/unsubscribe|\/embed\/c|\/embed\/cs|\/embed\/s|\/embed)\/([^/]+)(\/cut|\/edit|\/statistics)?$/.exec(path) ?? [];
   const name = decodeId(encoded);
   if (name && action === '/statistics' && (folder === '/v' || folder === '/c')) return { page: 'statistics', id: name, of: folder === '/v' ? 'video' : 'collection' };
   if (!name || (action && folder !== '/v')) return { page: 'unknown' };
@@ -163,7 +180,7 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
   const q = query.get('q')?.trim() || undefined;
   switch (folder) {
     case '/v':
-      return { page: 'watch', id: name, start_s, q, collection: query.get('c') || undefined };
+      return { page: 'watch', id: name, start_s, q, collection: query.get('c') || undefined, comment: query.get('comment') || undefined };
     case '/c':
       return { page: 'collection', id: name, q, share: query.has('share') || undefined };
     case '/cs':
@@ -182,6 +199,9 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
       return { page: 'embed-collection-link', token: name, autoplay };
     case '/password':
       return { page: 'password', token: name };
+    case '/confirm':
+    case '/unsubscribe':
+      return { page: 'mail-link', purpose: folder === '/confirm' ? 'confirm' : 'unsubscribe', token: name };
     case '/s':
       return { page: 'guest', token: name, start_s };
     case '/embed':
@@ -224,6 +244,11 @@ export function searchPath(q: string, filters: SearchFilters = {}): string {
 /** The page of a video, which starts to play at `start_s`. With `q`, it marks these words in the transcript. The next videos come from `collection`. */
 export function watchPath(id: string, start_s = 0, q?: string, collection?: string): string {
   return withQuery(`/v/${encodeURIComponent(id)}`, { t: start_s > 0 ? String(Math.floor(start_s)) : undefined, q, c: collection });
+}
+
+/** The page of a video, which shows the thread of this comment. */
+export function commentPath(id: string, comment: string, collection?: string): string {
+  return withQuery(watchPath(id), { c: collection, comment });
 }
 
 /** The page of a collection. With `q`, it shows the results of a search in the collection. */

@@ -71,6 +71,10 @@ class Session {
     return this.#state?.provider ?? null;
   }
 
+  get sendsMail(): boolean {
+    return this.#state?.sends_mail ?? false;
+  }
+
   /** Asks the server, and again a little later if it does not answer. */
   async load(): Promise<void> {
     clearTimeout(this.#timer);

@@ -69,7 +69,7 @@
   }
 
   function detailOf({ kind, event, detail }: Activity): string | null {
-    if (detail === null || kind === 'person-removed' || event?.startsWith('group') || event === 'owner-changed') return detail;
+    if (detail === null || kind === 'person-removed' || event?.startsWith('group') || event?.startsWith('webhook') || event === 'owner-changed') return detail;
     if (kind === 'invitation-accepted') return m.people_activity_invited_by({ name: detail });
     if (event === 'collection-deletion-changed') return formatDate(`${detail}T12:00`);
     if (/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(detail)) return formatMoment(detail);

@@ -11,6 +11,8 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { copyText } from '../lib/clipboard';
+  import { session } from '../lib/session.svelte';
+  import AddressField from '../mail/AddressField.svelte';
   import { m } from '../paraglide/messages';
   import InvitationLink from './bulk/InvitationLink.svelte';
   import GroupsField from './GroupsField.svelte';
@@ -35,6 +37,7 @@
   let way = $state('invitation');
   let name = $state('');
   let displayName = $state('');
+  let email = $state('');
   let role: Role = $state('viewer');
   let groups: string[] = $state([]);
   let classSize = $state(30);
@@ -49,7 +52,7 @@
   }
 
   async function invite(): Promise<void> {
-    const added = addInvitation(role, groups, isClass ? classSize : 1);
+    const added = addInvitation(role, groups, isClass ? classSize : 1, email || undefined);
     const copying = copyText(added.then(({ url }) => url));
     invitation = await added;
     isCopied = await copying;
@@ -57,7 +60,7 @@
 
   async function create(): Promise<void> {
     const password = generatePassword();
-    const user = await addUser({ name: name.trim(), display_name: displayName.trim() || undefined, password, role, groups });
+    const user = await addUser({ name: name.trim(), display_name: displayName.trim() || undefined, password, role, groups, email: email || undefined });
     account = { user, password };
   }
 
@@ -65,7 +68,7 @@
   function again(): void {
     invitation = account = null;
     isCopied = false;
-    name = displayName = '';
+    name = displayName = email = '';
   }
 
   async function findFree(wanted: string): Promise<string> {
@@ -113,6 +116,9 @@
         {m.people_full_name_optional()}
         <input class="input" autocomplete="off" maxlength={NAME_CHARS_MAX} bind:value={displayName} />
       </label>
+    {/if}
+    {#if session.sendsMail && !isClass}
+      <AddressField label={m.mail_address_optional()} hint={way === 'invitation' ? m.mail_invitation_hint() : undefined} bind:value={email} />
     {/if}
     <GroupsField bind:groups />
     <RoleField bind:value={role} />

@@ -3,6 +3,8 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { bytesToGigabytes, formatQuota, gigabytesToBytes } from '../lib/format';
+  import { session } from '../lib/session.svelte';
+  import AddressField from '../mail/AddressField.svelte';
   import { m } from '../paraglide/messages';
   import GroupsField from './GroupsField.svelte';
   import RoleField from './RoleField.svelte';
@@ -20,6 +22,7 @@
   const before = person;
   let { display_name, role, groups } = $state({ ...before });
   let quota_gb: number | null | undefined = $state(bytesToGigabytes(before.quota_bytes));
+  let email = $state(before.email ?? '');
 
   const warning = $derived(linksWarning(before, role));
 
@@ -30,6 +33,7 @@
       display_name: display_name.trim() === before.display_name ? undefined : display_name.trim(),
       role: role === before.role ? undefined : role,
       groups: groups.join() === before.groups.join() ? undefined : groups,
+      email: email === (before.email ?? '') ? undefined : email || null,
       quota_bytes: quota_bytes === before.quota_bytes ? undefined : quota_bytes,
     };
   }
@@ -48,6 +52,8 @@
     {m.people_full_name()}
     <input class="input" autocomplete="off" maxlength={NAME_CHARS_MAX} required bind:value={display_name} />
   </label>
+  <!-- One's own address needs the password, under "Your account". -->
+  {#if person.id !== session.user?.id}<AddressField label={m.mail_address_optional()} bind:value={email} />{/if}
   <GroupsField bind:groups />
   <RoleField bind:value={role} />
   {#if warning}<p class="notice warning">{warning}</p>{/if}

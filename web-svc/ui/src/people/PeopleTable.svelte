@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { FileUp, GraduationCap, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
+  import { FileUp, GraduationCap, Mail, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
   import { onMount } from 'svelte';
   import { changeUser, explainUserChange, foldedName, listUsers, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
@@ -14,6 +14,7 @@
   import { Selection } from '../lib/selection.svelte';
   import { session } from '../lib/session.svelte';
   import { toaster } from '../lib/toast.svelte';
+  import ChangeNotices from '../mail/ChangeNotices.svelte';
   import { m } from '../paraglide/messages';
   import AddPerson from './AddPerson.svelte';
   import ChangePeople from './bulk/ChangePeople.svelte';
@@ -40,6 +41,7 @@
     role: m.people_change_role,
     groups: m.people_change_groups,
     invitation: m.people_invitation,
+    notices: m.mail_notices,
   };
 
   const loading = new Attempt();
@@ -159,6 +161,7 @@
         actions={[
           { label: m.people_role(), icon: ShieldCheck, run: () => (task = 'role') },
           { label: m.people_groups(), icon: Users, run: () => (task = 'groups') },
+          ...(session.sendsMail ? [{ label: m.mail_title(), icon: Mail, run: () => (task = 'notices') }] : []),
         ]}
         onClear={() => selection.clear()}
       />
@@ -241,6 +244,8 @@
     <DemandFactor people={people ?? []} onDone={close} />
   {:else if task === 'role' || task === 'groups'}
     <ChangePeople people={selected} part={task} onChange={(changed) => show(...changed)} onDone={close} />
+  {:else if task === 'notices'}
+    <ChangeNotices people={selected} onChange={(changed) => show(...changed)} onDone={close} />
   {:else if task === 'invitation' && shownInvitation}
     <InvitationLink invitation={shownInvitation} />
   {/if}

@@ -15,6 +15,8 @@ export class PlayerState {
   rate: number = $state(1);
   /** A picture of the video has replaced the poster. */
   hasPicture: boolean = $state(false);
+  /** The moments that have comments. */
+  marks: { time_s: number; onSelect(): void }[] = $state.raw([]);
   /** The part of the video that somebody has chosen last. */
   #chosen: { start_s: number; end_s: number } = $state.raw({ start_s: 0, end_s: 0 });
 

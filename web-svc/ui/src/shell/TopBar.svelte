@@ -5,6 +5,7 @@
   import { navigation } from '../lib/navigation.svelte';
   import { loginPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
+  import NoticeBell from '../notices/NoticeBell.svelte';
   import { m } from '../paraglide/messages';
   import AccountMenu from './AccountMenu.svelte';
   import Brand from './Brand.svelte';
@@ -25,12 +26,20 @@
 </script>
 
 <header class="topbar" data-search={isSearching || navigation.route.page === 'search' ? '' : undefined}>
-  <button class="icon-button sidebar-toggle" type="button" aria-label={m.shell_fold()} aria-pressed={sidebar.isRail} onclick={() => sidebar.toggle()}>
+  <button
+    class="icon-button sidebar-toggle"
+    type="button"
+    aria-label={m.shell_fold()}
+    aria-pressed={sidebar.isRail}
+    onclick={() => sidebar.toggle()}
+  >
     <Icon icon={PanelLeft} />
   </button>
   <div class="topbar-brand"><Brand /></div>
   {#if isSearching}
-    <button class="icon-button search-end" type="button" aria-label={m.shell_close()} onclick={() => (isSearching = false)}><Icon icon={ArrowLeft} /></button>
+    <button class="icon-button search-end" type="button" aria-label={m.shell_close()} onclick={() => (isSearching = false)}>
+      <Icon icon={ArrowLeft} />
+    </button>
   {/if}
   <SearchField bind:this={searchField} onLeave={() => (isSearching = false)} />
   <div class="topbar-end">
@@ -38,6 +47,7 @@
     {#if session.settled}
       <a class="icon-button search-button" href="/search" aria-label={m.shell_search()} onclick={openSearch}><Icon icon={Search} /></a>
       <UploadMenu />
+      {#if session.user}{#key session.user.id}<NoticeBell />{/key}{/if}
       <AccountMenu />
       {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
     {/if}

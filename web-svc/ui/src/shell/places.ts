@@ -1,6 +1,24 @@
 /** The links of the sidebar, the tab bar and the account menu. */
 
-import { Bookmark, CirclePlus, Clapperboard, Film, History, House, Layers, Radio, School, ScrollText, Server, SlidersHorizontal, Trash2, Users, type IconNode } from 'lucide';
+import {
+  Bookmark,
+  CirclePlus,
+  Clapperboard,
+  Film,
+  History,
+  House,
+  Layers,
+  MessageCircleQuestionMark,
+  Radio,
+  School,
+  ScrollText,
+  Server,
+  SlidersHorizontal,
+  Trash2,
+  Users,
+  Webhook,
+  type IconNode,
+} from 'lucide';
 import type { Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import { m } from '../paraglide/messages';
@@ -33,6 +51,9 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
     main.push(
       { page: 'studio', path: '/studio', name: m.shell_studio(), icon: Clapperboard, hasTab: true },
       { page: 'streams', path: '/streams', name: m.live_streams_short(), icon: Radio, hasTab: false },
+      ...(session.hasAccount
+        ? [{ page: 'questions', path: '/questions', name: m.comments_questions(), icon: MessageCircleQuestionMark, hasTab: false } as const]
+        : []),
       { page: 'trash', path: '/trash', name: m.shell_trash(), icon: Trash2, hasTab: false },
     );
   }
@@ -43,6 +64,7 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
       { page: 'activity', path: '/activity', name: m.shell_activity(), icon: ScrollText, hasTab: false },
     );
   }
+  administration.push({ page: 'webhooks', path: '/webhooks', name: m.webhooks_title(), icon: Webhook, hasTab: false });
   administration.push({ page: 'settings', path: '/settings', name: m.shell_site(), icon: SlidersHorizontal, hasTab: false });
   return {
     main,

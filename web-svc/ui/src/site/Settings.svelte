@@ -1,5 +1,6 @@
 <script lang="ts">
   import { session } from '../lib/session.svelte';
+  import MailTest from '../mail/MailTest.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import SettingsForm from './SettingsForm.svelte';
@@ -11,4 +12,5 @@
 <Gate allowed={session.isAdmin}>
   <div class="section-head"><h1>{m.site_title()}</h1></div>
   <SettingsForm />
+  <MailTest />
 </Gate>

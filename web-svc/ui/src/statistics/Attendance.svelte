@@ -11,6 +11,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { formatMoment } from '../lib/format';
   import { session } from '../lib/session.svelte';
+  import Remind from '../mail/Remind.svelte';
   import { m } from '../paraglide/messages';
   import { countedVideos } from './counted-videos';
   import CsvLink from './CsvLink.svelte';
@@ -89,6 +90,7 @@
   {#if isOn && collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   {#if isOn && !namesEverybody}<p class="muted">{m.statistics_named_only()}</p>{/if}
   {#if isOn && shortcutCount > 0}<p class="muted">{m.statistics_shortcuts({ count: shortcutCount })}</p>{/if}
+  {#if isOn && videos.length > 0 && !collection.archived}<Remind {id} />{/if}
   {#if isOn && notBegun.length > 0}
     {@const label = m.statistics_not_begun({ count: notBegun.length })}
     <h3>{label}</h3>

@@ -28,8 +28,9 @@
     start_s: number;
     q?: string;
     collection?: string;
+    comment?: string;
   }
-  const { id, start_s, q, collection }: Props = $props();
+  const { id, start_s, q, collection, comment }: Props = $props();
 
   const THEATRE = 'theatre';
   const TAB = 'watch-tab';
@@ -40,13 +41,16 @@
   const player = new PlayerState();
   const video = $derived(watched.video);
   const isPortrait = $derived((video?.height ?? 0) > (video?.width ?? 0));
-  const autoplay = navigator.userActivation?.hasBeenActive ?? false;
+  // People who follow a link to a comment read first.
+  const autoplay = untrack(() => !comment) && (navigator.userActivation?.hasBeenActive ?? false);
 
   /** Everything else waits for the first picture, but not for ever. */
   const PATIENCE_MS = 1_500;
   let isLate = $state(false);
   const isPanelDue = $derived(player.hasPicture || !autoplay || isLate || (video !== null && !isPlayable(video)));
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
+  const areCommentsDue = $derived(session.user !== null && (isPanelDue || Boolean(comment)));
+  const comments = $derived(areCommentsDue ? import('../comments/Comments.svelte').catch(() => null) : null);
 
   let inTheatre = $state(readChoice(THEATRE) === 'on');
   let tab: Tab = $state(untrack(() => (q ? 'transcript' : ((readChoice(TAB) as Tab | null) ?? 'next'))));
@@ -151,6 +155,9 @@
     </div>
     <div class="below">
       {#if video}<VideoDetails {video} {watched} {player} />{/if}
+      {#await comments then loaded}
+        {#if video && loaded}<loaded.default {video} {player} {collection} {comment} onChange={() => watched.renew()} />{/if}
+      {/await}
     </div>
     <aside class="side" aria-label={m.watch_side()} bind:this={side}>
       {#if video && panel}

@@ -8,6 +8,7 @@
   import { Attempt } from '../../lib/attempt.svelte';
   import { formatDate, formatList } from '../../lib/format';
   import { saveText } from '../../lib/save-text';
+  import { session } from '../../lib/session.svelte';
   import { m } from '../../paraglide/messages';
   import { explainNote, explainRow } from './row-problems';
   import UnusedShares from './UnusedShares.svelte';
@@ -28,6 +29,7 @@
   let fileName = $state('');
   let result = $state.raw<PeopleImport | null>(null);
   let isImported = $state(false);
+  let sendsLinks = $state(false);
   let shownMax = $state(SHOWN_STEP);
 
   const people = $derived(result?.people ?? []);
@@ -54,7 +56,7 @@
 
   async function importAll(): Promise<void> {
     await attempt.run(async () => {
-      result = await importUsers(content, false);
+      result = await importUsers(content, false, sendsLinks);
       isImported = true;
     });
     onImport();
@@ -105,6 +107,9 @@
         {#each notes as note (note)}<p class="muted">{explainNote(note)}</p>{/each}
       </details>
     {/if}
+    {#if session.sendsMail}
+      <label class="check-row"><input class="check" type="checkbox" bind:checked={sendsLinks} />{m.mail_send_links()}</label>
+    {/if}
   {/if}
   <div class="form-buttons">
     {#if isImported}
@@ -126,7 +131,14 @@
       <li>
         <p>
           <strong>{person.display_name}</strong>
-          <span class="muted">{[person.name, roleName(person.role), ...person.groups].join(' · ')}</span>
+          <span class="muted">
+            {[
+              person.name,
+              roleName(person.role),
+              ...person.groups,
+              ...(person.email && person.email !== person.name ? [person.email] : []),
+            ].join(' · ')}
+          </span>
         </p>
         {#if person.link}
           <CopyButton value={person.link.url} action={m.people_copy_invitation()} />

@@ -17,6 +17,7 @@
 
 <p role="status">
   {#if isCopied}<strong>{m.people_invitation_copied()}.</strong>{/if}
+  {#if invitation.email}{m.mail_invitation_sent({ address: invitation.email })}{/if}
   {count > 1 ? m.people_invited_many({ count, date }) : m.people_invited({ date })}
 </p>
 <QrCode text={invitation.url} --qr-code-width="min(22rem, 40dvh)" />

@@ -7,6 +7,8 @@
   import QrCode from '../../components/QrCode.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { formatDate } from '../../lib/format';
+  import { session } from '../../lib/session.svelte';
+  import SendPasswordLink from '../../mail/SendPasswordLink.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -30,4 +32,5 @@
   <p>{m.people_password_link_made({ name: person.display_name, date: formatDate(link.expires_at) })}</p>
   <QrCode text={link.url} />
   <CopyField label={m.people_password_link()} value={link.url} />
+  {#if session.sendsMail}<SendPasswordLink id={person.id} />{/if}
 {/if}

@@ -29,6 +29,7 @@
   import type { PlayerState } from '../player-state.svelte';
   import { audioTrackName, type AudioTrack } from './audio-tracks';
   import BarButton from './BarButton.svelte';
+  import CommentMarks from './CommentMarks.svelte';
   import type { Quality } from './quality';
   import type { Setting } from './settings';
   import SettingsMenu from './SettingsMenu.svelte';
@@ -151,6 +152,7 @@
 
 <!-- The bar must not fade away under an open menu. -->
 <div class="controls" {...menuOpen ? { noautohide: '' } : {}}>
+  {#if !edge && player.duration_s > 0}<CommentMarks {player} />{/if}
   <media-time-range>
     <div class="peek" slot="preview">
       {#if hasStoryboard}<media-preview-thumbnail></media-preview-thumbnail>{/if}

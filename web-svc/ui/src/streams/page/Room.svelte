@@ -24,8 +24,10 @@
     /** Buttons beside the title. */
     actions?: Snippet;
     children?: Snippet;
+    /** Comes last, while a broadcast or its recording is in the player. */
+    below?: Snippet<[Video, PlayerState]>;
   }
-  const { title, video, byline, nextHint, onMissing, actions, children }: Props = $props();
+  const { title, video, byline, nextHint, onMissing, actions, children, below }: Props = $props();
 
   /** The broadcast in the player. It stays there after its end. */
   let chosen: string | null = $state(null);
@@ -70,6 +72,7 @@
   {#if shown && !shown.live}<div class="notice" role="status"><div>{m.live_is_recording()} {nextHint}</div></div>{/if}
   {@render children?.()}
   {#if shown?.description}<Description video={shown} onTime={(time_s) => player?.playFrom(time_s)} />{/if}
+  {#if shown && player}{#key chosen}{@render below?.(shown, player)}{/key}{/if}
 </div>
 
 <style>

@@ -3,6 +3,7 @@
   import { Link, Lock, RotateCw, Settings, VideoOff } from 'lucide';
   import { onMount } from 'svelte';
   import BroadcastPanel from '../../broadcast/BroadcastPanel.svelte';
+  import Comments from '../../comments/Comments.svelte';
   import CopyButton from '../../components/CopyButton.svelte';
   import EmptyState from '../../components/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -51,6 +52,9 @@
       <CopyButton value={stream.url} action={m.sharing_copy_link()} icon={Link} />
       {#if video}<a class="button" href={watchPath(video.id)}>{m.live_open_video()}</a>{/if}
       {#if stream.can_manage}<a class="button" href={streamPath(id)}><Icon icon={Settings} />{m.live_set_up()}</a>{/if}
+    {/snippet}
+    {#snippet below(shown, player)}
+      {#if session.user}<Comments video={shown} {player} onChange={() => waiting.renew()} />{/if}
     {/snippet}
     {#if video?.live && video.can_manage}
       {#key video.id}<BroadcastPanel id={video.id} onEnded={() => void waiting.renew()} />{/key}
