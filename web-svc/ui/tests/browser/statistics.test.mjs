@@ -122,7 +122,7 @@ describe('statistics', () => {
     await curve.focus();
     for (let presses = 0; presses < 8; presses += 1) await page.keyboard.press('PageUp');
     assert.equal(await curve.getAttribute('aria-valuetext'), '0:12 · 120% · <b>Exits</b>');
-    assert.equal(await page.getByRole('link', { name: 'Questions' }).getAttribute('href'), `/v/${video.id}?t=20`);
+    assert.equal(await page.getByRole('main').getByRole('link', { name: 'Questions' }).getAttribute('href'), `/v/${video.id}?t=20`);
 
     const download = page.waitForEvent('download');
     await page.getByRole('link', { name: 'Download “What people watch” as CSV' }).click();
