@@ -31,7 +31,7 @@ export TRITON_URL="http://$ADDRESS" TRITON_FRAMES=$((CLIP_SECONDS * CLIP_FPS)) T
 video=$(curl -sf -F visibility=private -F "file=@$SCRATCH/clip.mp4" "$TRITON_URL/api/v1/videos")
 id=$(jq -r .id <<<"$video")
 TRITON_MEDIA=$TRITON_URL$(jq -r '.download | sub("/api/.*"; "")' <<<"$video")/media/$id
-export TRITON_MEDIA TRITON_WEB_SVC="$TRITON_PROGRAMS/web-svc"
+export TRITON_MEDIA TRITON_WEB_SVC="$TRITON_PROGRAMS/web-svc" TRITON_CLIP="$SCRATCH/clip.mp4"
 wait_until 300 is_ready || fail "the video did not become ready"
 
 files=(checkers/*.test.mjs checkers/test_*.py)

@@ -10,9 +10,10 @@ use crate::backup::BackupArguments;
 use crate::commands::{
     cluster_command::ClusterCommand, collection::CollectionCommand, comment_command::CommentCommand,
     group_command::GroupCommand, job_command::JobCommand, mail_command::MailCommand, metadata::MetadataCommand,
-    node_command::NodeCommand, rebalance_command::RebalanceCommand, search_command::SearchCommand,
-    slides_command::SlidesCommand, stream_command::StreamCommand, token_command::TokenCommand,
-    user_command::UserCommand, video_command::VideoCommand, webhook_command::WebhookCommand, year_command::YearCommand,
+    node_command::NodeCommand, platform_command::PlatformCommand, rebalance_command::RebalanceCommand,
+    search_command::SearchCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
+    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    webhook_command::WebhookCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
 
@@ -111,6 +112,9 @@ pub(crate) enum Command {
     /// Tell other programs about events: list, create, show, test, pause, resume, delete
     #[command(subcommand)]
     Webhook(WebhookCommand),
+    /// Connect Moodle, Canvas or Open edX: list, link, tool, add, edit, remove, refusals
+    #[command(subcommand)]
+    Platform(PlatformCommand),
     /// List your notices
     Notifications {
         /// Mark the listed notices as read

@@ -55,7 +55,9 @@ pub(crate) const TOPICS: &[Topic] = &[
     LIBRARY,
     LOANS,
     ATTENDANCE,
+    LAUNCHES,
     COMMENTS,
+    PEOPLE,
     ZIP,
     UNIVERSITY,
     GROWTH,
@@ -333,6 +335,20 @@ const ATTENDANCE: Topic = Topic {
     remarks: &[],
 };
 
+const LAUNCHES: Topic = Topic {
+    title: "Launches from a learning platform",
+    method: "500 new learners open a new course from a test platform, 100 at a time and all from one address. Each of \
+             them goes through login and launch, and reads the collection.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("launches-sqlite", "500 first launches, with SQLite", AtMost(60.0), "s"),
+        figure("launches-etcd", "500 first launches, with etcd", AtMost(60.0), "s"),
+        figure("launches-failed", "launches that fail", AtMost(0.0), "launches"),
+        figure("launches-collections", "collections that they create", AtMost(1.0), "collections"),
+    ],
+    remarks: &[],
+};
+
 const COMMENTS: Topic = Topic {
     title: "Comments",
     method: "A comment has 100 characters. Three of four begin a thread at a moment, and the fourth is a reply. A viewer \
@@ -346,6 +362,26 @@ const COMMENTS: Topic = Topic {
         figure("comments-etcd", "a million comments in etcd's file", Unbounded, "MiB"),
     ],
     remarks: &[],
+};
+
+const PEOPLE: Topic = Topic {
+    title: "100,000 people",
+    method: "Two installations have 10,000 and 100,000 people. Each person is in one of four years, and in one of 500 \
+             classes with a leader. One client sends the requests of the page, one after the other. A rare text finds one \
+             person, a first name one in 200, and a common text a tenth or more. The space is that of 20,000 people from \
+             a learning platform, times five. Each has eight courses and two sessions, and has watched nothing.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("people-sign-in", "time of a sign-in: 100,000 people / 10,000", AtMost(2.0)),
+        ratio("people-page", "the same for opening the People page, its next page or a group, at worst", AtMost(2.0)),
+        ratio("people-search", "the same for a search on this page, at worst", AtMost(2.0)),
+        ratio("people-share", "the same for opening or saving the share dialog, at worst", AtMost(2.0)),
+        ratio("people-share-search", "the same for a search in this dialog, at worst", AtMost(2.0)),
+        figure("people-sqlite", "100,000 people in SQLite", Unbounded, "MiB"),
+        figure("people-etcd", "100,000 people in etcd's file", Unbounded, "MiB"),
+    ],
+    remarks: &["The list of groups grows with the number of groups, which is the same on both sides. Courses of a \
+                learning platform are not groups."],
 };
 
 const ZIP: Topic = Topic {

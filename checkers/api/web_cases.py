@@ -13,6 +13,7 @@ import collection_cases
 import comment_cases
 import edit_cases
 import people_cases
+import platform_cases
 import requests
 import schemathesis
 import statistics_cases
@@ -57,6 +58,7 @@ def before_call(context, case, kwargs):
     if is_valid(case, ParameterLocation.PATH):
         known = collection_cases.existing(operation, case.operation.path, VIDEO) or statistics_cases.existing(operation)
         known = known or stream_cases.existing(operation, case.operation.path) or comment_cases.existing(operation)
+        known = known or platform_cases.existing(operation)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
@@ -151,6 +153,7 @@ def complete(operation: str, case, kwargs: dict):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     people_cases.complete(operation, case, kwargs)
+    platform_cases.complete(operation, case)
     comment_cases.complete(operation, case)
     statistics_cases.complete(operation, case)
     stream_cases.complete(operation, case, kwargs)

@@ -20,6 +20,7 @@ use crate::{
     comments::CommentRates,
     https::Https,
     live::Live,
+    lti::Lti,
     mail::smtp::Smtp,
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::Speech,
@@ -77,6 +78,8 @@ pub struct App {
     pub(crate) comment_rates: CommentRates,
     /// Sends the requests of webhooks.
     pub(crate) webhooks: Sender,
+    /// Talks to learning platforms.
+    pub(crate) lti: Lti,
     /// The live processes of the cluster, and their leader.
     pub membership: Membership,
     /// A unique id of this process. It is never reused.

@@ -32,6 +32,8 @@ pub(crate) struct Leaver<'a> {
     app: &'a App,
     caller: &'a Identity,
     id: UserId,
+    /// True if the heir has all rights of this account, and so keeps all its links.
+    heir_is_same_person: bool,
 }
 
 /// The people who can keep the links of a video, a collection or a stream.
@@ -46,7 +48,12 @@ impl<'a> Leaver<'a> {
     pub(crate) async fn find(app: &'a App, caller: &'a Identity, id: UserId) -> Result<Self, ApiError> {
         caller.require_admin()?;
         app.accounts.user(id).await?.ok_or_else(|| ApiError::not_found(format!("There is no person {id}.")))?;
-        Ok(Self { app, caller, id })
+        Ok(Self { app, caller, id, heir_is_same_person: false })
+    }
+
+    /// A person who moves their belongings to their other account.
+    pub(crate) fn oneself(app: &'a App, caller: &'a Identity, id: UserId) -> Self {
+        Self { app, caller, id, heir_is_same_person: true }
     }
 
     pub(crate) async fn belongings(&self) -> Result<Belongings, StoreError> {
@@ -82,7 +89,7 @@ impl<'a> Leaver<'a> {
     }
 
     pub(crate) async fn hand_over(&self, Handover { owner, keep_links }: Handover) -> Result<(), ApiError> {
-        let Self { app, caller, id } = *self;
+        let Self { app, caller, id, .. } = *self;
         let Some(name) = owner else {
             if keep_links {
                 self.pass_links(None).await?;
@@ -173,7 +180,8 @@ impl<'a> Leaver<'a> {
         keepers: &Keepers,
         heir: Option<UserId>,
     ) -> Option<UserId> {
-        let keeper = keepers.other_owner.as_ref().map(|owner| owner.id).or(heir.filter(|_| keepers.is_own))?;
+        let owner = keepers.other_owner.as_ref().map(|owner| owner.id).or(heir.filter(|_| keepers.is_own));
+        let keeper = if self.heir_is_same_person { heir } else { owner }?;
         let mut has_changed = false;
         for link in links.filter(|link| self.has(link)) {
             link.created_by = Some(keeper);

@@ -12,6 +12,7 @@ pub mod jobs;
 mod leader_tasks;
 mod links;
 mod live;
+mod lti;
 mod machines;
 mod mail;
 mod notices;

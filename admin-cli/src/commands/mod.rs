@@ -16,6 +16,7 @@ pub(crate) mod mail_command;
 pub(crate) mod metadata;
 pub(crate) mod node_command;
 mod notifications_command;
+pub(crate) mod platform_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod search_command;
@@ -55,6 +56,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Year(command) => year_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,
         Command::Webhook(command) => webhook_command::run(session, command).await,
+        Command::Platform(command) => platform_command::run(session, command).await,
         Command::Notifications { read } => notifications_command::run(session, read).await,
         Command::Activity { all } => activity_command::run(session, all).await,
         Command::Login { name, password_file, code } => {

@@ -2,6 +2,7 @@
 
 mod backup_speed;
 mod durable_put;
+mod first_launches;
 mod followed_video;
 mod ladder_cost;
 mod large_library;
@@ -51,8 +52,11 @@ pub(crate) const REPORTED: &[&str] = &[
     "library",
     "loans",
     "attendance",
+    "launches",
     "comment-pages",
     "comment-space",
+    "people",
+    "people-space",
     "etcd-university",
 ];
 
@@ -127,8 +131,15 @@ pub(crate) const CASES: &[Case] = &[
     },
     Case { name: "loans", what: "100,000 videos with and without a third lent", run: large_library::loans::a_third },
     Case { name: "attendance", what: "the attendance of 500 and 5,000 people", run: large_library::attendance::growth },
+    Case { name: "launches", what: "500 first launches of one course", run: first_launches::five_hundred },
     Case { name: "comment-pages", what: "a page of 100 and of 10,000 comments", run: large_library::comments::pages },
     Case { name: "comment-space", what: "a million comments in SQLite and etcd", run: large_library::comments::space },
+    Case {
+        name: "people",
+        what: "sign-in and lists with 10,000 and 100,000 people",
+        run: large_library::people::growth,
+    },
+    Case { name: "people-space", what: "100,000 people of a platform in etcd", run: large_library::people::space },
     Case { name: "etcd-growth", what: "a hundredth and a tenth of a university in etcd", run: university::growth },
     Case { name: "etcd-university", what: "100,000 videos and 20,000 people in etcd", run: university::full_size },
     Case { name: "statistics", what: "commits for the reports of 2,000 viewers", run: viewer_reports::two_thousand },

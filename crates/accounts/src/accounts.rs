@@ -15,10 +15,7 @@ use http::{HeaderMap, Method, header::LOCATION, request::Parts};
 use tokio::sync::OnceCell;
 use triton_api::{
     ProblemType, UserId, VideoId, clock,
-    rest::{
-        account::{Role, User},
-        video::SharedWith,
-    },
+    rest::account::User,
     secret::{ClusterSecret, SignatureError},
 };
 use triton_http::{
@@ -31,7 +28,6 @@ use triton_http::{
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, RecordKey},
     membership::Membership,
-    records::People,
     store::{Store, StoreError},
 };
 
@@ -92,6 +88,7 @@ struct Keys {
     known_browsers: [u8; 32],
     password_links: [u8; 32],
     mail_links: [u8; 32],
+    launches: [u8; 32],
 }
 
 impl Accounts {
@@ -198,20 +195,6 @@ impl Accounts {
         Ok(self.0.store.get::<UserRecord>(&RecordKey::user(id)).await?.map(|user| user.value))
     }
 
-    /// All people whose accounts are not disabled.
-    pub async fn active_users(&self) -> Result<Vec<UserRecord>, StoreError> {
-        Ok(users::all(self).await?.into_iter().filter(|user| !user.disabled).collect())
-    }
-
-    /// The people among these who have the role viewer, and the groups with such members. Reads all people.
-    pub async fn viewers_among(&self, people: &People) -> Result<SharedWith, StoreError> {
-        let mut viewers = if *people == People::default() { Vec::new() } else { users::all(self).await? };
-        viewers.retain(|user| user.role == Role::Viewer);
-        let named = viewers.iter().filter(|user| people.users.contains(&user.id));
-        let groups = people.groups.iter().filter(|group| viewers.iter().any(|user| user.groups.contains(group)));
-        Ok(SharedWith { users: named.map(|user| user.name.clone()).collect(), groups: groups.cloned().collect() })
-    }
-
     /// Converts a person to the API type.
     pub(crate) async fn view(&self, user: &UserRecord) -> Result<User, StoreError> {
         Ok(user.view(self.0.store.used_bytes_of(user.id).await?))
@@ -274,9 +257,9 @@ impl Accounts {
     /// The change that has to end an import or a restore, if it brought the first active administrator. People have to
     /// sign in from then on.
     pub async fn protection(&self) -> Result<Option<Change>, JournalError> {
-        let people = users::all(self).await.map_err(JournalError::Unavailable)?;
+        let admin = self.admin_except(&[]).await.map_err(JournalError::Unavailable)?;
         let is_protected = self.is_protected().await.map_err(JournalError::Unavailable)?;
-        if is_protected || !people.iter().any(UserRecord::is_active_admin) {
+        if is_protected || admin.is_none() {
             return Ok(None);
         }
         let record = ProtectedRecord { v: 1, since: clock::now() };
@@ -313,6 +296,11 @@ impl Accounts {
         Ok(&self.keys().await?.mail_links)
     }
 
+    /// The key for the state of launches.
+    pub(crate) async fn launch_key(&self) -> Result<&[u8; 32], ApiError> {
+        Ok(&self.keys().await?.launches)
+    }
+
     async fn keys(&self) -> Result<&Keys, ApiError> {
         let read = || async {
             let stored = self.0.store.get::<KeyRecord>(&RecordKey::access_key()).await?;
@@ -334,7 +322,8 @@ impl Accounts {
             let known_browsers = blake3::derive_key("tritontube 2026-12 known browsers", key.as_bytes());
             let password_links = blake3::derive_key("tritontube 2026-12 password links", key.as_bytes());
             let mail_links = blake3::derive_key("tritontube 2026-12 links in mails", key.as_bytes());
-            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers, password_links, mail_links })
+            let launches = blake3::derive_key("tritontube 2026-12 state of launches", key.as_bytes());
+            Ok(Keys { grants: Grants::new(&key), setup_token, known_browsers, password_links, mail_links, launches })
         });
         keys.await
     }

@@ -13,6 +13,7 @@ mod audit;
 mod expired_records;
 pub mod grant;
 mod identity;
+pub mod launches;
 pub mod links;
 mod loans;
 pub mod mail;

@@ -49,7 +49,8 @@ pub fn check_limit(count: usize, max: usize, can_replace: bool, noun: &str, advi
 impl Accounts {
     /// A person with their current role and groups; `None` if they were removed or disabled.
     pub async fn identity_of(&self, id: UserId) -> Result<Option<Identity>, StoreError> {
-        Ok(self.user(id).await?.filter(|user| !user.disabled).map(identity))
+        let Some(user) = self.active_user(id).await? else { return Ok(None) };
+        Ok(Some(Identity::Person(Arc::new(self.person(user, Scope::ALL.to_vec(), RecordKey::user(id)).await?))))
     }
 
     /// Returns true if an invitation still works.

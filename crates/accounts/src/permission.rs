@@ -17,6 +17,9 @@
 //!
 //! A loan lets the audience and the editors of the borrower watch, and nothing else. Its media always need a grant.
 //!
+//! The members of a platform's course watch its collection, and its instructors edit it. The session of a launch reaches no other
+//! restricted collection, and no share. An instructor still manages their videos there, in order to lend them.
+//!
 //! A withheld video waits for `available_from` or for its release, or has reached `available_until`. Every decision compares
 //! these times with the clock, and grants end with them. So no task has to publish or to hide a video.
 
@@ -33,8 +36,8 @@ use triton_api::{
     },
 };
 use triton_metadata::{
-    records::{CollectionRecord, People, StreamRecord, VideoAccess, VideoRecord, Within},
-    store::ListViewer,
+    records::{CollectionRecord, Enrolment, People, StreamRecord, VideoAccess, VideoRecord, Within},
+    store::{Learning, ListViewer},
 };
 
 use crate::{Identity, Person};
@@ -103,7 +106,8 @@ fn loan_admits(now: Timestamp, identity: &Identity, video: &VideoRecord, borrowe
 
 fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
     let Identity::Person(person) = identity else { return false };
-    person.scopes.contains(&Scope::Read) && video.watching_sender() == Some(person.id)
+    let is_reached = person.learning.only.is_none() || person.learning.only == video.collection;
+    is_reached && person.scopes.contains(&Scope::Read) && video.watching_sender() == Some(person.id)
 }
 
 fn may_at_home(
@@ -121,7 +125,9 @@ fn may_at_home(
             Rule::of_collection(identity, home, home.has_ended(now)).permits(identity, Action::Watch)
         })
     };
-    Rule { visibility: video.visibility, access: &video.access, is_editor, is_withheld }.permits(identity, action)
+    let (visibility, access) = (video.visibility, &video.access);
+    Rule { visibility, access, is_editor, is_enrolled: false, owner: access.owner, is_withheld }
+        .permits(identity, action)
         || (action == Action::Watch && !is_withheld && watches_home())
 }
 
@@ -144,7 +150,7 @@ pub fn may_manage_stream(identity: &Identity, stream: &StreamRecord) -> bool {
 /// Returns true if `identity` may upload into the collection. An API token needs only the scope `upload` for that.
 pub fn may_upload_into(identity: &Identity, collection: &CollectionRecord) -> bool {
     let is_admin = !matches!(identity, Identity::Person(person) if person.role != Role::Admin);
-    identity.require_upload().is_ok() && (is_admin || edits(identity, collection))
+    identity.require_upload().is_ok() && (is_admin || (reaches(identity, collection) && edits(identity, collection)))
 }
 
 /// Returns true if `identity` finds the collection in lists, or manages it. Others learn of it only from its address.
@@ -160,13 +166,15 @@ pub fn list_viewer(identity: &Identity, all: bool) -> ListViewer {
         Identity::Anonymous { .. } => ListViewer::Public,
         Identity::Operator { .. } if all => ListViewer::Administrator,
         Identity::Operator { .. } => {
-            ListViewer::Person { id: UserId::LOCAL, groups: Vec::new(), own: false, is_admin: true, can_edit: true }
+            let (groups, learning) = (Vec::new(), Learning::default());
+            ListViewer::Person { id: UserId::LOCAL, groups, own: false, is_admin: true, can_edit: true, learning }
         }
         Identity::Person(person) if !person.scopes.contains(&Scope::Read) => ListViewer::Public,
         Identity::Person(person) if all && person.role == Role::Admin => ListViewer::Administrator,
         Identity::Person(person) => {
             let (is_admin, can_edit) = (person.role == Role::Admin, person.role != Role::Viewer);
-            ListViewer::Person { id: person.id, groups: person.groups.clone(), own: all, is_admin, can_edit }
+            let (groups, learning) = (person.groups.clone(), person.learning.clone());
+            ListViewer::Person { id: person.id, groups, own: all, is_admin, can_edit, learning }
         }
     }
 }
@@ -188,13 +196,21 @@ struct Rule<'a> {
     access: &'a VideoAccess,
     /// True if the caller edits the collection, or the home of the video.
     is_editor: bool,
+    /// True if the caller is a member of the collection's course.
+    is_enrolled: bool,
+    /// `None` if the session of a launch hides it even from its owner.
+    owner: Option<UserId>,
     is_withheld: bool,
 }
 
 impl<'a> Rule<'a> {
     fn of_collection(identity: &Identity, collection: &'a CollectionRecord, is_withheld: bool) -> Self {
         let CollectionRecord { visibility, access, .. } = collection;
-        Self { visibility: *visibility, access, is_editor: edits(identity, collection), is_withheld }
+        let is_reached = reaches(identity, collection);
+        let is_editor = is_reached && edits(identity, collection);
+        let is_enrolled = is_reached && enrolment(identity, collection).is_some();
+        let owner = access.owner.filter(|_| is_reached);
+        Self { visibility: *visibility, access, is_editor, is_enrolled, owner, is_withheld }
     }
 
     fn permits(&self, identity: &Identity, action: Action) -> bool {
@@ -204,14 +220,16 @@ impl<'a> Rule<'a> {
             Identity::Anonymous { .. } => return action == Action::Watch && is_open,
             Identity::Person(person) => person,
         };
-        let (is_admin, is_owner) = (person.role == Role::Admin, self.access.owner == Some(person.id));
+        let is_owner = self.owner == Some(person.id) && !person.is_launched_learner();
+        let is_admin = person.role == Role::Admin;
         let can_change = person.scopes.contains(&Scope::Manage) && person.role != Role::Viewer;
         let is_in_charge = is_admin || is_owner || self.is_editor;
         match action {
             Action::Watch if is_open || (can_change && is_in_charge) => true,
             Action::Watch => {
-                let is_in_audience = self.visibility == Visibility::Internal
-                    || is_among(person, &self.access.users, &self.access.groups);
+                let is_in_audience = (self.visibility == Visibility::Internal && !person.learning.is_outsider)
+                    || self.is_enrolled
+                    || (person.learning.only.is_none() && is_among(person, &self.access.users, &self.access.groups));
                 person.scopes.contains(&Scope::Read) && (is_in_charge || (is_in_audience && !self.is_withheld))
             }
             Action::Manage => can_change && is_in_charge,
@@ -225,7 +243,18 @@ fn edits(identity: &Identity, collection: &CollectionRecord) -> bool {
     let Identity::Person(person) = identity else { return false };
     let CollectionRecord { access, editors, .. } = collection;
     person.role != Role::Viewer
-        && (access.owner == Some(person.id) || is_among(person, &editors.users, &editors.groups))
+        && (access.owner == Some(person.id)
+            || is_among(person, &editors.users, &editors.groups)
+            || enrolment(identity, collection).is_some_and(|enrolment| enrolment.teaches))
+}
+
+fn enrolment<'a>(identity: &'a Identity, collection: &CollectionRecord) -> Option<&'a Enrolment> {
+    let Identity::Person(person) = identity else { return None };
+    collection.course.as_ref().and_then(|_| person.learning.enrolment(collection.id))
+}
+
+fn reaches(identity: &Identity, collection: &CollectionRecord) -> bool {
+    !matches!(identity, Identity::Person(person) if !person.learning.reaches(collection.id))
 }
 
 fn is_among(person: &Person, users: &[UserId], groups: &[String]) -> bool {
@@ -254,6 +283,7 @@ mod tests {
             groups,
             scopes: scopes.to_vec(),
             credential: RecordKey::session(id, "x"),
+            learning: Learning::default(),
         }))
     }
 

@@ -3,13 +3,15 @@
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    InvitationId, TokenId, UnknownFields, UserId, clock,
+    InvitationId, PlatformId, TokenId, UnknownFields, UserId, clock,
     rest::{
         account::{Role, Scope, Session, Token, User},
         mail::MailNotices,
     },
 };
+use triton_metadata::records::Enrolment;
 
+use crate::launches::{Launch, PlatformIdentity};
 pub use crate::second_factor::SecondFactorRecord;
 
 /// The record of a person.
@@ -32,6 +34,15 @@ pub struct UserRecord {
     /// The groups that the person leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leads: Vec<Appointment>,
+    /// The person's courses on learning platforms, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub courses: Vec<Enrolment>,
+    /// The ids under which learning platforms know the person.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub platforms: Vec<PlatformIdentity>,
+    /// The learning platform whose launch created the account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub made_by: Option<PlatformId>,
     /// The hash of the password in the PHC format. Without one, the person cannot sign in with a password.
     #[serde(default)]
     pub password_hash: Option<String>,
@@ -92,6 +103,9 @@ impl UserRecord {
             role,
             groups,
             leads: Vec::new(),
+            courses: Vec::new(),
+            platforms: Vec::new(),
+            made_by: None,
             password_hash: None,
             quota_bytes: None,
             disabled: false,
@@ -293,6 +307,8 @@ pub(crate) enum SessionKind {
     Password,
     /// With an identity provider. The session is never extended, so people who leave the organisation lose access.
     Provider,
+    /// With a launch from a learning platform. The session reaches only one course.
+    Launch,
 }
 
 impl SessionKind {
@@ -300,6 +316,7 @@ impl SessionKind {
         match self {
             Self::Password => SignedDuration::from_hours(30 * 24),
             Self::Provider => SignedDuration::from_hours(7 * 24),
+            Self::Launch => SignedDuration::from_hours(12),
         }
     }
 }
@@ -322,6 +339,9 @@ pub struct SessionRecord {
     /// The beginning of the header `User-Agent` at the sign-in.
     #[serde(default)]
     pub user_agent: Option<String>,
+    /// The launch that began it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub launch: Option<Launch>,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -329,7 +349,11 @@ pub struct SessionRecord {
 
 impl SessionRecord {
     pub(crate) fn kind(&self) -> SessionKind {
-        if self.is_extendable { SessionKind::Password } else { SessionKind::Provider }
+        match self.launch {
+            Some(_) => SessionKind::Launch,
+            None if self.is_extendable => SessionKind::Password,
+            None => SessionKind::Provider,
+        }
     }
 
     /// Converts it to the API type. `id` is the last part of its key.

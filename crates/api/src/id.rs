@@ -203,6 +203,13 @@ base64_id!(
 );
 
 base64_id!(
+    /// The id of a learning platform. It follows from the platform's issuer and client id.
+    PlatformId,
+    "a platform id",
+    "The id of a learning platform: 22 characters of URL-safe base64."
+);
+
+base64_id!(
     /// The id of an invitation.
     InvitationId,
     "an invitation id",

@@ -51,19 +51,24 @@ impl RecordKind {
             Stream => Extracts(STREAM),
             Saved => Extracts(SAVED),
             Attendance => Extracts(ATTENDANCE),
+            Grade => Extracts(GRADE),
             Comment => Extracts(COMMENT),
             Activity => Extracts(ACTIVITY),
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
-            UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox => PersonalData::Internal,
+            UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox | Lti => PersonalData::Internal,
             Plan | Track | Renditions | Job | Trash | Link | Entries | Group | Statistics | Signature | Access
-            | Site | Cluster | BackupFile | Webhook | Unknown => PersonalData::None,
+            | Site | Cluster | BackupFile | Webhook | Launch | Unknown => PersonalData::None,
         }
     }
 }
 
-const ACCOUNT: &[Extract] =
-    &[by_key("account", ACCOUNT_FIELDS), Extract { each_of: Some("leads"), ..by_key("led-groups", &["group"]) }];
+const ACCOUNT: &[Extract] = &[
+    by_key("account", ACCOUNT_FIELDS),
+    Extract { each_of: Some("leads"), ..by_key("led-groups", &["group"]) },
+    Extract { each_of: Some("platforms"), ..by_key("learning-platforms", &["platform", "subject"]) },
+    Extract { each_of: Some("courses"), ..by_key("courses", &["collection", "teaches", "since"]) },
+];
 const ACCOUNT_FIELDS: &[&str] = &[
     "id",
     "name",
@@ -128,6 +133,7 @@ const STREAM: &[Extract] = &[
 const SHARES: Extract = by_field("shared-with-you", "access/users", &[]);
 const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_read_at"])];
 const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished"])];
+const GRADE: &[Extract] = &[by_key("grades", &["collection", "video", "parts", "expires_at"])];
 const COMMENT: &[Extract] = &[
     by_field("comments", "author", &["video_id", "text", "at_ms", "private", "created_at"]),
     by_field("feedback-for-you", "sender", &["video_id", "text", "at_ms", "created_at"]),

@@ -40,6 +40,12 @@ pub enum RecordKind {
     Outbox,
     /// The webhooks with their secrets.
     Webhook,
+    /// A learning platform, one of its courses or people, or the key for requests to platforms.
+    Lti,
+    /// A used launch, a link for a registration, or the last refused launches.
+    Launch,
+    /// The share of a video that a learner has watched for a gradebook.
+    Grade,
     /// A person.
     User,
     /// Reserves a user name.
@@ -139,6 +145,9 @@ impl RecordKind {
         Notice = "notice",
         Outbox = "outbox",
         Webhook = "webhook",
+        Lti = "lti",
+        Launch = "launch",
+        Grade = "grade",
         User = "user",
         UserName = "user-name",
         Identity = "identity",
@@ -167,10 +176,10 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
             | Stream | Site | Unknown => Exported::Always,
-            User | UserName | Identity | Group | YearEnd | Saved | Comment => Exported::WithPeople,
-            Position | History | Attendance => Exported::WithPositions,
+            User | UserName | Identity | Group | YearEnd | Saved | Comment | Lti => Exported::WithPeople,
+            Position | History | Attendance | Grade => Exported::WithPositions,
             Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
-            | BackupFile | Notice | Outbox | Webhook => Exported::Never,
+            | BackupFile | Notice | Outbox | Webhook | Launch => Exported::Never,
         }
     }
 
@@ -180,10 +189,10 @@ impl RecordKind {
         match self {
             Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
             | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site | Stream
-            | YearEnd | Comment | Webhook | BackupFile | Unknown => true,
+            | YearEnd | Comment | Webhook | Lti | Grade | BackupFile | Unknown => true,
             // Work in progress, and records that belong to one installation.
             Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker | Notice
-            | Outbox => false,
+            | Outbox | Launch => false,
         }
     }
 
@@ -191,10 +200,11 @@ impl RecordKind {
     pub fn admits_people(self) -> bool {
         use RecordKind::*;
         match self {
-            User | UserName | Identity | Invitation | Token | Session => true,
+            User | UserName | Identity | Invitation | Token | Session | Lti | Launch => true,
             Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
             | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
-            | Stream | YearEnd | Cluster | Worker | Comment | Notice | Outbox | Webhook | BackupFile | Unknown => false,
+            | Stream | YearEnd | Cluster | Worker | Comment | Notice | Outbox | Webhook | Grade | BackupFile
+            | Unknown => false,
         }
     }
 
@@ -203,10 +213,11 @@ impl RecordKind {
     pub fn expires(self) -> bool {
         use RecordKind::*;
         match self {
-            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker | Notice | Outbox => true,
+            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker | Notice | Outbox
+            | Launch | Grade => true,
             Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
             | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
-            | Stream | YearEnd | Comment | Webhook | BackupFile | Unknown => false,
+            | Stream | YearEnd | Comment | Webhook | Lti | BackupFile | Unknown => false,
         }
     }
 
@@ -218,7 +229,7 @@ impl RecordKind {
             Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
             | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
             | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | YearEnd | BackupFile
-            | Comment | Notice | Outbox | Webhook | Unknown => 0,
+            | Comment | Notice | Outbox | Webhook | Lti | Launch | Grade | Unknown => 0,
             Video => 1,
             Job | Trash | Upload => 2,
         }

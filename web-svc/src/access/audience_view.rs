@@ -73,6 +73,8 @@ async fn named(
             Who::AnyoneWithAddress => ("unlisted", None),
             Who::Accounts => ("internal", None),
             Who::Guests => ("guests", None),
+            Who::Learners(_) => ("learners", None),
+            Who::Instructors(_) => ("instructors", None),
             _ if found.len() > names_max => continue,
             Who::Group(group) => ("group", Some(group.to_owned())),
             Who::Owner(id) | Who::Person(id) if caller.user_id() == Some(id) => continue,
@@ -82,7 +84,7 @@ async fn named(
                 _ => continue,
             },
         };
-        let (kind, name) = if name.is_some() && found.len() == names_max { ("others", None) } else { (kind, name) };
+        let (kind, name) = if name.is_some() && found.len() >= names_max { ("others", None) } else { (kind, name) };
         found.push(Viewers { kind: kind.to_owned(), name });
     }
     Ok(found)

@@ -225,6 +225,18 @@ pub(crate) async fn visible_video(
     Ok(is_visible(caller, &video, &collections).then_some(video))
 }
 
+/// An administrator. As an extractor, it refuses everybody else before the path and the body are parsed.
+pub(crate) struct Administrator(pub(crate) Identity);
+
+impl FromRequestParts<App> for Administrator {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+        let caller = Identity::from_request_parts(parts, app).await?;
+        caller.require_admin().map(|()| Self(caller))
+    }
+}
+
 /// The person whose watch positions a request concerns. As an extractor, it refuses everybody else before the body is
 /// read.
 #[derive(Debug, Clone, Copy)]

@@ -5,12 +5,13 @@ use triton_api::{
     CollectionId, VideoId, clock,
     rest::{
         collection::{Collection, route},
+        lti::Course,
         video::{Video, Visibility},
     },
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord},
+    records::{CollectionRecord, CourseRecord, LinkRecord, People, VideoCollections, VideoRecord},
     store::ListedVideo,
 };
 
@@ -76,6 +77,7 @@ impl Visit<'_> {
             archived: collection.is_archived,
             delete_on: collection.delete_on,
             deletion_waits: collection.deletion_waits,
+            course: None,
             lent_count: None,
             foreign_loans: Vec::new(),
             listed_hand_in_links: Vec::new(),
@@ -111,6 +113,7 @@ impl Visit<'_> {
         }
         if shown.can_manage {
             shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);
+            shown.course = course(app, collection).await?;
             let borrowed = Borrowed::of(app, caller, collection.id).await?;
             (shown.lent_count, shown.foreign_loans) =
                 (Some(borrowed.count), borrowed.named_foreign(app, caller).await?);
@@ -178,6 +181,17 @@ impl Visit<'_> {
     }
 }
 
+async fn course(app: &App, collection: &CollectionRecord) -> Result<Option<Course>, ApiError> {
+    let Some(id) = &collection.course else { return Ok(None) };
+    let has_member_list =
+        app.store.get::<CourseRecord>(&id.key()).await?.is_some_and(|one| one.value.members_url.is_some());
+    Ok(app
+        .accounts
+        .platform(id.platform)
+        .await?
+        .map(|platform| Course { platform: platform.value.name, has_member_list }))
+}
+
 /// Returns true if the whole audience of a collection finds a video without its help. Members of groups are not looked up.
 pub(super) fn reaches_audience(
     video: &VideoRecord,
@@ -199,7 +213,8 @@ pub(super) fn reaches_audience(
             _ => {}
         }
     }
-    let has_guests = collection.links.iter().any(|link| link.is_live(now));
+    // The members of a course need not count as people with an account.
+    let has_guests = collection.course.is_some() || collection.links.iter().any(|link| link.is_live(now));
     let wanted = if has_guests { Visibility::Unlisted } else { collection.visibility };
     video.visibility != Visibility::Unlisted
         && !reaches_further((wanted, &People::of(&collection.access)), (widest, &people))

@@ -1,7 +1,7 @@
 //! Finds the people from whom a collection expects something: watching its videos, or handing in.
 //!
-//! These are the people and groups that the collection names, without those who edit it. An open audience names nobody. Only
-//! administrators may list all accounts, so only they get these for an internal collection.
+//! These are the people and groups that the collection names, and the learners of its course, without those who edit it. An
+//! open audience names nobody. Only administrators may list all accounts, so only they get these for an internal collection.
 
 use std::collections::HashSet;
 
@@ -22,10 +22,22 @@ pub(crate) async fn people(
 ) -> Result<Vec<UserRecord>, StoreError> {
     let CollectionRecord { access, editors, .. } = collection;
     let expects_all = collection.visibility == Visibility::Internal && caller.is_admin();
-    let mut people = app.accounts.active_users().await?;
+    let mut people = if expects_all {
+        app.accounts.active_users().await?
+    } else {
+        app.accounts.people_among(&access.users, &access.groups).await?
+    };
+    let teaches = |user: &UserRecord| {
+        collection.course.is_some() && user.courses.iter().any(|one| one.collection == collection.id && one.teaches)
+    };
+    if collection.course.is_some() && !expects_all {
+        let enrolled = app.accounts.people_of_course(collection.id).await?.into_iter();
+        people.extend(enrolled.filter(|user| !teaches(user) && !is_among(user, &access.users, &access.groups)));
+        people.sort_by_cached_key(|user| user.display_name.to_lowercase());
+    }
     people.retain(|user| {
-        let is_editor = user.role != Role::Viewer && is_among(user, &editors.users, &editors.groups);
-        !is_editor && access.owner != Some(user.id) && (expects_all || is_among(user, &access.users, &access.groups))
+        let is_editor = user.role != Role::Viewer && (teaches(user) || is_among(user, &editors.users, &editors.groups));
+        !user.disabled && !is_editor && access.owner != Some(user.id)
     });
     Ok(people)
 }

@@ -77,7 +77,7 @@ fn announced(
     }
 }
 
-pub(super) fn check_lendable(video: &VideoRecord, collection: CollectionId) -> Result<(), ApiError> {
+pub(crate) fn check_lendable(video: &VideoRecord, collection: CollectionId) -> Result<(), ApiError> {
     // The upload of a form ends by writing its own record.
     if video.receiving_process.is_some() {
         video.check_received()?;

@@ -185,7 +185,8 @@ impl<'a> Visit<'a> {
     }
 
     fn is_sender(&self) -> bool {
-        self.video.watching_sender() == Some(self.person)
+        let launched = if let Identity::Person(person) = self.caller { person.learning.only } else { None };
+        self.video.watching_sender() == Some(self.person) && (launched.is_none() || launched == self.video.collection)
     }
 }
 

@@ -12,6 +12,7 @@ mod job_list;
 mod library;
 mod link_preview;
 mod live_routes;
+mod lti;
 mod media;
 mod oembed;
 mod page;
@@ -133,6 +134,7 @@ fn open_routes() -> OpenApiRouter<App> {
             ("media", "Manifests, segments, images and captions for players."),
             ("accounts", "People, their sessions and API tokens."),
             ("site", "The name and the look of the site, and the audience of new uploads."),
+            ("lti", "Learning platforms such as Moodle, Canvas and Open edX (LTI 1.3)."),
             ("cluster", "Storage nodes, rebalancing, jobs and metadata, for operators."),
         ],
     );
@@ -173,12 +175,13 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(statistics::routes())
         .merge(stream_routes::routes())
         .merge(live_routes::routes())
+        .merge(lti::routes())
         .merge(crate::comments::comment_routes::routes())
         .merge(crate::webhooks::webhook_routes::routes())
 }
 
-/// The routes for players, which ignore cookies. Their state is a single pointer, because axum clones it for each of a
-/// player's many small requests.
+/// The routes for players and platforms, which ignore sessions. Their state is a single pointer, because axum clones it for
+/// each of a player's many small requests.
 fn media_routes() -> OpenApiRouter<Arc<App>> {
     OpenApiRouter::new()
         .routes(routes!(media::dash))
@@ -190,6 +193,7 @@ fn media_routes() -> OpenApiRouter<Arc<App>> {
         .routes(routes!(slide_routes::picture))
         .routes(routes!(media::file))
         .routes(routes!(site_routes::show_logo))
+        .merge(lti::public_routes())
 }
 
 fn admin_routes() -> OpenApiRouter<App> {

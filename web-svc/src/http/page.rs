@@ -4,12 +4,15 @@ use std::{borrow::Cow, sync::Arc};
 
 use axum::{
     extract::State,
-    response::{IntoResponse, Redirect, Response},
+    response::{Html, IntoResponse, Redirect, Response},
 };
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use percent_encoding::percent_decode_str;
 use rust_embed::{EmbeddedFile, RustEmbed};
-use triton_api::{CollectionId, VideoId};
+use triton_api::{
+    CollectionId, VideoId,
+    rest::lti::{self, LtiStep},
+};
 use triton_http::{ApiError, public_url::own_origin};
 use triton_metadata::store::StoreError;
 
@@ -68,11 +71,49 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
                     }
                     None => (index.data, index.metadata.sha256_hash()),
                 };
-                answer(&app, uri.path(), "index.html", content, hash, &request)
+                let mut response = answer(&app, uri.path(), "index.html", content, hash, &request);
+                match frames_of_course(&app, uri.path()).await {
+                    Ok(Some(frames)) => response.headers_mut().extend(policy_for(&frames)),
+                    Ok(None) => {}
+                    Err(error) => return ApiError::from(error).into_response(),
+                }
+                response
             }
             None => (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response(),
         },
     }
+}
+
+/// The page for a step of a launch. It contains secrets, so other sites may not read it, and only `frames` may show it.
+pub(super) async fn with_step(app: &App, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
+    let Some(index) = Files::get("index.html") else {
+        return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
+    };
+    let page = with_tags(app, "", &index.data, request)
+        .await
+        .unwrap_or_else(|| String::from_utf8_lossy(&index.data).into_owned());
+    let step = serde_json::json!(step).to_string();
+    let tag = format!(r#"<meta name="lti-step" content="{}"></head>"#, quick_xml::escape::escape(step.as_str()));
+    let headers = [(header::X_CONTENT_TYPE_OPTIONS, "nosniff"), (header::REFERRER_POLICY, "same-origin")];
+    (policy_for(frames), headers, Html(page.replacen("</head>", &tag, 1))).into_response()
+}
+
+/// The sites of the platform, if this is a page of one of its courses. Such a page ignores cookies, and has no menu.
+async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, StoreError> {
+    let id = path.strip_prefix(lti::route::COURSE_PAGES).and_then(|rest| rest.split('/').next()?.parse().ok());
+    let Some(id) = id else { return Ok(None) };
+    let Some(course) = app.store.collection(id).await?.and_then(|collection| collection.value.course) else {
+        return Ok(None);
+    };
+    Ok(app.accounts.platform(course.platform).await?.map(|platform| platform.value.frame_sources().collect()))
+}
+
+/// The header that lets only these sites show a page in a frame.
+fn policy_for(frames: &[String]) -> HeaderMap {
+    let sources = if frames.is_empty() { "'none'".to_owned() } else { frames.join(" ") };
+    let policy = HeaderValue::try_from(format!("{CONTENT_SECURITY_POLICY}; frame-ancestors {sources}"));
+    let policy = policy.unwrap_or(HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"));
+    HeaderMap::from_iter([(header::CONTENT_SECURITY_POLICY, policy)])
 }
 
 /// Removes punctuation after an id or a token. Mail programs and chats take it from the sentence around a link.

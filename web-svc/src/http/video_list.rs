@@ -51,7 +51,7 @@ pub(super) async fn list(
     }
     let viewer = match list_viewer(&caller, query.all || query.deleted) {
         viewer if query.mine => {
-            let person = caller.viewer_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
+            let person = caller.owner_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
             owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
         }
         ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),

@@ -9,11 +9,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_accounts::records::UserRecord;
-use triton_api::{
-    UserId, clock,
-    rest::{account::Role, mail::MailNotices},
-};
+use triton_api::{UserId, clock, rest::mail::MailNotices};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
@@ -183,15 +179,12 @@ impl Round {
         let has = |prefix: &str| recipients.iter().any(|recipient| recipient.starts_with(prefix));
         let (has_audience, has_staff) = (has("c:") || has("g:"), has("m:") || has("admins"));
         let wanted = if self == Self::Daily { MailNotices::Daily } else { MailNotices::AtOnce };
-        let is_candidate = |user: &UserRecord| {
-            let is_named = recipients.contains(&Recipient::Person(user.id).to_string());
-            user.email.is_some()
-                && user.mail_notices == wanted
-                && Some(user.id) > last
-                && (is_named || has_audience || (has_staff && user.role != Role::Viewer))
+        let is_candidate = |&(id, is_viewer): &(UserId, bool)| {
+            let is_named = recipients.contains(&Recipient::Person(id).to_string());
+            Some(id) > last && (is_named || has_audience || (has_staff && !is_viewer))
         };
-        let mut people: Vec<UserId> =
-            app.accounts.active_users().await?.into_iter().filter(is_candidate).map(|user| user.id).collect();
+        let readers = app.store.mail_readers(wanted).await?;
+        let mut people: Vec<UserId> = readers.into_iter().filter(is_candidate).map(|(id, _)| id).collect();
         people.sort_unstable_by(|first, second| second.cmp(first));
         Ok(people)
     }

@@ -53,7 +53,8 @@ pub(crate) async fn within(
     let Some(id) = caller.viewer_id() else { return Ok(Vec::new()) };
     let (saved, user) = (entries::saved_by(app, id).await?, app.accounts.user(id).await?);
     let groups = user.as_ref().map(|user| user.groups.as_slice()).unwrap_or_default();
-    let reader = NoticeReader { id, groups, pinned: &saved.pinned, is_admin: caller.is_admin() };
+    let courses = user.as_ref().map(|user| user.courses.as_slice()).unwrap_or_default();
+    let reader = NoticeReader { id, groups, courses, pinned: &saved.pinned, is_admin: caller.is_admin() };
     let floor = user.as_ref().map_or(window.floor, |user| user.created_at.max(window.floor));
     let found = app.store.notices_for(reader, &NoticeWindow { floor, ..window.clone() }, SUBJECTS_MAX).await?;
     let mut list =

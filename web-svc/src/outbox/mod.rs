@@ -1,4 +1,4 @@
-//! Delivers mails and events at least once.
+//! Delivers mails, events and grades at least once.
 //!
 //! A message is a record, committed with its cause. Only the leader delivers, so two web services send no doubles. It deletes the
 //! record after the receiver has accepted the message: a crash in between repeats it with the same id. Each receiver has its own
@@ -20,7 +20,7 @@ use triton_metadata::{
     store::{Changed, Stored, wait_for_change},
 };
 
-use crate::{app::App, mail, webhooks};
+use crate::{app::App, lti::scores, mail, webhooks};
 
 /// The maximum number of messages that wait for one receiver.
 pub(crate) const WAITING_MAX: u32 = triton_accounts::mail::WAITING_MAILS_MAX;
@@ -122,6 +122,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
         _ if message.expires_at <= clock::now() => Ok(Outcome::Failed.into()),
         OutboxRecord::EVENTS => events::pass_on(app, &message).await,
         OutboxRecord::MAIL => Box::pin(mail::deliver(app, &message)).await,
+        _ if receiver.starts_with(scores::RECEIVER_PREFIX) => Box::pin(scores::deliver(app, &message)).await,
         _ => Box::pin(webhooks::deliver(app, &message)).await,
     };
     let Attempt { mut outcome, change } = attempt.unwrap_or_else(|error| {
@@ -131,7 +132,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
     message.not_before = clock::now() + SignedDuration::try_from(pause_after(message.attempts)).unwrap_or_default();
     message.attempts += 1;
     if outcome == Outcome::Failed && message.not_before >= message.expires_at {
-        tracing::warn!(receiver, message.id, "a message could not be delivered for a day, and is dropped");
+        tracing::warn!(receiver, message.id, "a message could not be delivered in time, and is dropped");
         outcome = Outcome::Dropped;
     }
     count(receiver, outcome);
@@ -161,6 +162,7 @@ fn count(receiver: &str, outcome: Outcome) {
     let kind = match receiver {
         OutboxRecord::EVENTS => return,
         OutboxRecord::MAIL => "mail",
+        _ if receiver.starts_with(scores::RECEIVER_PREFIX) => "grade",
         _ => "webhook",
     };
     let outcome = match outcome {

@@ -223,6 +223,7 @@ async fn build_app(
         https: None,
         embed_origins: config.embed_origins().map(Into::into),
         webhooks: config.webhook_sender(),
+        lti: crate::lti::Lti::default(),
         shutdown: stop,
     })
 }

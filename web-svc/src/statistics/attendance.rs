@@ -62,7 +62,7 @@ impl AttendanceRecord {
     }
 
     /// Adds later reports.
-    pub(super) fn add(&mut self, later: &Self) {
+    pub(crate) fn add(&mut self, later: &Self) {
         if later.since != self.since {
             self.clone_from(later);
         }
@@ -116,6 +116,15 @@ pub(crate) fn percent(parts: u64) -> u8 {
     u8::try_from((parts.count_ones() as usize * 100 / PARTS).min(100)).unwrap_or(100)
 }
 
+/// One bit for each part whose middle was played.
+pub(super) fn parts_of(played: &Played) -> u64 {
+    let was_played = |part: &usize| {
+        let middle_ms = middle_ms(*part, PARTS, played.duration_ms);
+        played.ranges_ms.iter().any(|range| range.contains(&middle_ms))
+    };
+    (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum()
+}
+
 fn is_finished(parts: u64) -> bool {
     percent(parts) >= FINISHED_PERCENT
 }
@@ -133,11 +142,7 @@ pub(crate) fn record(
     };
     let played = Played::checked(video, report)?;
     app.reports.pending.check_room()?;
-    let was_played = |part: &usize| {
-        let middle_ms = middle_ms(*part, PARTS, played.duration_ms);
-        played.ranges_ms.iter().any(|range| range.contains(&middle_ms))
-    };
-    let bits: u64 = (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum();
+    let bits = parts_of(&played);
     let finished = is_finished(bits).then(|| (video.id, clock::now().as_second())).into_iter().collect();
     let parts = [(video.id, bits)].into();
     let record = AttendanceRecord { v: 1, since, last_date: today(), parts, finished, rest: UnknownFields::new() };

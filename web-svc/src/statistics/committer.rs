@@ -14,12 +14,12 @@ use triton_api::{CollectionId, UserId, VideoId, clock};
 use triton_http::background::{self, BackgroundWork, jittered};
 use triton_metadata::{
     journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
-    records::Deflated,
+    records::{Deflated, OutboxRecord},
     store::{Store, StoreError},
 };
 
-use super::{Counters, attendance::AttendanceRecord, pending::Addition, today};
-use crate::app::App;
+use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
+use crate::{app::App, lti::scores};
 
 /// The shortest pause between two rounds. Many tests wait for a round, so it is shorter in debug builds.
 const PAUSE_MIN: Duration = Duration::from_secs(if cfg!(debug_assertions) { 2 } else { 10 });
@@ -29,7 +29,7 @@ const PAUSE_PER_COMMIT: Duration = Duration::from_secs(3);
 const CONFLICTS_MAX: u32 = 8;
 /// Only an imported record can be larger. It gets no additions.
 const RECORD_BYTES_MAX: usize = CHANGE_BYTES_MAX / 4;
-/// The operations of one addition: its record, and up to two records that it depends on.
+/// The operations of one addition: its record, and up to two others: a message, or records that it depends on.
 const ADDITION_OPS_MAX: usize = 3;
 /// The progress of a process is deleted this long after its last batch.
 const PROGRESS_KEPT: SignedDuration = SignedDuration::from_hours(7 * 24);
@@ -132,6 +132,9 @@ impl Committer {
             let Some(write) = write_of(&self.app.store, addition).await? else { continue };
             (puts, bytes) = (puts + 1, bytes + write.value.get().len());
             change = change.put(write.key, write.expect, &write.value)?;
+            if let Some(message) = write.message {
+                (puts, change) = (puts + 1, message.add_to(change)?);
+            }
             for (key, expect) in write.owners {
                 if !required.contains(&key) {
                     required.push(key.clone());
@@ -150,6 +153,7 @@ struct Write {
     value: Box<RawValue>,
     /// The records whose deletion also deletes this one. A new record requires them, because it would outlive them.
     owners: Vec<(RecordKey, Expect)>,
+    message: Option<OutboxRecord>,
 }
 
 /// Returns `None` if the addition changes nothing. A record that cannot take it must not hold up the others.
@@ -157,6 +161,7 @@ async fn write_of(store: &Store, addition: &Addition) -> Result<Option<Write>, J
     let write = match addition {
         Addition::Counters(video, counters) => with_counters(store, *video, counters).await,
         Addition::Attendance(collection, person, record) => with_attendance(store, *collection, *person, record).await,
+        Addition::Grade(person, grade) => with_grade(store, *person, grade).await,
     };
     match write {
         Err(StoreError::Decode { key, .. }) => {
@@ -177,7 +182,7 @@ async fn with_counters(store: &Store, id: VideoId, added: &Counters) -> Result<O
     let (file, today) = (video.value.file_id(), today());
     let mut counters = stored.map(|stored| stored.value.0).unwrap_or_default().up_to_date(file, today);
     counters.add(added.clone().up_to_date(file, today));
-    Ok(to_raw_value(&Deflated(counters)).ok().map(|value| Write { key, expect, value, owners }))
+    Ok(to_raw_value(&Deflated(counters)).ok().map(|value| Write { key, expect, value, owners, message: None }))
 }
 
 async fn with_attendance(
@@ -203,5 +208,20 @@ async fn with_attendance(
         owners.push((RecordKey::collection(collection), Expect::At(home.revision)));
         owners.push((RecordKey::user(person), Expect::At(user.revision)));
     }
-    Ok(to_raw_value(&record).ok().map(|value| Write { key, expect, value, owners }))
+    Ok(to_raw_value(&record).ok().map(|value| Write { key, expect, value, owners, message: None }))
+}
+
+async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Result<Option<Write>, StoreError> {
+    let (key, owner) = (added.key(person), RecordKey::user(person));
+    let stored = store.get::<GradeRecord>(&key).await?;
+    let Some(user) = store.get::<serde::de::IgnoredAny>(&owner).await? else { return Ok(None) };
+    let expect = Expect::unchanged(stored.as_ref());
+    let mut grade = stored.as_ref().map_or(added, |stored| &stored.value).clone();
+    grade.add(added);
+    if !grade.is_owed() {
+        return Ok(None);
+    }
+    let owners = Vec::from_iter(stored.is_none().then_some((owner, Expect::At(user.revision))));
+    let message = Some(scores::message(person, &grade));
+    Ok(to_raw_value(&grade).ok().map(|value| Write { key, expect, value, owners, message }))
 }

@@ -1,7 +1,7 @@
 //! Statistics of videos, and the attendance of collections.
 //!
 //! Players report what they have played. Each web service adds the reports up in memory (`pending`), and commits the sums in
-//! batches (`committer`). The records contain only counters, except those of `attendance`.
+//! batches (`committer`). The records contain only counters, except those of `attendance` and `grades`.
 //!
 //! A report requires only `Playable`, so guest links and embeds count, too. Older processes ignore the records, so they
 //! need no `Feature`.
@@ -11,6 +11,7 @@ pub(crate) mod attendance;
 mod committer;
 mod counters;
 mod curve;
+pub(crate) mod grades;
 mod pending;
 mod periods;
 pub(crate) mod summary;

@@ -7,8 +7,9 @@ use std::{
 
 use triton_api::{CollectionId, ProblemType, UserId, VideoId};
 use triton_http::ApiError;
+use triton_metadata::journal::RecordKey;
 
-use super::{Counters, attendance::AttendanceRecord};
+use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord};
 
 /// The number of records that may wait. The counters of a video take about 2 KiB.
 const RECORDS_MAX: usize = 20_000;
@@ -19,6 +20,7 @@ const RETRY_AFTER_SECONDS: u32 = 30;
 pub(super) enum Addition {
     Counters(VideoId, Counters),
     Attendance(CollectionId, UserId, AttendanceRecord),
+    Grade(UserId, GradeRecord),
 }
 
 /// Cloning is cheap.
@@ -29,13 +31,14 @@ pub(super) struct Pending(Arc<Mutex<Sums>>);
 struct Sums {
     counters: BTreeMap<VideoId, Counters>,
     attendance: BTreeMap<(CollectionId, UserId), AttendanceRecord>,
+    grades: BTreeMap<RecordKey, (UserId, GradeRecord)>,
 }
 
 impl Pending {
     /// Refuses reports while too many records wait.
     pub(super) fn check_room(&self) -> Result<(), ApiError> {
         let sums = self.lock();
-        if sums.counters.len() + sums.attendance.len() < RECORDS_MAX {
+        if sums.counters.len() + sums.attendance.len() + sums.grades.len() < RECORDS_MAX {
             return Ok(());
         }
         let detail = "Too many statistics wait to be saved. Send the report again later.";
@@ -50,12 +53,21 @@ impl Pending {
         self.lock().attendance.entry((collection, person)).and_modify(|sum| sum.add(&record)).or_insert(record);
     }
 
+    pub(super) fn add_grade(&self, person: UserId, grade: GradeRecord) {
+        self.lock().grades.entry(grade.key(person)).and_modify(|(_, sum)| sum.add(&grade)).or_insert((person, grade));
+    }
+
     /// Removes all sums. Each of them belongs to another record.
     pub(super) fn take(&self) -> VecDeque<Addition> {
-        let Sums { counters, attendance } = std::mem::take(&mut *self.lock());
+        let Sums { counters, attendance, grades } = std::mem::take(&mut *self.lock());
         let counters = counters.into_iter().map(|(video, counters)| Addition::Counters(video, counters));
         let attendance = attendance.into_iter().map(|((home, person), sum)| Addition::Attendance(home, person, sum));
-        counters.chain(attendance).collect()
+        grades
+            .into_values()
+            .map(|(person, sum)| Addition::Grade(person, sum))
+            .chain(counters)
+            .chain(attendance)
+            .collect()
     }
 
     fn lock(&self) -> MutexGuard<'_, Sums> {

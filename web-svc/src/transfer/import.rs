@@ -116,6 +116,16 @@ fn is_of_comments(record: &MetadataRecord) -> bool {
     kind == RecordKind::Comment || (matches!(kind, RecordKind::Video | RecordKind::Collection) && allows())
 }
 
+fn is_of_platforms(record: &MetadataRecord) -> bool {
+    let has = |field: &str| serde_json::from_str(record.value.get()).is_ok_and(|value: Value| !value[field].is_null());
+    match RecordKind::of(&record.key) {
+        RecordKind::Lti | RecordKind::Grade => true,
+        RecordKind::User => has("made_by") || has("courses"),
+        RecordKind::Collection => has("course"),
+        _ => false,
+    }
+}
+
 fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
     match RecordKind::of(&record.key) {
         RecordKind::Collection => {
@@ -132,6 +142,9 @@ fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
 
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_of_platforms(record) {
+        return Some(Feature::Lti);
+    }
     if is_of_comments(record) {
         return Some(Feature::Comments);
     }

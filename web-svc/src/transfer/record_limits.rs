@@ -12,6 +12,7 @@ use triton_api::{
         comment::{COMMENT_CHARS_MAX, MOMENT_MS_MAX},
         hand_in::HAND_IN_LINKS_MAX,
         loan::LOANS_MAX,
+        lti::COURSES_MAX,
         share::LINKS_MAX,
         stream::STREAM_LINKS_MAX,
         upload::CONCAT_UPLOADS_MAX,
@@ -66,7 +67,10 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
             at_most(entries.order.len().max(entries.shortcuts.len()), 2 * COLLECTION_VIDEOS_MAX)?;
             at_most(entries.pinned.len(), PINS_MAX)
         }),
-        Kind::User => read(json, |user: UserRecord| check_key(key, &RecordKey::user(user.id))),
+        Kind::User => read(json, |user: UserRecord| {
+            check_key(key, &RecordKey::user(user.id))?;
+            at_most(user.courses.len(), COURSES_MAX)
+        }),
         Kind::Job => read(json, |job: JobRecord| {
             let JobRecord { video_id, generation, kind, .. } = job;
             check_key(key, &RecordKey::job(video_id, generation, &kind.to_string()))?;
@@ -96,6 +100,9 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         | Kind::YearEnd
         | Kind::Notice
         | Kind::Outbox
+        | Kind::Lti
+        | Kind::Launch
+        | Kind::Grade
         | Kind::Position
         | Kind::History
         | Kind::Invitation

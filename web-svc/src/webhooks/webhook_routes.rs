@@ -1,10 +1,7 @@
 //! The API for webhooks.
 
-use axum::{
-    Extension,
-    extract::{FromRequestParts, State},
-};
-use http::{StatusCode, request::Parts};
+use axum::{Extension, extract::State};
+use http::StatusCode;
 use triton_accounts::{AuditDetail, Identity, NotedChange, Unaudited};
 use triton_api::{
     Page, Problem, WebhookId,
@@ -17,22 +14,10 @@ use triton_http::{
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{Subscription, find, view};
-use crate::app::App;
+use crate::{access::Administrator, app::App};
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(show, edit, delete)).routes(routes!(send_test))
-}
-
-/// Refuses everybody else before the path and the body are parsed.
-struct Administrator(Identity);
-
-impl FromRequestParts<App> for Administrator {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let caller = Identity::from_request_parts(parts, app).await?;
-        caller.require_admin().map(|()| Self(caller))
-    }
 }
 
 /// List the webhooks.

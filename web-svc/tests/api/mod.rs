@@ -6,6 +6,7 @@ pub(crate) mod collections;
 mod comments;
 mod https;
 mod live;
+pub(crate) mod lti;
 mod newer_records;
 mod search;
 pub(crate) mod statistics;

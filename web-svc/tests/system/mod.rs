@@ -5,6 +5,7 @@ mod backup;
 mod edits;
 mod encoders;
 mod export_import;
+mod grade_delivery;
 mod https;
 mod import;
 mod live;

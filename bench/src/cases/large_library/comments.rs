@@ -3,18 +3,16 @@
 use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
-use jiff::Timestamp;
 use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, CommentId, UserId, VideoId, rest::comment::CommentPage};
 use triton_metadata::{
-    journal::{Change, Etcd as EtcdMember, Expect, Journal as _, RecordKey},
+    journal::RecordKey,
     records::{CommentRecord, DiscussionId},
-    store::{Durability, Store},
 };
-use triton_testkit::{Etcd, WebService};
+use triton_testkit::WebService;
 
-use super::{NO_ENCODING, sign_up, video, write_records};
+use super::{NO_ENCODING, sign_up, stored_bytes, video, write_records};
 use crate::{
     harness::Bench,
     result_tables::{Finding, Outcome},
@@ -76,37 +74,19 @@ async fn milliseconds(client: &Client, url: &str, cookie: &str) -> anyhow::Resul
     Ok(began.elapsed().as_secs_f64() * 1000.0 / f64::from(REQUESTS))
 }
 
-#[expect(clippy::cast_precision_loss, reason = "sizes of some megabytes")]
 pub(crate) fn space(bench: &Bench) -> anyhow::Result<Outcome> {
-    bench.runtime.block_on(async {
-        let (etcd, dir, process) = (Etcd::start(1).await, tempfile::tempdir()?, uuid::Uuid::now_v7());
-        let path = dir.path().join("replica.db");
-        let store = Store::open(&path, Durability::EtcdCopy).await?;
-        let own =
-            serde_json::from_value(json!({"id": process, "slots": 0, "running": 0, "started_at": Timestamp::now()}))?;
-        let member = EtcdMember::join(&etcd.url().parse()?, store.clone(), process, own, false).await?;
-        let (journal, people) = (member.journal(), [(); 1000].map(|()| UserId::generate()));
-        for _ in 0..STORED / PER_DISCUSSION {
-            let discussion =
-                DiscussionId { video_id: VideoId::generate(), collection_id: Some(CollectionId::generate()) };
-            let mut comments =
-                invented(discussion, PER_DISCUSSION, || people[rand::random_range(0..people.len())]).into_iter();
-            let change =
-                comments.try_fold(Change::new(), |change, (key, record)| change.put(key, Expect::Absent, &record))?;
-            journal.commit(change).await?;
-        }
-        member.leave().await;
-        store.close().await;
-        let metrics = reqwest::get(format!("http://{}/metrics", etcd.endpoints()[0])).await?.text().await?;
-        let etcd_bytes = metrics.lines().find_map(|line| line.strip_prefix("etcd_mvcc_db_total_size_in_bytes "));
-        let etcd_bytes: f64 = etcd_bytes.context("etcd does not tell its size")?.parse()?;
-        let sizes = [("comments-sqlite", std::fs::metadata(path)?.len() as f64), ("comments-etcd", etcd_bytes)];
-        let finding = |(goal, bytes): (&'static str, f64)| {
-            println!("{goal}: {:.0} bytes per comment", bytes / f64::from(STORED));
-            Finding { goal, value: Spread::of([bytes / f64::from(STORED) * 1e6 / MIB]) }
-        };
-        Ok(Outcome { findings: sizes.map(finding).into(), ..Outcome::default() })
-    })
+    let people = [(); 1000].map(|()| UserId::generate());
+    let comments = (0..STORED / PER_DISCUSSION).flat_map(|_| {
+        let discussion = DiscussionId { video_id: VideoId::generate(), collection_id: Some(CollectionId::generate()) };
+        invented(discussion, PER_DISCUSSION, || people[rand::random_range(0..people.len())])
+    });
+    let [sqlite_bytes, etcd_bytes] = bench.runtime.block_on(stored_bytes(comments))?;
+    let finding = |(goal, bytes): (&'static str, f64)| {
+        println!("{goal}: {:.0} bytes per comment", bytes / f64::from(STORED));
+        Finding { goal, value: Spread::of([bytes / f64::from(STORED) * 1e6 / MIB]) }
+    };
+    let findings = [("comments-sqlite", sqlite_bytes), ("comments-etcd", etcd_bytes)].map(finding).into();
+    Ok(Outcome { findings, ..Outcome::default() })
 }
 
 /// Comments of 100 characters. Each thread names a moment, and every third one has a reply.

@@ -3,6 +3,7 @@
 pub(super) mod attendance;
 pub(super) mod comments;
 pub(super) mod loans;
+pub(super) mod people;
 
 use std::{
     fs::File,
@@ -17,11 +18,11 @@ use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+    journal::{Change, Etcd as EtcdMember, Expect, Journal as _, RecordKey, SqliteJournal},
     records::CollectionRecord,
     store::{Durability, Store},
 };
-use triton_testkit::{WebService, clips};
+use triton_testkit::{Etcd, WebService, clips};
 
 use super::{search_speed::percentiles, transcode::run};
 use crate::{
@@ -39,6 +40,7 @@ const GROUPS: u32 = 1_000;
 const GROUP_STEP: u32 = 5;
 const REQUESTS: u32 = 300;
 const RECORDS_PER_COMMIT: usize = 100;
+const RECORDS_PER_ETCD_COMMIT: usize = 50;
 const ORIGINAL_BYTES: u64 = 5_000_000_000;
 const PASSWORD: &str = "a password for the benchmark";
 const NO_ENCODING: &[&str] = &["--transcode-slots", "0"];
@@ -156,6 +158,27 @@ async fn write_records(web: &mut WebService, records: impl Iterator<Item = (Reco
     web.restart().await;
     println!("the service starts in {:.1?}", began.elapsed());
     Ok(())
+}
+
+/// Commits the records to a new etcd. Returns the size of a web service's copy, and that of etcd's file.
+#[expect(clippy::cast_precision_loss, reason = "sizes of some megabytes")]
+async fn stored_bytes(records: impl Iterator<Item = (RecordKey, Value)>) -> anyhow::Result<[f64; 2]> {
+    let (etcd, dir, process) = (Etcd::start(1).await, tempfile::tempdir()?, uuid::Uuid::now_v7());
+    let path = dir.path().join("replica.db");
+    let store = Store::open(&path, Durability::EtcdCopy).await?;
+    let own = serde_json::from_value(json!({"id": process, "slots": 0, "running": 0, "started_at": Timestamp::now()}))?;
+    let member = EtcdMember::join(&etcd.url().parse()?, store.clone(), process, own, false).await?;
+    let (journal, mut records) = (member.journal(), records.peekable());
+    while records.peek().is_some() {
+        let mut batch = records.by_ref().take(RECORDS_PER_ETCD_COMMIT);
+        let change = batch.try_fold(Change::new(), |change, (key, record)| change.put(key, Expect::Absent, &record))?;
+        journal.commit(change).await?;
+    }
+    member.leave().await;
+    store.close().await;
+    let metrics = reqwest::get(format!("http://{}/metrics", etcd.endpoints()[0])).await?.text().await?;
+    let etcd_bytes = metrics.lines().find_map(|line| line.strip_prefix("etcd_mvcc_db_total_size_in_bytes "));
+    Ok([std::fs::metadata(path)?.len() as f64, etcd_bytes.context("etcd does not tell its size")?.parse()?])
 }
 
 /// Of 20 videos in a row, the first is public, three are shared with a group, and the others have the same home.

@@ -11,6 +11,7 @@ use triton_api::{
     ProblemType, UserId, clock,
     rest::{
         account::{Scope, TOKEN_PREFIX, route::SESSION},
+        lti::LAUNCH_TOKEN_PREFIX,
         second_factor::route::SECOND_FACTOR,
     },
 };
@@ -23,6 +24,7 @@ use triton_metadata::{
 use super::open_mode::is_loopback;
 use crate::{
     Accounts, Identity, Person,
+    launches::reach::check_route,
     records::{SessionRecord, TokenRecord, UserRecord},
     secrets,
 };
@@ -31,7 +33,7 @@ use crate::{
 pub(crate) const COOKIE: &str = "tritontube_session";
 /// Browsers accept a cookie with this prefix only from the host itself. Without it, a page on `evil.example.com` could
 /// sign visitors of `videos.example.com` in to an account of its own.
-const HOST_PREFIX: &str = "__Host-";
+pub(crate) const HOST_PREFIX: &str = "__Host-";
 /// The longest wait for a session that another web service has just created.
 const SESSION_WAIT_MAX: Duration = Duration::from_secs(1);
 /// The length of a user or token id in a cookie or token.
@@ -40,7 +42,11 @@ const ID_CHARS: usize = 22;
 impl Accounts {
     /// The person or service behind a request. Reading the body of a signed request fails if it is not the signed one.
     pub(crate) async fn identity(&self, parts: &Parts, body: &mut Body) -> Result<Identity, ApiError> {
-        if let Some(token) = bearer_token(&parts.headers) {
+        if let Some(token) = bearer_token(&parts.headers, LAUNCH_TOKEN_PREFIX) {
+            let person = self.person_of_launch(token).await?;
+            return check_route(&parts.method, parts.uri.path()).map(|()| signed_in(person));
+        }
+        if let Some(token) = bearer_token(&parts.headers, TOKEN_PREFIX) {
             return self.person_of_token(token).await.map(signed_in);
         }
         let mut needs_second_factor = false;
@@ -67,13 +73,23 @@ impl Accounts {
 
     async fn person_of_session(&self, cookie: &str) -> Result<Option<Person>, StoreError> {
         let Some((key, session)) = self.session(cookie).await? else { return Ok(None) };
-        Ok(self.active_user(session.value.user_id).await?.map(|user| Person::new(user, Scope::ALL.to_vec(), key)))
+        let Some(user) = self.active_user(session.value.user_id).await? else { return Ok(None) };
+        self.person(user, Scope::ALL.to_vec(), key).await.map(Some)
     }
 
     /// The session of a cookie, with its key, if it has not expired.
     pub(crate) async fn session(&self, cookie: &str) -> Result<Option<(RecordKey, Stored<SessionRecord>)>, StoreError> {
-        let Some((user_id, secret)) = split_id::<UserId>(cookie) else { return Ok(None) };
-        let key = RecordKey::session(user_id, &secrets::hash(secret));
+        self.session_of(cookie, secrets::hash).await
+    }
+
+    /// Like [`Self::session`], for a cookie or a token whose secret is stored with this hash.
+    pub(crate) async fn session_of(
+        &self,
+        text: &str,
+        hash: fn(&str) -> String,
+    ) -> Result<Option<(RecordKey, Stored<SessionRecord>)>, StoreError> {
+        let Some((user_id, secret)) = split_id::<UserId>(text) else { return Ok(None) };
+        let key = RecordKey::session(user_id, &hash(secret));
         let mut changes = self.store().subscribe();
         let mut session = self.store().get::<SessionRecord>(&key).await?;
         if session.is_none() && secrets::is_new(secret) && !self.membership().is_alone() {
@@ -100,12 +116,15 @@ impl Accounts {
         match caller {
             Identity::Anonymous { .. } | Identity::Operator { is_signed: true } => Ok(Some(caller.clone())),
             Identity::Operator { is_signed: false } => Ok((!self.is_protected().await?).then(|| caller.clone())),
+            Identity::Person(person) if person.learning.only.is_some() => {
+                let Some(session) = self.store().get(&person.credential).await? else { return Ok(None) };
+                Ok(self.launched_person(person.credential.clone(), &session.value).await?.map(signed_in))
+            }
             Identity::Person(person) => {
                 let credential = self.store().get::<Expiry>(&person.credential).await?;
                 let is_valid = credential.is_some_and(|credential| credential.value.is_in_future());
-                let user = self.active_user(person.id).await?.filter(|_| is_valid);
-                let renewed = |user| Person::new(user, person.scopes.clone(), person.credential.clone());
-                Ok(user.map(|user| signed_in(renewed(user))))
+                let Some(user) = self.active_user(person.id).await?.filter(|_| is_valid) else { return Ok(None) };
+                Ok(Some(signed_in(self.person(user, person.scopes.clone(), person.credential.clone()).await?)))
             }
         }
     }
@@ -141,11 +160,11 @@ impl Accounts {
                  your API tokens work again.",
             ));
         }
-        Ok(Person::new(user, token.scopes, key))
+        Ok(self.person(user, token.scopes, key).await?)
     }
 
     /// Returns true if people open the page over TLS. The public URL or a proxy tells this.
-    fn has_tls(&self, headers: &HeaderMap) -> bool {
+    pub(crate) fn has_tls(&self, headers: &HeaderMap) -> bool {
         self.page_address(headers, "").starts_with("https://")
     }
 
@@ -181,7 +200,7 @@ impl Accounts {
         format!("{prefix}{name}={value}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Lax{security}")
     }
 
-    async fn active_user(&self, id: UserId) -> Result<Option<UserRecord>, StoreError> {
+    pub(crate) async fn active_user(&self, id: UserId) -> Result<Option<UserRecord>, StoreError> {
         let user = self.store().get::<UserRecord>(&RecordKey::user(id)).await?;
         Ok(user.map(|user| user.value).filter(|user| !user.disabled))
     }
@@ -214,10 +233,10 @@ fn split_id<T: std::str::FromStr>(text: &str) -> Option<(T, &str)> {
     Some((id.parse().ok()?, rest))
 }
 
-/// The API token in `Authorization`. Other credentials belong to a proxy in front of the service.
-fn bearer_token(headers: &HeaderMap) -> Option<&str> {
+/// The token with this prefix in `Authorization`. Other credentials belong to a proxy in front of the service.
+fn bearer_token<'a>(headers: &'a HeaderMap, prefix: &str) -> Option<&'a str> {
     let (scheme, token) = headers.get(header::AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-    token.trim().strip_prefix(TOKEN_PREFIX).filter(|_| scheme.eq_ignore_ascii_case("bearer"))
+    token.trim().strip_prefix(prefix).filter(|_| scheme.eq_ignore_ascii_case("bearer"))
 }
 
 fn cookie_value<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {

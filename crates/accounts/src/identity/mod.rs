@@ -18,7 +18,7 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Path};
-use triton_metadata::journal::RecordKey;
+use triton_metadata::{journal::RecordKey, store::Learning};
 
 use crate::records::UserRecord;
 
@@ -60,12 +60,21 @@ pub struct Person {
     pub scopes: Vec<Scope>,
     /// The record of the session or API token.
     pub credential: RecordKey,
+    /// The person's ties to learning platforms.
+    pub learning: Learning,
 }
 
 impl Person {
+    /// An account from a launch counts as an outsider. `Accounts::person` asks its platform.
     pub fn new(record: UserRecord, scopes: Vec<Scope>, credential: RecordKey) -> Self {
-        let UserRecord { id, name, display_name, role, groups, .. } = record;
-        Self { id, name, display_name, role, groups, scopes, credential }
+        let UserRecord { id, name, display_name, role, groups, courses, made_by, .. } = record;
+        let learning = Learning { courses, is_outsider: made_by.is_some() && role != Role::Admin, only: None };
+        Self { id, name, display_name, role, groups, scopes, credential, learning }
+    }
+
+    /// Returns true for a learner in the session of a launch, who does not even reach their own videos.
+    pub(crate) fn is_launched_learner(&self) -> bool {
+        self.learning.only.is_some() && self.role == Role::Viewer
     }
 }
 
@@ -89,6 +98,7 @@ impl Identity {
             Self::Person(person) => {
                 *record == person.credential
                     || [RecordKey::user(person.id), RecordKey::site_settings()].contains(record)
+                    || record.as_str().starts_with(RecordKey::PLATFORMS_PREFIX)
             }
         }
     }
@@ -100,6 +110,11 @@ impl Identity {
             Self::Person(person) if person.scopes.contains(&Scope::Read) => Some(person.id),
             _ => None,
         }
+    }
+
+    /// Like [`Self::viewer_id`], for lists of the caller's own videos.
+    pub fn owner_id(&self) -> Option<UserId> {
+        self.viewer_id().filter(|_| !matches!(self, Self::Person(person) if person.is_launched_learner()))
     }
 
     /// The name for logs.

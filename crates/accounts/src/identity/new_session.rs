@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use http::{HeaderMap, HeaderValue, header};
-use triton_api::{ProblemType, UnknownFields, clock};
+use triton_api::{ProblemType, UnknownFields, UserId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -61,7 +61,6 @@ impl Accounts {
     }
 
     /// The cookie of a new session, and the change that starts it. `checked` is the person at the time of their sign-in.
-    /// The change also removes the person's expired sessions, and the oldest ones above the limit.
     async fn new_session(
         &self,
         checked: &UserRecord,
@@ -79,22 +78,26 @@ impl Accounts {
         if kind == SessionKind::Provider {
             user.provider_sign_in_at = Some(now);
         }
-        let mut change = if kind == SessionKind::Provider || user.has_second_factor() {
+        let change = if kind == SessionKind::Provider || user.has_second_factor() {
             rewritten(&current)?
         } else {
             Change::new().require(RecordKey::user(id), Expect::At(current.revision))
         };
         let secret = secrets::generate_with_time();
-        let session = SessionRecord {
-            v: 1,
-            user_id: id,
-            expires_at: now + kind.valid_for(),
-            is_extendable: kind == SessionKind::Password,
-            created_at: Some(now),
-            user_agent: user_agent(request),
-            rest: UnknownFields::new(),
-        };
-        change = change.put(RecordKey::session(id, &secrets::hash(&secret)), Expect::Absent, &session)?;
+        let session = SessionRecord::new(id, kind, request);
+        let change = self.with_session(change, &secrets::hash(&secret), &session).await?;
+        Ok((self.session_cookie(&format!("{id}{secret}"), kind.valid_for().as_secs(), request)?, change))
+    }
+
+    /// Adds a session to a change. It also removes the person's expired sessions, and the oldest ones above the limit.
+    pub(crate) async fn with_session(
+        &self,
+        change: Change,
+        hash: &str,
+        session: &SessionRecord,
+    ) -> Result<Change, ApiError> {
+        let (id, now) = (session.user_id, clock::now());
+        let mut change = change.put(RecordKey::session(id, hash), Expect::Absent, session)?;
         let mut sessions =
             self.store().list::<SessionRecord>(&RecordKey::sessions_prefix(id), SESSIONS_READ_MAX).await?;
         sessions.sort_by_key(|(_, session)| Reverse(session.value.expires_at));
@@ -104,7 +107,7 @@ impl Accounts {
         for (_, (key, _)) in old.take(REMOVED_MAX) {
             change = change.delete(key.clone(), Expect::Anything);
         }
-        Ok((self.session_cookie(&format!("{id}{secret}"), kind.valid_for().as_secs(), request)?, change))
+        Ok(change)
     }
 
     pub(crate) fn session_cookie(
@@ -114,6 +117,22 @@ impl Accounts {
         request: &HeaderMap,
     ) -> Result<HeaderValue, ApiError> {
         HeaderValue::try_from(self.set_cookie(COOKIE, value, seconds, request)).map_err(ApiError::internal)
+    }
+}
+
+impl SessionRecord {
+    pub(crate) fn new(user_id: UserId, kind: SessionKind, request: &HeaderMap) -> Self {
+        let now = clock::now();
+        Self {
+            v: 1,
+            user_id,
+            expires_at: now + kind.valid_for(),
+            is_extendable: kind == SessionKind::Password,
+            created_at: Some(now),
+            user_agent: user_agent(request),
+            launch: None,
+            rest: UnknownFields::new(),
+        }
     }
 }
 

@@ -31,7 +31,7 @@ fn is_addressed_to_loopback(headers: &HeaderMap) -> bool {
 }
 
 /// Returns true if a host, which may have a port, is this machine.
-pub(super) fn is_loopback(host: &str) -> bool {
+pub(crate) fn is_loopback(host: &str) -> bool {
     let name = match host.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         Some((address, _)) => address,
         None => host.split_once(':').map_or(host, |(name, _)| name),

@@ -7,11 +7,7 @@ use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 
-use crate::{
-    Accounts, links,
-    records::{NameRecord, UserRecord},
-    routes::users,
-};
+use crate::{Accounts, links, records::UserRecord, routes::users};
 
 /// The action that a link permits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,10 +77,7 @@ impl Accounts {
             // Nobody has meant this account to have a password.
             Purpose::PasswordReset if user.password_hash.is_none() && user.password_link.is_none() => Ok(false),
             // A password would let people in after they have left the organisation of the identity provider.
-            Purpose::PasswordReset => {
-                let identities = self.store().list::<NameRecord>("identity/", u32::MAX).await?;
-                Ok(identities.iter().all(|(_, identity)| identity.value.user_id != user.id))
-            }
+            Purpose::PasswordReset => Ok(self.identities_of(user.id).await?.is_empty()),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Lists who can watch a video or a collection, and why. [`super::may`] answers the same question for one caller.
 
 use jiff::Timestamp;
-use triton_api::{UserId, rest::video::Visibility};
+use triton_api::{CollectionId, UserId, rest::video::Visibility};
 use triton_metadata::records::{CollectionRecord, LinkRecord, People, VideoAccess, VideoRecord, Within};
 
 use super::reaches_further;
@@ -24,6 +24,9 @@ pub enum Who<'a> {
     Owner(UserId),
     Person(UserId),
     Group(&'a str),
+    /// The members of the course that this collection stands for.
+    Learners(CollectionId),
+    Instructors(CollectionId),
     /// People with a guest link that works.
     Guests,
 }
@@ -57,7 +60,8 @@ pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
     let (own, home, edited, withheld) = match watchable {
         Watchable::Video(video, Within { home, .. }) => {
             let home = home.filter(|home| video.collection == Some(home.id));
-            let own = Sharing { visibility: video.visibility, access: &video.access, links: &video.links };
+            let own =
+                Sharing { visibility: video.visibility, access: &video.access, links: &video.links, course: None };
             (own, home.filter(|home| !home.has_ended(now)).map(Sharing::of), home, withheld(video, now))
         }
         Watchable::Collection(collection) => {
@@ -78,6 +82,7 @@ pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
     if let Some(collection) = edited.filter(|_| visibility == Visibility::Private || withheld.is_some()) {
         editors.extend(collection.access.owner.filter(|id| own.access.owner != Some(*id)).map(Who::Owner));
         editors.extend(chosen(&collection.editors.groups, &collection.editors.users));
+        editors.extend(course_of(collection).map(Who::Instructors));
     }
     Admitted {
         visibility,
@@ -104,6 +109,7 @@ impl<'a> Lent<'a> {
         if unlent == Visibility::Private {
             editors.extend(borrower.access.owner.filter(|id| video.access.owner != Some(*id)).map(Who::Owner));
             editors.extend(chosen(&borrower.editors.groups, &borrower.editors.users));
+            editors.extend(course_of(borrower).map(Who::Instructors));
         }
         Some(Self { borrower, has_started, audience, editors })
     }
@@ -115,11 +121,17 @@ struct Sharing<'a> {
     visibility: Visibility,
     access: &'a VideoAccess,
     links: &'a [LinkRecord],
+    course: Option<CollectionId>,
 }
 
 impl<'a> Sharing<'a> {
     fn of(collection: &'a CollectionRecord) -> Self {
-        Self { visibility: collection.visibility, access: &collection.access, links: &collection.links }
+        Self {
+            visibility: collection.visibility,
+            access: &collection.access,
+            links: &collection.links,
+            course: course_of(collection),
+        }
     }
 
     /// The people whom it adds to those of another visibility.
@@ -131,8 +143,9 @@ impl<'a> Sharing<'a> {
             Visibility::Public if other != Visibility::Public => vec![Who::Everyone],
             _ => Vec::new(),
         };
-        if self.visibility.is_restricted() && other.is_restricted() && self.links.iter().any(|link| link.is_live(now)) {
-            added.push(Who::Guests);
+        if self.visibility.is_restricted() && other.is_restricted() {
+            added.extend(self.course.map(Who::Learners));
+            added.extend(self.links.iter().any(|link| link.is_live(now)).then_some(Who::Guests));
         }
         added
     }
@@ -140,6 +153,10 @@ impl<'a> Sharing<'a> {
 
 fn chosen<'a>(groups: &'a [String], users: &[UserId]) -> Vec<Who<'a>> {
     groups.iter().map(String::as_str).map(Who::Group).chain(users.iter().copied().map(Who::Person)).collect()
+}
+
+fn course_of(collection: &CollectionRecord) -> Option<CollectionId> {
+    collection.course.as_ref().map(|_| collection.id)
 }
 
 fn widest(first: Visibility, second: Visibility) -> Visibility {

@@ -5,7 +5,7 @@ use std::{collections::HashSet, sync::Arc};
 use jiff::Timestamp;
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use triton_api::{
-    CollectionId, LinkId, UserId, VideoId,
+    CollectionId, LinkId, PlatformId, UnknownFields, UserId, VideoId,
     rest::{
         account::{Role, Scope},
         video::{VideoState, Visibility},
@@ -13,8 +13,8 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CollectionRecord, EntriesRecord, HandIn, LoanRecord, People, VideoRecord, Within},
-    store::{CollectionListing, Durability, EntryListing, ListViewer, MediaAudience, Store, VideoListing},
+    records::{CollectionRecord, CourseId, Enrolment, EntriesRecord, HandIn, LoanRecord, People, VideoRecord, Within},
+    store::{CollectionListing, Durability, EntryListing, Learning, ListViewer, MediaAudience, Store, VideoListing},
 };
 
 use super::{Action, is_in_charge_of, is_visible, list_viewer, may, may_collection, may_download, watching_ends_at};
@@ -22,7 +22,7 @@ use crate::{Admitted, Identity, Lent, Person, Watchable, Who, who_can_watch};
 
 const SEED: u64 = 1;
 const VIDEOS: u32 = 200;
-const PEOPLE: usize = 60;
+const PEOPLE: usize = 80;
 /// A comparison by prefix, by pattern or without case would confuse these.
 const GROUPS: [&str; 6] = ["7", "7b", "7B", "7_", "%", "o'\"ö"];
 /// No time, a time that has passed, and one that has not.
@@ -89,7 +89,7 @@ async fn lists_and_media_follow_the_rules_of_may() {
                 assert!(!expected || is_visible(&caller, video, within(video)), "{caller:?} {collection:?} {video:?}");
             }
         }
-        let Some(id) = caller.viewer_id() else { continue };
+        let Some(id) = caller.owner_id() else { continue };
         let listed = list(&store, ListViewer::Owner(id)).await;
         for video in &videos {
             let expected = is_visible(&caller, video, home(video)) && video.access.owner == Some(id);
@@ -112,7 +112,8 @@ fn audience_names_exactly_the_people_who_may_watch() {
         let is_open = !of_video.visibility.is_restricted() && of_video.withheld.is_none();
         assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, within), "{video:?} {home:?}");
         let (id, role) = (random.one_of(&ids), random.one_of(&[Role::Viewer, Role::Creator]));
-        for caller in [ANONYMOUS, person(id, role, random.groups(), Scope::ALL.to_vec())] {
+        let learning = Learning { courses: random.courses(), ..Learning::default() };
+        for caller in [ANONYMOUS, person(id, role, random.groups(), Scope::ALL.to_vec(), learning)] {
             let is_named = |admitted: &Admitted<'_>, owner| {
                 (admitted.withheld.is_some() && caller.user_id().is_some_and(|id| owner == Some(id)))
                     || is_named(&caller, admitted)
@@ -139,7 +140,8 @@ fn sender_gains_only_the_right_to_watch_and_nobody_else_gains_anything() {
             (may(Action::Watch), [may(Action::Manage), may(Action::Own), may_download(&caller, video, home.as_ref())])
         };
         let (watched_before, others) = rights(&unsigned);
-        let is_sender = sender.is_some() && sender == caller.viewer_id();
+        let is_reached = launched(&caller).is_none_or(|course| video.collection == Some(course));
+        let is_sender = is_reached && sender.is_some() && sender == caller.viewer_id();
         assert_eq!(rights(&video), (watched_before || is_sender, others), "{caller:?} {video:?}");
         gains += usize::from(is_sender && !watched_before);
     }
@@ -177,12 +179,47 @@ fn loan_grants_only_watching_within_all_times() {
     assert!(gains > 0);
 }
 
+#[test]
+fn launch_reaches_only_its_course_and_the_videos_that_an_instructor_manages() {
+    let (mut random, mut hidden) = (Random::new(), 0);
+    for _ in 0..VIDEOS * 40 {
+        let (video, caller) = (random.video(), random.person());
+        let (Some(course), Identity::Person(known)) = (launched(&caller), &caller) else { continue };
+        let all: Vec<_> = random.collections.map(|id| random.collection(id)).into();
+        let within = Within { home: all.iter().find(|home| Some(home.id) == video.collection), borrowers: &all };
+        let is_outsider = known.learning.is_outsider;
+        let stranger = Learning { is_outsider, ..Learning::default() };
+        let stranger = person(UserId::generate(), Role::Viewer, Vec::new(), Scope::ALL.to_vec(), stranger);
+        let whole = Learning { only: None, ..known.learning.clone() };
+        let whole = person(known.id, known.role, known.groups.clone(), Scope::ALL.to_vec(), whole);
+        let is_expected = video.collection == Some(course)
+            || video.loan_to(course).is_some()
+            || may(&whole, Action::Manage, &video, within)
+            || may(&stranger, Action::Watch, &video, within);
+        assert!(is_expected || !may(&caller, Action::Watch, &video, within), "{caller:?} {video:?}");
+        hidden += usize::from(!is_expected && may(&whole, Action::Watch, &video, within));
+        for other in all.iter().filter(|other| other.id != course) {
+            assert_eq!(may_collection(&caller, Action::Watch, other), may_collection(&stranger, Action::Watch, other));
+            assert!(!may_collection(&caller, Action::Manage, other) && !super::may_upload_into(&caller, other));
+        }
+    }
+    assert!(hidden > 0);
+}
+
+fn launched(caller: &Identity) -> Option<CollectionId> {
+    if let Identity::Person(person) = caller { person.learning.only } else { None }
+}
+
 /// Reads an audience as a person would.
 fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     let includes = |who: &Who<'_>| match (*who, caller) {
         (Who::Everyone | Who::AnyoneWithAddress, _) | (Who::Accounts, Identity::Person(_)) => true,
         (Who::Owner(id) | Who::Person(id), Identity::Person(person)) => person.id == id,
         (Who::Group(name), Identity::Person(person)) => person.groups.iter().any(|group| group == name),
+        (Who::Learners(id), Identity::Person(person)) => person.learning.enrolment(id).is_some(),
+        (Who::Instructors(id), Identity::Person(person)) => {
+            person.learning.enrolment(id).is_some_and(|one| one.teaches)
+        }
         _ => false,
     };
     let can_edit = matches!(caller, Identity::Person(person) if person.role != Role::Viewer);
@@ -212,8 +249,10 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
     }
     let as_viewer = match caller {
         Identity::Anonymous { .. } => caller.clone(),
-        Identity::Operator { .. } => person(UserId::LOCAL, Role::Viewer, Vec::new(), Scope::ALL.to_vec()),
-        Identity::Person(known) => person(known.id, Role::Viewer, known.groups.clone(), known.scopes.clone()),
+        Identity::Operator { .. } => {
+            person(UserId::LOCAL, Role::Viewer, Vec::new(), Scope::ALL.to_vec(), Learning::default())
+        }
+        Identity::Person(known) => Identity::Person(Arc::new(Person { role: Role::Viewer, ..Person::clone(known) })),
     };
     let mut plain = video.clone();
     (plain.available_from, plain.available_until, plain.hand_in, plain.is_released) = (None, None, None, None);
@@ -237,9 +276,18 @@ async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
     store.videos(&listing).await.unwrap().into_iter().map(|(video, _)| video.id).collect()
 }
 
-fn person(id: UserId, role: Role, groups: Vec<String>, scopes: Vec<Scope>) -> Identity {
+fn person(id: UserId, role: Role, groups: Vec<String>, scopes: Vec<Scope>, learning: Learning) -> Identity {
     let (name, credential) = ("x".to_owned(), RecordKey::session(id, "x"));
-    Identity::Person(Arc::new(Person { id, display_name: name.clone(), name, role, groups, scopes, credential }))
+    Identity::Person(Arc::new(Person {
+        id,
+        display_name: name.clone(),
+        name,
+        role,
+        groups,
+        scopes,
+        credential,
+        learning,
+    }))
 }
 
 struct Random {
@@ -297,6 +345,8 @@ impl Random {
         collection.access.groups = self.groups();
         collection.editors = People { users: self.some_of(&ids, 0.2), groups: self.groups() };
         collection.available_until = [None, Some(Timestamp::MAX), Some(Timestamp::UNIX_EPOCH)][number % 3];
+        let course = CourseId { platform: PlatformId::generate(), deployment: String::new(), context: String::new() };
+        collection.course = (number % 4 != 3).then_some(course);
         collection.is_archived = self.rng.random_bool(0.3);
         collection
     }
@@ -304,7 +354,21 @@ impl Random {
     fn person(&mut self) -> Identity {
         let ids = self.ids;
         let (id, role) = (self.one_of(&ids), self.one_of(&[Role::Viewer, Role::Creator, Role::Admin]));
-        person(id, role, self.groups(), self.some_of(&Scope::ALL, 0.7))
+        let courses = self.courses();
+        let only =
+            courses.first().filter(|_| role != Role::Admin && self.rng.random_bool(0.5)).map(|one| one.collection);
+        let learning = Learning { courses, is_outsider: self.rng.random_bool(0.3), only };
+        person(id, role, self.groups(), self.some_of(&Scope::ALL, 0.7), learning)
+    }
+
+    fn courses(&mut self) -> Vec<Enrolment> {
+        let (collections, platform, since) = (self.collections, PlatformId::generate(), Timestamp::UNIX_EPOCH);
+        let chosen = self.some_of(&collections, 0.2);
+        let enrol = |collection| {
+            let teaches = self.rng.random_bool(0.4);
+            Enrolment { collection, platform, teaches, administers: false, since, rest: UnknownFields::new() }
+        };
+        chosen.into_iter().map(enrol).collect()
     }
 
     fn groups(&mut self) -> Vec<String> {

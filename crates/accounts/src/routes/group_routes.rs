@@ -10,7 +10,7 @@ use http::StatusCode;
 use triton_api::{
     Page, Problem, ProblemType, clock,
     rest::{
-        account::{Group, GroupLeader, route},
+        account::{Group, route},
         people::{self, GroupQuery, NewGroup},
     },
 };
@@ -24,7 +24,6 @@ use super::{
     bulk::group_references,
     invitation_routes::INVITATIONS_MAX,
     names::{cleaned_group, group_look, spelled_groups},
-    users,
 };
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
@@ -178,7 +177,7 @@ pub(super) async fn delete_group(
     let accounts = accounts.between_years().await?;
     find(&accounts, &name).await?;
     check_settled(&accounts, &name).await?;
-    if let Some(member) = users::all(&accounts).await?.iter().find(|user| user.groups.contains(&name)) {
+    if let Some(member) = accounts.members_of(&name).await?.first() {
         return Err(conflict(format!("The group still has members, such as {}. Take them out first.", member.name)));
     }
     group_references::remove(&accounts, &name).await?;
@@ -232,16 +231,13 @@ async fn groups_with(
     let names = names.chain(open.filter(counts).flat_map(|invitation| invitation.groups));
     let mut groups: BTreeMap<String, Group> = names.map(|name| (name.clone(), empty(name))).collect();
     let provider_sets_groups = accounts.provider().is_some_and(Provider::sets_groups);
-    for user in users::all(accounts).await? {
-        for held in user.appointments() {
-            let group = groups.entry(held.group.clone()).or_insert_with_key(|name| empty(name.clone()));
-            group.leaders.push(GroupLeader { name: user.name.clone(), display_name: user.display_name.clone() });
-        }
-        for name in user.groups {
-            let group = groups.entry(name).or_insert_with_key(|name| empty(name.clone()));
-            group.members += usize::from(!user.disabled);
-            group.from_provider |= provider_sets_groups && user.provider_sign_in_at.is_some();
-        }
+    for count in accounts.store().group_counts().await? {
+        let group = groups.entry(count.name).or_insert_with_key(|name| empty(name.clone()));
+        group.members = count.active as usize;
+        group.from_provider = provider_sets_groups && count.has_provider_members;
+    }
+    for (name, leader) in accounts.store().group_leaders().await? {
+        groups.entry(name).or_insert_with_key(|name| empty(name.clone())).leaders.push(leader);
     }
     Ok(groups)
 }

@@ -11,10 +11,7 @@ use triton_http::{
 };
 use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
-use super::{
-    end_access::end_sessions,
-    users::{self, USERS_MAX},
-};
+use super::{end_access::end_sessions, users};
 use crate::{
     Accounts, AuditDetail,
     identity::Admin,
@@ -60,8 +57,8 @@ async fn exchange_identities(
 ) -> Result<((UserRecord, String), Option<Change>), ApiError> {
     let kept = users::find(accounts, id).await?.ok_or_else(|| users::not_found(id))?;
     let other = users::find(accounts, from).await?.ok_or_else(|| users::not_found(from))?;
-    let identities = accounts.store().list::<NameRecord>("identity/", USERS_MAX).await?;
-    if !identities.iter().any(|(_, identity)| identity.value.user_id == from) {
+    let mut identities = accounts.identities_of(from).await?;
+    if identities.is_empty() {
         let name = &other.value.name;
         let detail = format!(
             "The account {name} is not connected to the identity provider. Let the person sign in there, and name the \
@@ -74,7 +71,8 @@ async fn exchange_identities(
     let mut change = Change::new()
         .put(RecordKey::user(id), Expect::At(kept.revision), &user)?
         .require(RecordKey::user(from), Expect::At(other.revision));
-    for (key, identity) in identities.into_iter().filter(|(_, identity)| [id, from].contains(&identity.value.user_id)) {
+    identities.extend(accounts.identities_of(id).await?);
+    for (key, identity) in identities {
         let user_id = if identity.value.user_id == id { from } else { id };
         change = change.put(key, Expect::At(identity.revision), &NameRecord { user_id, ..identity.value })?;
     }

@@ -9,13 +9,14 @@ use triton_api::{
     rest::{
         account::{Group, GroupLeader},
         feature::Feature,
-        people::{GroupMember, GroupQuery, NewLeaders, route},
+        people::{GroupMember, GroupQuery, NewLeaders, PeoplePaging, route},
     },
 };
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
+use triton_metadata::store::{PeopleListing, PeopleScope, PeopleSet};
 
 use super::{group_routes, users};
 use crate::{
@@ -63,8 +64,10 @@ pub(super) async fn set_leaders(
         accounts.membership().require(Feature::GroupLeaders)?;
     }
     let leads = |user: &UserRecord| user.appointment_to(&name).is_some();
-    let mut before = users::all(&accounts).await?;
-    before.retain(|user| leads(user) || wanted.contains(&user.id));
+    let appointed = accounts.people_in(PeopleSet::Appointed(&name)).await?;
+    let concerned: Vec<UserId> =
+        appointed.iter().filter(|user| leads(user)).map(|user| user.id).chain(wanted.iter().copied()).collect();
+    let before = accounts.people_among(&concerned, &[]).await?;
     let ids: Vec<UserId> = before.iter().map(|user| user.id).collect();
     let after = users::edit_many(&accounts, &ids, |user| {
         if wanted.contains(&user.id) {
@@ -104,7 +107,8 @@ fn appoint(user: &mut UserRecord, group: &str) -> Result<(), ApiError> {
 
 /// List the members of a group.
 #[utoipa::path(
-    get, path = route::GROUP_MEMBERS, tag = "accounts", operation_id = "listGroupMembers", params(GroupQuery),
+    get, path = route::GROUP_MEMBERS, tag = "accounts", operation_id = "listGroupMembers",
+    params(GroupQuery, PeoplePaging),
     responses(
         (status = 200, description = "The members who are not disabled, sorted by name.", body = Page<GroupMember>),
         (status = 403, description = "Only administrators and the leaders of the group can do this.", body = Problem, content_type = "application/problem+json"),
@@ -115,19 +119,21 @@ pub(super) async fn list_members(
     State(accounts): State<Accounts>,
     authority: GroupAuthority,
     Query(GroupQuery { name }): Query<GroupQuery>,
+    Query(paging): Query<PeoplePaging>,
 ) -> Result<Json<Page<GroupMember>>, ApiError> {
     if authority.over_group(&name)?.is_none() {
         group_routes::find(&accounts, &name).await?;
     }
-    let members = users::all(&accounts).await?.into_iter().filter(|user| is_member(user, &name));
-    let items = members.map(|user| GroupMember {
+    let listing = PeopleListing { group: Some(name), scope: PeopleScope::Active, ..PeopleListing::default() };
+    let Page { items: members, next_cursor } = accounts.page_of_people(listing, paging).await?;
+    let items = members.into_iter().map(|user| GroupMember {
         allows_password_link: user.allows_link_of_leader(),
         from_provider: is_from_provider(&accounts, &user),
         id: user.id,
         name: user.name,
         display_name: user.display_name,
     });
-    Ok(Json(Page { items: items.collect(), next_cursor: None }))
+    Ok(Json(Page { items: items.collect(), next_cursor }))
 }
 
 /// Take a member out of a group.

@@ -20,7 +20,10 @@ use utoipa::openapi::{
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use self::bulk::{import_routes, password_link_routes, selection_routes};
+use self::{
+    bulk::{import_routes, password_link_routes, selection_routes},
+    users::list_routes,
+};
 use crate::{
     Accounts, identity::credentials::COOKIE, mail::routes as mail_routes, second_factor::routes as second_factor_routes,
 };
@@ -34,8 +37,9 @@ pub fn routes() -> OpenApiRouter<Accounts> {
         .routes(routes!(session_routes::set_up))
         .routes(routes!(provider_routes::begin))
         .routes(routes!(provider_routes::finish))
-        .routes(routes!(user_routes::list_users, user_routes::create_user, selection_routes::edit_users))
+        .routes(routes!(list_routes::list_users, user_routes::create_user, selection_routes::edit_users))
         .routes(routes!(user_routes::show_user, user_routes::edit_user, user_routes::delete_user))
+        .routes(routes!(list_routes::count_roles))
         .routes(routes!(identity_routes::link_identity))
         .routes(routes!(
             second_factor_routes::begin_second_factor,

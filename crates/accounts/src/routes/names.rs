@@ -37,7 +37,7 @@ pub(super) fn is_reserved(name: &str) -> bool {
 }
 
 /// Checks a name: one short line. `what` describes it in the error.
-pub(super) fn checked_name(text: &str, what: &str) -> Result<String, ApiError> {
+pub(crate) fn checked_name(text: &str, what: &str) -> Result<String, ApiError> {
     checked_line(text, what, NAME_CHARS_MAX)
 }
 
@@ -161,7 +161,7 @@ pub(super) fn checked_groups(groups: &[String]) -> Result<Vec<String>, ApiError>
 }
 
 /// A name from an identity provider in an allowed form, because the person cannot correct it while they sign in.
-pub(super) fn usable_name(name: &str) -> Option<String> {
+pub(crate) fn usable_name(name: &str) -> Option<String> {
     let short: String = visible_form(name).chars().take(PROVIDER_NAME_CHARS_MAX).collect();
     checked_visible_name(&short, "name").ok()
 }

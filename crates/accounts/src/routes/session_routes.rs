@@ -10,7 +10,7 @@ use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use jiff::SignedDuration;
 use triton_api::{
     Page, Problem, ProblemType, clock,
-    rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, route},
+    rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, User, route},
 };
 use triton_http::{
     ApiError, ClientAddress,
@@ -43,7 +43,7 @@ pub(super) async fn show_session(
     parts: Parts,
 ) -> Result<Response, ApiError> {
     let cookie = match &identity {
-        Identity::Person(_) => extend_session(&accounts, &parts.headers).await?,
+        Identity::Person(person) if person.learning.only.is_none() => extend_session(&accounts, &parts.headers).await?,
         _ => None,
     };
     let info = Json(session_info(&accounts, &identity).await?);
@@ -55,6 +55,11 @@ pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Re
         Identity::Anonymous { .. } => (None, false),
         Identity::Operator { .. } => (Some(Identity::built_in_user()), false),
         Identity::Person(person) => match accounts.user(person.id).await? {
+            Some(user) if person.learning.only.is_some() => {
+                let used_bytes = accounts.store().used_bytes_of(user.id).await?;
+                let (role, groups, quota_bytes) = (person.role, Vec::new(), user.quota_bytes);
+                (Some(User { role, groups, quota_bytes, used_bytes, ..user.view_of_names() }), false)
+            }
             Some(user) => (Some(accounts.view(&user).await?), accounts.owes_second_factor(person).await?),
             None => (None, false),
         },

@@ -6,16 +6,14 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use http::{HeaderMap, HeaderValue, StatusCode, header::LOCATION};
-use serde::Deserialize;
 use triton_api::{
-    Page, Problem, ProblemType, RecordKind, UserId,
-    rest::account::{NewUser, User, UserPatch, folded_name, route},
+    Problem, ProblemType, RecordKind, UserId,
+    rest::account::{NewUser, User, UserPatch, route},
 };
 use triton_http::{
     ApiError, ClientAddress,
-    request::extract::{Json, Path, Query},
+    request::extract::{Json, Path},
 };
-use utoipa::IntoParams;
 
 use super::{session_routes::with_cookies, users};
 use crate::{
@@ -24,60 +22,6 @@ use crate::{
     mail::{check_address, routes::request_address},
     records::{SessionKind, UserRecord},
 };
-
-/// The minimum number of characters with which people who are not administrators can search.
-const SEARCH_CHARS_MIN: usize = 2;
-/// The maximum number of people that such a search finds.
-const FOUND_MAX: usize = 20;
-
-/// Parameters of the list of people.
-#[derive(Debug, Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub(super) struct UserQuery {
-    /// Part of a name or group.
-    #[serde(default)]
-    q: Option<String>,
-}
-
-/// List people.
-///
-/// Administrators get everybody. Creators can search for people and groups to share a video with, with at least two
-/// characters, and get up to 20 people, first those whose own name matches. They learn only names and groups; the other
-/// fields have default values.
-#[utoipa::path(
-    get, path = route::USERS, tag = "accounts", operation_id = "listUsers", params(UserQuery),
-    responses(
-        (status = 200, description = "The people, sorted by name.", body = Page<User>),
-        (status = 403, description = "Viewers cannot list people, and neither can API tokens without the scope `manage`.", body = Problem, content_type = "application/problem+json"),
-    )
-)]
-pub(super) async fn list_users(
-    State(accounts): State<Accounts>,
-    identity: Identity,
-    Query(query): Query<UserQuery>,
-) -> Result<Json<Page<User>>, ApiError> {
-    let text = folded_name(&query.q.unwrap_or_default());
-    let is_admin = identity.is_admin();
-    if !is_admin {
-        identity.require_sharing()?;
-        if text.chars().count() < SEARCH_CHARS_MIN {
-            return Err(ApiError::bad_request(format!("Search with `q` and at least {SEARCH_CHARS_MIN} characters.")));
-        }
-    }
-    let has_text = |name: &String| folded_name(name).contains(&text);
-    let has_name = |user: &UserRecord| has_text(&user.name) || has_text(&user.display_name);
-    let mut found = users::all(&accounts).await?;
-    found.retain(|user| has_name(user) || user.groups.iter().any(has_text));
-    if !is_admin {
-        // Otherwise, the members of a large group could fill the answer.
-        found.sort_by_cached_key(|user| !has_name(user));
-        let found = found.iter().filter(|user| !user.disabled).take(FOUND_MAX);
-        return Ok(Json(Page { items: found.map(UserRecord::view_of_names).collect(), next_cursor: None }));
-    }
-    let used = accounts.store().used_bytes(None).await?;
-    let view = |user: &UserRecord| user.view(used.get(&user.id).copied().unwrap_or_default());
-    Ok(Json(Page { items: found.iter().map(view).collect(), next_cursor: None }))
-}
 
 /// Create a person.
 ///

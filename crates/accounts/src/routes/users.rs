@@ -1,5 +1,8 @@
 //! Finds, creates, changes and deletes people.
 
+pub(super) mod list_routes;
+mod lookups;
+
 use triton_api::{
     ProblemType, UserId,
     rest::{
@@ -11,7 +14,7 @@ use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
     records::PositionRecord,
-    store::{StoreError, Stored},
+    store::{PeopleListing, StoreError, Stored},
 };
 
 use super::{
@@ -25,7 +28,7 @@ use crate::{
 };
 
 /// The maximum number of people.
-pub(super) const USERS_MAX: u32 = 20_000;
+pub(super) const USERS_MAX: u32 = 100_000;
 /// The number of people that one change creates or edits.
 pub(super) const PEOPLE_PER_CHANGE: usize = 50;
 /// The number of watch positions that one change moves to another person.
@@ -58,12 +61,17 @@ pub(super) async fn free_name(accounts: &Accounts, wanted: &str) -> Result<Strin
     Ok(name)
 }
 
-/// All people, sorted by name.
+/// All people, sorted by name. Only rare work, such as an import, may read this much.
 pub(crate) async fn all(accounts: &Accounts) -> Result<Vec<UserRecord>, StoreError> {
-    let users = accounts.store().list::<UserRecord>("user/", USERS_MAX).await?;
-    let mut users: Vec<UserRecord> = users.into_iter().map(|(_, user)| user.value).collect();
-    users.sort_by_cached_key(|user| user.display_name.to_lowercase());
-    Ok(users)
+    Ok(accounts.store().people(&PeopleListing::default()).await?.0)
+}
+
+/// Refuses a new person if the installation has the maximum number of people.
+pub(crate) async fn check_room(accounts: &Accounts) -> Result<(), ApiError> {
+    if accounts.store().people_count().await? >= USERS_MAX {
+        return Err(conflict(format!("There are {USERS_MAX} people already, which is the maximum.")));
+    }
+    Ok(())
 }
 
 /// The identity of a new person at the identity provider.
@@ -89,8 +97,8 @@ pub(super) async fn create_with(
     let is_first = !accounts.is_protected().await?;
     if is_first {
         check_first(accounts, new.role)?;
-    } else if all(accounts).await?.len() >= USERS_MAX as usize {
-        return Err(conflict(format!("There are {USERS_MAX} people already, which is the maximum.")));
+    } else {
+        check_room(accounts).await?;
     }
     let name = checked_visible_name(&new.name, "user name")?;
     let display_name = new.display_name.as_deref().map(cleaned_name).transpose()?;
@@ -138,7 +146,7 @@ pub(super) async fn create_with(
 }
 
 /// Adds a person to a change, and reserves their user name.
-pub(super) fn with_new_person(change: Change, user: &UserRecord) -> Result<Change, JournalError> {
+pub(crate) fn with_new_person(change: Change, user: &UserRecord) -> Result<Change, JournalError> {
     let change = change.put(RecordKey::user(user.id), Expect::Absent, user)?;
     change.put(name_key(&user.name), Expect::Absent, &NameRecord { v: 1, user_id: user.id })
 }
@@ -283,12 +291,10 @@ pub(crate) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
         let mut change = Change::new().delete(RecordKey::user(id), Expect::At(revision));
         change = change.delete(RecordKey::saved(id), Expect::Anything).delete(RecordKey::history(id), Expect::Anything);
         // So the person can get a new account with the same name and identity.
-        for prefix in ["user-name/", "identity/"] {
-            let reserved = accounts.store().list::<NameRecord>(prefix, USERS_MAX).await?;
-            for (key, _) in reserved.into_iter().filter(|(_, reserved)| reserved.value.user_id == id) {
-                change = change.delete(key, Expect::Anything);
-            }
+        for (key, _) in accounts.store().reservations_of::<NameRecord>(id).await? {
+            change = change.delete(key, Expect::Anything);
         }
+        change = user.platforms.iter().fold(change, |change, known| change.delete(known.key(), Expect::Anything));
         if user.is_active_admin() {
             change = require_other_admin(accounts, &[id], change).await?;
         }
@@ -300,15 +306,14 @@ pub(crate) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
     end_sessions(accounts, id).await?;
     delete_attendance(accounts, id).await?;
     delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
+    delete_all(accounts, &RecordKey::grades_prefix(id)).await?;
     delete_all(accounts, &RecordKey::tokens_prefix(id)).await
 }
 
 /// Makes a change depend on the existence of another administrator.
 async fn require_other_admin(accounts: &Accounts, ids: &[UserId], change: Change) -> Result<Change, ApiError> {
-    let users = accounts.store().list::<UserRecord>("user/", USERS_MAX).await?;
-    let other = users.into_iter().find(|(_, user)| !ids.contains(&user.value.id) && user.value.is_active_admin());
-    let (key, other) = other.ok_or_else(only_admin)?;
-    Ok(change.require(key, Expect::At(other.revision)))
+    let other = accounts.admin_except(ids).await?.ok_or_else(only_admin)?;
+    Ok(change.require(RecordKey::user(other.value.id), Expect::At(other.revision)))
 }
 
 pub(super) fn only_admin() -> ApiError {

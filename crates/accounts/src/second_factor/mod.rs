@@ -5,7 +5,8 @@
 //! parallel guesses at several web services cannot exceed the limit.
 //!
 //! The settings of the site can demand a second factor for roles. Until such a person has one, their password sessions
-//! count as anonymous, except for setting it up. Sessions of the identity provider and API tokens never need a code.
+//! count as anonymous, except for setting it up. Sessions of the identity provider or of a launch, and API tokens, never need a
+//! code.
 
 mod record;
 pub(crate) mod routes;
@@ -43,8 +44,8 @@ impl Accounts {
             return Ok(false);
         }
         let session = self.store().get::<SessionRecord>(&person.credential).await?;
-        let is_of_provider = session.is_some_and(|session| session.value.kind() == SessionKind::Provider);
-        Ok(!is_of_provider && !self.user(person.id).await?.is_some_and(|user| user.has_second_factor()))
+        let is_vouched_for = session.is_some_and(|session| session.value.kind() != SessionKind::Password);
+        Ok(!is_vouched_for && !self.user(person.id).await?.is_some_and(|user| user.has_second_factor()))
     }
 
     pub(crate) async fn demands_second_factor(&self, role: Role) -> Result<bool, StoreError> {

@@ -5,6 +5,7 @@
 
 mod allowed_claims;
 mod discovery;
+pub(crate) mod id_token;
 mod provider_args;
 mod provider_claims;
 mod requests;
@@ -143,12 +144,12 @@ impl Provider {
             tokens => tokens?,
         };
         let nonce = Nonce::new(nonce);
-        let claims = match self.verified_claims(&tokens, client.id_token_verifier(), &nonce) {
+        let claims = match self.verified_claims(&tokens, &client.id_token_verifier(), &nonce) {
             // The provider may have a new key (`OpenID` Connect Core, section 10.1.1).
             Err(error) if is_about_signature(&error) => {
                 self.description.invalidate(&()).await;
                 let client = self.client(self.description().await?);
-                self.verified_claims(&tokens, client.id_token_verifier(), &nonce)?
+                self.verified_claims(&tokens, &client.id_token_verifier(), &nonce)?
             }
             claims => claims?,
         };
@@ -164,23 +165,18 @@ impl Provider {
     fn verified_claims(
         &self,
         tokens: &CoreTokenResponse,
-        verifier: CoreIdTokenVerifier<'_>,
+        verifier: &CoreIdTokenVerifier<'_>,
         nonce: &Nonce,
     ) -> Result<ProviderClaims, AnyError> {
         let id_token = tokens.id_token().ok_or("the provider sent no id token")?;
-        // Zitadel adds the id of its project to the audiences. `azp` names the application that requested the token.
-        let verifier = verifier.set_other_audience_verifier_fn(|_| true);
-        let claims = id_token.claims(&verifier, nonce)?;
-        if claims.audiences().len() > 1 && claims.authorized_party() != Some(&self.client_id) {
-            return Err("the id token was made for another application".into());
-        }
+        let claims = id_token::claims(id_token, verifier, &self.client_id, nonce)?;
         if let Some(expected) = claims.access_token_hash() {
             let algorithm = id_token.signing_alg()?;
             let key = match &self.client_secret {
                 Some(secret) if algorithm.uses_shared_secret() => {
                     CoreJsonWebKey::new_symmetric(secret.secret().clone().into_bytes())
                 }
-                _ => id_token.signing_key(&verifier)?.clone(),
+                _ => id_token.signing_key(verifier)?.clone(),
             };
             if AccessTokenHash::from_token(tokens.access_token(), algorithm, &key)? != *expected {
                 return Err("the access token does not belong to the id token".into());
@@ -299,7 +295,7 @@ mod tests {
                                 "nonce": "x", "iat": 0, "exp": 4_102_444_800_i64});
             let tokens = json!({"access_token": "x", "token_type": "bearer", "id_token": id_token(&claims)});
             let tokens = serde_json::from_value(tokens).unwrap();
-            let answer = provider.verified_claims(&tokens, verifier.clone(), &Nonce::new("x".to_owned()));
+            let answer = provider.verified_claims(&tokens, &verifier, &Nonce::new("x".to_owned()));
             assert_eq!(answer.is_ok(), is_accepted, "{claims}: {answer:?}");
         }
     }

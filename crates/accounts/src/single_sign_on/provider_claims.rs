@@ -2,19 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use serde::Deserialize;
 use serde_json::{Map, Value};
 
 /// The claims of a verified id token, and possibly those of the `UserInfo` endpoint.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, serde::Deserialize)]
 pub(crate) struct ProviderClaims(Map<String, Value>);
 
 impl ProviderClaims {
     /// Reads the claims of an id token whose signature has been verified.
     pub(super) fn of(verified_token: &str) -> Option<Self> {
-        let payload = URL_SAFE_NO_PAD.decode(verified_token.split('.').nth(1)?).ok()?;
-        serde_json::from_slice(&payload).ok()
+        super::id_token::payload(verified_token).map(Self)
     }
 
     /// Adds the claims that only `user_info` has. Returns `None` if it describes another person (`OpenID` Connect Core,
@@ -91,6 +88,7 @@ impl ProviderClaims {
 
 #[cfg(test)]
 mod tests {
+    use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
     use serde_json::json;
 
     use super::*;

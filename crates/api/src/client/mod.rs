@@ -11,6 +11,7 @@ mod library_client;
 mod message_client;
 mod node_secrets;
 mod node_tls;
+mod platform_client;
 mod receivers;
 mod statistics_client;
 mod storage_client;

@@ -8,6 +8,7 @@ use super::{
     account::present,
     hand_in::{ListedHandInLink, OwnHandIn},
     loan::NamedVideo,
+    lti::Course,
     schema::Name,
     video::{Audience, SharedWith, Video, Visibility},
 };
@@ -123,6 +124,9 @@ pub struct Collection {
     /// True if `delete_on` had passed at the time of a restore. Nothing is deleted until the owner sets a day again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deletion_waits: bool,
+    /// The course of a learning platform that it stands for. Absent in lists of collections, and if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub course: Option<Course>,
     /// The number of videos that are lent to it. Absent in lists of collections, and if the caller may not manage it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lent_count: Option<usize>,

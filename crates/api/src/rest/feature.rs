@@ -47,11 +47,13 @@ pub enum Feature {
     Comments,
     /// Mails and webhooks.
     Outbox,
+    /// Learning platforms, with their courses, people and sessions.
+    Lti,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 22] = [
+    pub const ALL: [Self; 23] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -74,6 +76,7 @@ impl Feature {
         Self::YearEnd,
         Self::Comments,
         Self::Outbox,
+        Self::Lti,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -101,6 +104,7 @@ impl Feature {
             Self::YearEnd => "year-end",
             Self::Comments => "comments",
             Self::Outbox => "outbox",
+            Self::Lti => "lti",
         }
     }
 
@@ -129,6 +133,7 @@ impl Feature {
             Self::YearEnd => "let people join a group whose name is about to pass to another class",
             Self::Comments => "keep the comments of removed people and of deleted videos",
             Self::Outbox => "miss events, and deliver nothing as the leader",
+            Self::Lti => "end the loans of instructors, and show internal videos to people from a learning platform",
         }
     }
 
@@ -157,6 +162,7 @@ impl Feature {
             Self::YearEnd => "Ending the year",
             Self::Comments => "Allowing comments",
             Self::Outbox => "Sending mails and webhooks",
+            Self::Lti => "Connecting a learning platform",
         }
     }
 }

@@ -18,6 +18,7 @@ pub mod layout;
 pub mod library;
 pub mod live;
 pub mod loan;
+pub mod lti;
 pub mod mail;
 pub mod notice;
 mod open_enum;

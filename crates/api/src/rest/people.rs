@@ -27,6 +27,8 @@ pub mod route {
     pub const EXPORT: &str = "/api/v1/users/{id}/export";
     /// Remove a person with more of their data. Older services would ignore parameters of the plain deletion.
     pub const REMOVAL: &str = "/api/v1/users/{id}/removal";
+    /// Count the people of each role.
+    pub const ROLE_COUNTS: &str = "/api/v1/role-counts";
     /// Create people from a CSV file.
     pub const IMPORT: &str = "/api/v1/user-imports";
     /// Create a link with which a person chooses a password.
@@ -35,6 +37,8 @@ pub mod route {
     pub const PASSWORD_LINK: &str = "/api/v1/password-links/{token}";
 }
 
+/// Maximum number of people on one page of a list.
+pub const PAGE_PEOPLE_MAX: u32 = 1_000;
 /// Maximum number of people in one selection.
 pub const SELECTED_PEOPLE_MAX: usize = 1_000;
 /// Maximum number of people who can accept one invitation.
@@ -59,6 +63,30 @@ pub struct NewGroup {
 pub struct GroupQuery {
     /// The present name of the group.
     pub name: String,
+}
+
+/// Asks for a page of a list of people.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct PeoplePaging {
+    /// The number of people on a page, from 1 to 1,000. Without it, the list is complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u32>,
+    /// The `next_cursor` of the previous page. It needs `limit`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
+/// The people of one role, without those who are disabled.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RoleCount {
+    /// The role.
+    #[serde(deserialize_with = "super::open_enum::one")]
+    pub role: Role,
+    /// The number of people who have a password.
+    pub with_password: u32,
+    /// The number of people who have a password and a second factor.
+    pub with_second_factor: u32,
 }
 
 /// All leaders of a group.

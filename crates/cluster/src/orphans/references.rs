@@ -79,6 +79,9 @@ impl References {
             | Kind::Notice
             | Kind::Outbox
             | Kind::Webhook
+            | Kind::Lti
+            | Kind::Launch
+            | Kind::Grade
             | Kind::Position
             | Kind::History
             | Kind::Statistics

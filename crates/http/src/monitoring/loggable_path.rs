@@ -17,6 +17,7 @@ const BEFORE_SECRETS: &[&str] = &[
     "/api/v1/invitations/",
     "/password/",
     "/api/v1/password-links/",
+    "/lti/register/",
     "/confirm/",
     "/api/v1/email-confirmations/",
     "/unsubscribe/",

@@ -94,7 +94,11 @@ const JOBS: Group = Group {
             &[],
             "Panics of the leader's tasks that clean up and record the health",
         ),
-        counter("triton_deliveries_total", &["kind", "outcome"], "Attempts to deliver a mail or a webhook's event"),
+        counter(
+            "triton_deliveries_total",
+            &["kind", "outcome"],
+            "Attempts to deliver a mail, a webhook's event or a grade",
+        ),
         counter("triton_statistics_commits_total", &[], "Attempts of this web service to commit a batch of statistics"),
         gauge("triton_live_broadcasts", &[], "Broadcasts that this process receives and encodes"),
         gauge("triton_live_viewers", &[], "Players that follow a broadcast through this process"),

@@ -26,7 +26,11 @@ use axum::{
     response::Response,
 };
 use http::{HeaderMap, Method, Uri, header::ORIGIN};
-use triton_api::{ProblemType, rest::statistics, secret::ClusterSecret};
+use triton_api::{
+    ProblemType,
+    rest::{lti, statistics},
+    secret::ClusterSecret,
+};
 
 pub use self::cross_site::is_from_other_site;
 use self::host::Host;
@@ -129,6 +133,10 @@ impl SiteGuard {
         let public_url = self.0.public_url.as_ref();
         // Players on other sites report, too. Their JSON needs a preflight request, whose answer allows no cookies.
         if statistics::route::is_played(uri.path()) {
+            return Ok(());
+        }
+        // Learning platforms post these forms. Both ignore sessions, and a launch has to prove who began it.
+        if [lti::route::LOGIN, lti::route::LAUNCH].contains(&uri.path()) {
             return Ok(());
         }
         if !cross_site::is_cross_site(method, uri, headers, public_url, self.0.is_strict) {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use triton_api::{
-    CollectionId, Generation, InvitationId, RecordKind, StreamId, TokenId, UserId, VideoId, WebhookId,
+    CollectionId, Generation, InvitationId, PlatformId, RecordKind, StreamId, TokenId, UserId, VideoId, WebhookId,
     rest::certificate::AUTHORITY_RECORDS,
 };
 
@@ -158,6 +158,59 @@ impl RecordKey {
     /// The last deliveries of a webhook. They belong to this installation, so backups leave them out.
     pub fn deliveries(webhook: WebhookId) -> Self {
         Self(format!("{}{webhook}", Self::DELIVERIES_PREFIX))
+    }
+
+    /// A learning platform.
+    pub fn platform(id: PlatformId) -> Self {
+        Self(format!("{}{id}", Self::PLATFORMS_PREFIX))
+    }
+
+    /// The common prefix of these keys.
+    pub const PLATFORMS_PREFIX: &str = "lti/platform/";
+
+    /// Finds the collection of a course by the platform's ids for it.
+    pub fn course(platform: PlatformId, ids: &[&str]) -> Self {
+        Self(format!("{}{}", Self::courses_prefix(platform), digest(ids)))
+    }
+
+    /// The common prefix of the keys of all courses of a platform.
+    pub fn courses_prefix(platform: PlatformId) -> String {
+        format!("lti/course/{platform}/")
+    }
+
+    /// Finds the person whom a platform knows by this id.
+    pub fn platform_person(platform: PlatformId, subject: &str) -> Self {
+        Self(format!("lti/person/{platform}/{}", digest(&[subject])))
+    }
+
+    /// The private key with which this installation signs its messages to platforms.
+    pub fn tool_key() -> Self {
+        Self("lti/key".to_owned())
+    }
+
+    /// Exists as soon as a launch has used this nonce.
+    pub fn used_nonce(nonce: &str) -> Self {
+        Self(format!("launch/nonce/{nonce}"))
+    }
+
+    /// A link with which a platform can register itself.
+    pub fn registration_link(token: &str) -> Self {
+        Self(format!("launch/link/{}", digest(&[token])))
+    }
+
+    /// The last refused launches.
+    pub fn refused_launches() -> Self {
+        Self("launch/refusals".to_owned())
+    }
+
+    /// The share that a person has watched for the gradebook column with these ids.
+    pub fn grade(user: UserId, ids: &[&str]) -> Self {
+        Self(format!("{}{}", Self::grades_prefix(user), digest(ids)))
+    }
+
+    /// The common prefix of the keys of all grades of a person.
+    pub fn grades_prefix(user: UserId) -> String {
+        format!("grade/{user}/")
     }
 
     /// The backup that is being restored, or was restored.
@@ -394,6 +447,11 @@ impl RecordKey {
     pub fn kind(&self) -> RecordKind {
         RecordKind::of(&self.0)
     }
+}
+
+/// Stands for texts that may contain any characters.
+fn digest(texts: &[&str]) -> String {
+    blake3::hash(serde_json::json!(texts).to_string().as_bytes()).to_hex().chars().take(32).collect()
 }
 
 impl fmt::Display for RecordKey {

@@ -10,7 +10,7 @@ use triton_api::{
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
-use super::{LinkRecord, VideoAccess};
+use super::{CourseId, LinkRecord, VideoAccess};
 
 /// The record of a collection. The videos name their home in their own records.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -27,6 +27,9 @@ pub struct CollectionRecord {
     pub access: VideoAccess,
     /// The people who may manage it and its videos, if they have the role for that.
     pub editors: People,
+    /// The course of a learning platform whose learners watch it, and whose instructors edit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub course: Option<CourseId>,
     /// The guest links.
     pub links: Vec<LinkRecord>,
     pub hand_in_links: Vec<LinkRecord>,
@@ -74,6 +77,7 @@ impl CollectionRecord {
             visibility: Visibility::Private,
             access: VideoAccess { owner, ..VideoAccess::default() },
             editors: People::default(),
+            course: None,
             links: Vec::new(),
             hand_in_links: Vec::new(),
             attendance_since: None,

@@ -8,6 +8,7 @@ pub mod api_view;
 mod caption_record;
 mod chapters;
 mod collection_record;
+mod course_record;
 mod job_kind;
 mod job_record;
 mod job_result;
@@ -29,6 +30,7 @@ mod video_record;
 
 pub use caption_record::{AvailableCaption, CaptionRecord};
 pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People};
+pub use course_record::{CourseId, CourseRecord, Enrolment};
 pub use job_kind::{Ability, After, JobKind, JobRules, Piece};
 pub use job_record::{JobRecord, Lease};
 pub use job_result::{Encoding, JobResult, Stills};

@@ -6,10 +6,14 @@ use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, SqliteConnection};
 use triton_api::{CollectionId, UserId};
 
-use super::{During, Store, StoreError, Stored, library::json_list, projection::enum_name};
+use super::{
+    During, Store, StoreError, Stored,
+    library::{audience_rows::course_principals, json_list},
+    projection::enum_name,
+};
 use crate::{
     journal::RecordKey,
-    records::{NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient},
+    records::{Enrolment, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient},
 };
 
 /// A point in the stream of notices. A notice has arrived by then if it was committed, and its time had come. So neither a slow
@@ -37,6 +41,7 @@ pub struct NoticeWindow {
 pub struct NoticeReader<'a> {
     pub id: UserId,
     pub groups: &'a [String],
+    pub courses: &'a [Enrolment],
     pub pinned: &'a [CollectionId],
     pub is_admin: bool,
 }
@@ -78,6 +83,7 @@ impl Store {
             ") UNION ALL SELECT iif(role = 'editor', 'm:', 'c:') || collection FROM collection_shares
                WHERE principal IN (SELECT value FROM json_each(",
         );
+        let named = named.map(|recipient| recipient.to_string()).chain(course_principals(reader.courses));
         query.push_bind(json_list(named)).push("))) ORDER BY +n.at_ms DESC LIMIT ").push_bind(limit);
         let rows = query.build().fetch_all(&self.readers).await.during("listing notices")?;
         Ok(rows.iter().filter_map(|row| serde_json::from_str(row.get(3)).ok()).collect())

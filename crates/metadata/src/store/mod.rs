@@ -8,6 +8,7 @@ mod job_queries;
 mod library;
 mod message_queries;
 mod packed_queries;
+mod people;
 mod projection;
 mod publications;
 mod reload;
@@ -37,10 +38,14 @@ pub(crate) use disk_fault::DISK_FULL;
 pub use job_queries::JobRow;
 pub use library::{
     collection_queries::{CollectionListing, EntryListing, ListedVideo},
-    list_viewer::ListViewer,
+    list_viewer::{Learning, ListViewer},
     loan_queries::{AlikeLoans, LoanScope},
 };
 pub use message_queries::{NoticeMark, NoticeReader, NoticeWindow};
+pub use people::{
+    listing::{GroupMatch, PeopleListing, PeopleScope},
+    lookups::{GroupCount, PeopleSet},
+};
 pub use projection::check as check_record;
 pub use publications::{MediaAudience, MediaState, Publication};
 pub(crate) use reload::{IncomingBatch, PROGRESS_INTERVAL};
@@ -207,6 +212,7 @@ fn migrator() -> Migrator {
         migration(11, "loans and ends", include_str!("../../../../migrations/0011_loans_and_ends.sql")),
         migration(12, "notices and outbox", include_str!("../../../../migrations/0012_notices_and_outbox.sql")),
         migration(13, "comments", include_str!("../../../../migrations/0013_comments.sql")),
+        migration(14, "people", include_str!("../../../../migrations/0014_people.sql")),
     ])
 }
 

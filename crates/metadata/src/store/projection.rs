@@ -9,7 +9,7 @@ use triton_api::{
 };
 
 use super::{
-    During, StoreError, caption_index::sources::shown_texts, comments, library::audience_rows, message_queries,
+    During, StoreError, caption_index::sources::shown_texts, comments, library::audience_rows, message_queries, people,
     search_words, title_order,
 };
 use crate::{
@@ -37,6 +37,7 @@ enum Listed {
     Notice,
     Comment,
     Outbox,
+    Person,
 }
 
 impl Listed {
@@ -50,10 +51,11 @@ impl Listed {
             Notice => Some(Self::Notice),
             Comment => Some(Self::Comment),
             Outbox => Some(Self::Outbox),
-            Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Saved | User | UserName
-            | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
-            | Statistics | Attendance | Stream | YearEnd | Webhook | Access | Site | Cluster | Worker | BackupFile
-            | Unknown => None,
+            User => Some(Self::Person),
+            Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Saved | UserName | Identity
+            | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity | Statistics
+            | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster | Worker
+            | BackupFile | Unknown => None,
         }
     }
 }
@@ -91,6 +93,7 @@ pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) 
         Some(Listed::Comment) => comments::put(transaction, key, json).await,
         Some(Listed::Notice) => message_queries::put_notices(transaction, key, json).await,
         Some(Listed::Outbox) => message_queries::put_message(transaction, key, json).await,
+        Some(Listed::Person) => people::put(transaction, key, json).await,
         None => Ok(()),
     }
 }
@@ -116,6 +119,9 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
              SELECT key, value FROM records r WHERE key >= 'outbox/' AND key < 'outbox0' AND key > ?1
                AND NOT EXISTS (SELECT 1 FROM outbox o WHERE o.record_key = r.key)
              UNION ALL
+             SELECT key, value FROM records r WHERE key > max(?1, 'user/') AND key < 'user0'
+               AND NOT EXISTS (SELECT 1 FROM people p WHERE p.id = substr(r.key, 6))
+             UNION ALL
              SELECT r.key, r.value FROM jobs j JOIN records r ON r.key = j.record_key WHERE j.state = ?2 AND r.key > ?1
              ORDER BY 1 LIMIT ?3",
         )
@@ -139,7 +145,7 @@ pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
         Some(Listed::Video) => serde_json::from_str::<VideoRecord>(json).map(drop),
         Some(Listed::Collection) => serde_json::from_str::<CollectionRecord>(json).map(drop),
         Some(Listed::Job) => serde_json::from_str::<JobRecord>(json).map(drop),
-        Some(Listed::Comment | Listed::Notice | Listed::Outbox) | None => Ok(()),
+        Some(Listed::Comment | Listed::Notice | Listed::Outbox | Listed::Person) | None => Ok(()),
     };
     decoded.map_err(|source| StoreError::Decode { key: key.clone(), source })
 }
@@ -156,6 +162,7 @@ pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result
         Some(Listed::Comment) => comments::delete(transaction, key).await,
         Some(Listed::Notice) => message_queries::delete_notices(transaction, key).await,
         Some(Listed::Outbox) => message_queries::delete_message(transaction, key).await,
+        Some(Listed::Person) => people::delete(transaction, key).await,
         None => Ok(()),
     }
 }

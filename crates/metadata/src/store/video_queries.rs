@@ -126,15 +126,15 @@ impl Store {
         Ok(rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect())
     }
 
-    /// The bytes that count against the quota of each person, or only of `owner`.
-    pub async fn used_bytes(&self, owner: Option<UserId>) -> Result<HashMap<UserId, u64>, StoreError> {
+    /// The bytes that count against the quota of each of these people.
+    pub async fn used_bytes(&self, owners: &[UserId]) -> Result<HashMap<UserId, u64>, StoreError> {
         // A video without a replacement counts with its original, so its record is not needed.
         let mut query = QueryBuilder::<Sqlite>::new(
             r#"SELECT owner, sum(original_bytes), r.value FROM videos v
                LEFT JOIN records r ON r.key = iif(state = 'ready', NULL, record_key) AND instr(r.value, '"replacement":')
-               WHERE owner IS "#,
+               WHERE owner IN (SELECT value FROM json_each("#,
         );
-        query.push(if owner.is_some() { "" } else { "NOT " }).push_bind(owner.map(|owner| owner.to_string()));
+        query.push_bind(super::library::json_list(owners)).push("))");
         let rows = query.push(" GROUP BY owner, r.key").build().fetch_all(&self.readers).await;
         let mut used = HashMap::new();
         for row in rows.during("adding up the sizes of videos")? {
@@ -148,7 +148,7 @@ impl Store {
 
     /// The bytes that count against the quota of one person.
     pub async fn used_bytes_of(&self, owner: UserId) -> Result<u64, StoreError> {
-        Ok(self.used_bytes(Some(owner)).await?.into_values().sum())
+        Ok(self.used_bytes(&[owner]).await?.into_values().sum())
     }
 
     /// The length of all videos of one person that wait for processing or are being processed.

@@ -73,6 +73,7 @@ pub(super) async fn own_videos(
     Viewer(person): Viewer,
     Query(OwnVideosQuery { inherited }): Query<OwnVideosQuery>,
 ) -> Result<Json<OwnVideos>, ApiError> {
+    caller.owner_id().ok_or_else(|| caller.refusal("A learner's launch reaches only its course."))?;
     let viewer = owner_viewer(person, list_viewer(&caller, true) == ListViewer::Administrator, inherited);
     Ok(Json(app.store.summary(&viewer).await?))
 }

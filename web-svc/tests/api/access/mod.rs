@@ -5,6 +5,7 @@ mod event_streams;
 mod expiry;
 mod fair_shares;
 mod limited_callers;
+mod operation_table;
 mod permissions;
 mod restricted_videos;
 pub(crate) mod sharing;

@@ -7,6 +7,7 @@ use tokio::{
     net::TcpStream,
 };
 
+use super::operation_table::{Access, access};
 use crate::{
     NO_ENCODING,
     api::accounts::many_people::user_id,
@@ -15,168 +16,6 @@ use crate::{
         test_app::TestApp,
     },
 };
-
-/// The people who may use an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Access {
-    /// Everybody.
-    Everybody,
-    /// Everybody, but a restricted video does not exist for those who may not watch or manage it.
-    OfVideo,
-    /// The same for a collection or a stream.
-    OfCollection,
-    /// Everybody with the address of the media, which contains a grant. Cookies do not matter.
-    Media,
-    /// People who may upload videos. An upload of somebody else does not exist.
-    Uploaders,
-    /// People who are signed in.
-    SignedIn,
-    /// Only the person in the path.
-    Oneself,
-    /// Administrators and the leaders of a group. The tests in `accounts/group_leaders.rs` check how far they reach.
-    GroupLeaders,
-    /// Administrators.
-    Admins,
-}
-
-/// Every operation must be listed here, so that nobody forgets to decide who may use it.
-fn access(operation: &str) -> Option<Access> {
-    Some(match operation {
-        "listVideos"
-        | "search"
-        | "describeUploads"
-        | "describeUpload"
-        | "showSession"
-        | "signIn"
-        | "signOut"
-        | "setUp"
-        | "healthz"
-        | "readyz"
-        | "metrics"
-        | "openLink"
-        | "openCollectionLink"
-        | "openHandInLink"
-        | "openStreamLink"
-        | "listCollections"
-        | "oembed"
-        | "showSite"
-        | "showLogo"
-        | "showInvitation"
-        | "acceptInvitation"
-        | "showPasswordLink"
-        | "usePasswordLink"
-        | "resetPassword"
-        | "confirmEmail"
-        | "unsubscribe"
-        | "openUnsubscription"
-        | "beginProviderSignIn"
-        | "finishProviderSignIn" => Access::Everybody,
-        "showVideo"
-        | "editVideo"
-        | "deleteVideo"
-        | "retryVideo"
-        | "followVideo"
-        | "listCaptions"
-        | "putCaption"
-        | "postCaption"
-        | "deleteCaption"
-        | "downloadOriginal"
-        | "downloadEpisode"
-        | "restoreVideo"
-        | "listLinks"
-        | "createLink"
-        | "deleteLink"
-        | "restoreLink"
-        | "putPosition"
-        | "putPoster"
-        | "deletePoster"
-        | "listDuplicates"
-        | "endLoan"
-        | "downloadVideos"
-        | "putCuts"
-        | "deleteCuts"
-        | "showUncut"
-        | "uncutFile"
-        | "uncutMediaFile"
-        | "showWaveform"
-        | "replaceFile"
-        | "cancelReplacement"
-        | "restoreFormerFile"
-        | "deleteFormerFile"
-        | "showVideoStatistics"
-        | "downloadVideoStatistics"
-        | "reportAttendance"
-        | "reportPlayed"
-        | "listSlides"
-        | "readSlides"
-        | "startTranscription"
-        | "cancelTranscription"
-        | "listComments"
-        | "createComment"
-        | "editComment"
-        | "deleteComment"
-        | "editDiscussion"
-        | "putSlice"
-        | "showBroadcast"
-        | "endBroadcast" => Access::OfVideo,
-        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
-        | "slidePicture" => Access::Media,
-        // Creators search for people and groups to share a video with.
-        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
-        | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
-        "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
-        | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
-        | "listQuestions" | "listNotices" | "readNotices" | "listStreams" => Access::SignedIn,
-        "listInvitations" | "createInvitation" | "deleteInvitation" | "createPasswordLink" | "listGroupMembers"
-        | "removeGroupMember" | "mailPasswordLink" => Access::GroupLeaders,
-        "listWebhooks" | "createWebhook" | "showWebhook" | "editWebhook" | "deleteWebhook" | "testWebhook"
-        | "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity"
-        | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup"
-        | "renameGroup" | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser"
-        | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
-        | "cancelYearEnd" | "testMail" => Access::Admins,
-        "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
-        _ => return access_in_library(operation),
-    })
-}
-
-/// The operations on one collection or one stream.
-fn access_in_library(operation: &str) -> Option<Access> {
-    Some(match operation {
-        "showCollection"
-        | "editCollection"
-        | "deleteCollection"
-        | "pinCollection"
-        | "listCollectionVideos"
-        | "placeVideos"
-        | "removeShortcut"
-        | "editLoan"
-        | "copyCollection"
-        | "showFeed"
-        | "downloadCollection"
-        | "listCollectionLinks"
-        | "createCollectionLink"
-        | "deleteCollectionLink"
-        | "restoreCollectionLink"
-        | "showCollectionStatistics"
-        | "downloadCollectionStatistics"
-        | "listAttendance"
-        | "downloadAttendance"
-        | "remind"
-        | "listHandInLinks"
-        | "listMissingHandIns"
-        | "createHandInLink"
-        | "deleteHandInLink"
-        | "showStream"
-        | "editStream"
-        | "deleteStream"
-        | "replaceStreamKey"
-        | "listStreamLinks"
-        | "createStreamLink"
-        | "deleteStreamLink" => Access::OfCollection,
-        _ => return None,
-    })
-}
 
 /// The expected status for a stranger to the private video, or `None` if the request gets past the permissions.
 fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
@@ -189,7 +28,7 @@ fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
         Access::OfVideo | Access::OfCollection if is_revoked => sign_in,
         Access::OfVideo | Access::OfCollection | Access::Media => Some(StatusCode::NOT_FOUND),
         Access::SignedIn => sign_in,
-        Access::Uploaders | Access::Oneself | Access::GroupLeaders | Access::Admins => {
+        Access::Uploaders | Access::Oneself | Access::Launches | Access::GroupLeaders | Access::Admins => {
             let is_allowed = matches!(
                 (access, caller.name),
                 (Access::Uploaders, "creator" | "leader") | (Access::GroupLeaders, "leader")
@@ -237,6 +76,7 @@ async fn every_operation_refuses_callers_without_permission() {
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
         let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
+        let target = target.replace("{platform_id}", &id);
         let target =
             target.replace("{comment_id}", &id).replace("{number}", "0").replace("{collection_id}", &collection);
         let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };

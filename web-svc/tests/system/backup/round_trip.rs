@@ -6,10 +6,11 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::rest::video::VideoState;
 use triton_metadata::records::VideoRecord;
-use triton_testkit::{Etcd, Fault, WebService, clips, eventually};
+use triton_testkit::{Dialect, Etcd, Fault, LearningPlatform, Visit, WebService, clips, eventually};
 
 use crate::{
     MIB, NO_ENCODING, READY_DEADLINE,
+    api::lti::{Launched, connect},
     support::{
         backups::{Backups, finish, proxy, walk},
         callers::{Caller, People},
@@ -69,6 +70,28 @@ async fn round_trip(backups: &mut Backups) {
     assert_eq!(backups.json(&new, "create --take-over")["copied_files"], 0);
     assert_eq!(backups.json(&new, "prune --keep 1")["deleted"], json!([2, 1]));
     backups.run(&new, "verify", 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn learning_platforms_keep_their_courses_people_and_our_key() {
+    let (mut backups, platform) = (Backups::in_directory(), LearningPlatform::start(Dialect::Moodle).await);
+    let old = WebService::start(NO_ENCODING).await;
+    let admin = People::of(&old).await.admin;
+    connect(&admin, &platform, &old.origin).await;
+    let visit = Visit::learner("anna", "bio");
+    let (before, keys) = (Launched::by(&platform, &visit).await, old.text("/lti/jwks").await);
+    let token = json!({"name": "backup", "scopes": ["read", "upload", "manage", "admin"]});
+    let token = admin.send(Method::POST, "/api/v1/tokens", token, 201).await;
+    backups.variables.push(("TRITON_TOKEN", token["secret"].as_str().unwrap().to_owned()));
+    backups.run(&old, "create", 0);
+
+    let new = WebService::start_with(NO_ENCODING, |web| web.env("TRITON_CLUSTER_SECRET", SECRET)).await;
+    backups.variables.push(("TRITON_CLUSTER_SECRET", SECRET.to_owned()));
+    backups.run(&new, "restore", 0);
+    assert_eq!(new.text("/lti/jwks").await, keys);
+    platform.add_tool(&new.origin);
+    let after = Launched::by(&platform, &visit).await;
+    assert_eq!((after.user().await, &after.course), (before.user().await, &before.course));
 }
 
 /// Deletes a video while the backup copies it, and edits and uploads others. Returns the upload.

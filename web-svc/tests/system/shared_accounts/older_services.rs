@@ -3,10 +3,11 @@
 use jiff::Timestamp;
 use reqwest::{Method, multipart::Form};
 use serde_json::json;
-use triton_testkit::{Etcd, EtcdGateway, StorageNode, WebService, clips, eventually};
+use triton_testkit::{Dialect, Etcd, EtcdGateway, LearningPlatform, StorageNode, WebService, clips, eventually};
 
 use crate::{
     READY_DEADLINE,
+    api::lti::PLATFORMS,
     support::{
         authenticator::{Authenticator, own_path},
         callers::{Caller, PASSWORD, People},
@@ -81,6 +82,7 @@ async fn features_wait_until_every_process_knows_them() {
         assert!(refused["detail"].as_str().unwrap().contains("would fail to play broadcasts"), "{refused}");
     }
     refuses_loans_and_ends(&owner, &path).await;
+    refuses_platforms(&admin, &web.origin).await;
     let cuts = json!({"keep": [{"start_ms": 0, "end_ms": 500}]});
     let refused = owner.send(Method::PUT, &format!("{path}/cuts"), cuts, 409).await;
     assert!(refused["detail"].as_str().unwrap().contains("would show removed parts"), "{refused}");
@@ -126,5 +128,13 @@ async fn refuses_loans_and_ends(owner: &Caller, video: &str) {
     for (path, patch) in of_course.map(|patch| (course.as_str(), patch)).into_iter().chain([(video, end)]) {
         let refused = owner.send(Method::PATCH, path, patch, 409).await;
         assert!(refused["detail"].as_str().unwrap().contains("after their end"), "{refused}");
+    }
+}
+
+async fn refuses_platforms(admin: &Caller, origin: &str) {
+    let new = LearningPlatform::start(Dialect::Moodle).await.add_tool(origin);
+    for (path, body) in [(PLATFORMS, new), ("/api/v1/lti/registration-links", json!({}))] {
+        let refused = admin.send(Method::POST, path, body, 409).await;
+        assert!(refused["detail"].as_str().unwrap().contains("people from a learning platform"), "{refused}");
     }
 }

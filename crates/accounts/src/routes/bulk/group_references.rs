@@ -11,7 +11,7 @@ use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
     records::{CollectionRecord, StreamRecord, VideoAccess, VideoRecord},
-    store::Stored,
+    store::{PeopleSet, Stored},
 };
 
 use crate::{
@@ -74,8 +74,8 @@ pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiErr
 pub(crate) async fn end_shares(accounts: &Accounts, name: &str) -> Result<(), ApiError> {
     replace_in_shares(accounts, name, None).await?;
     // After an interruption, the collections no longer name the group. The members still do.
-    for user in users::all(accounts).await? {
-        if user.role != Role::Viewer && user.groups.iter().any(|group| group == name) {
+    for user in accounts.members_of(name).await? {
+        if user.role != Role::Viewer {
             accounts.end_unentitled_links_of(user.id).await?;
         }
     }
@@ -100,8 +100,7 @@ fn replace(groups: &mut Vec<String>, old: &str, new: Option<&str>) {
 
 async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut Vec<String>)) -> Result<(), ApiError> {
     let is_member = |groups: &[String]| groups.iter().any(|group| group == name);
-    let people = users::all(accounts).await?;
-    let members: Vec<UserId> = people.iter().filter(|user| is_member(&user.groups)).map(|user| user.id).collect();
+    let members: Vec<UserId> = accounts.members_of(name).await?.iter().map(|user| user.id).collect();
     for ids in members.chunks(PEOPLE_PER_CHANGE) {
         users::edit_many(accounts, ids, |user| {
             // The person may have left the group in the meantime.
@@ -116,9 +115,8 @@ async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut Vec<St
 }
 
 async fn replace_in_appointments(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
-    let people = users::all(accounts).await?;
-    let leaders: Vec<UserId> =
-        people.iter().filter(|user| user.leads.iter().any(|held| held.group == old)).map(|user| user.id).collect();
+    let leaders = accounts.people_in(PeopleSet::Appointed(old)).await?;
+    let leaders: Vec<UserId> = leaders.iter().map(|user| user.id).collect();
     for ids in leaders.chunks(PEOPLE_PER_CHANGE) {
         users::edit_many(accounts, ids, |user| {
             for held in user.leads.iter_mut().filter(|held| held.group == old) {

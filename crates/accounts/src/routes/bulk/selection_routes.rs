@@ -51,16 +51,15 @@ pub(crate) async fn edit_users(
     patch.remove_groups = checked_groups(&accounts.meant_groups(&patch.remove_groups, &[]).await?)?;
     patch.add_groups = accounts.meant_groups(&patch.add_groups, &[]).await?;
     let before: HashMap<UserId, UserRecord> =
-        users::all(&accounts).await?.into_iter().map(|user| (user.id, user)).collect();
+        accounts.people_among(&patch.ids, &[]).await?.into_iter().map(|user| (user.id, user)).collect();
     for id in &patch.ids {
         apply(&patch, &mut before.get(id).ok_or_else(|| users::not_found(*id))?.clone())?;
     }
-    let keeps_admin = before.values().any(|user| user.is_active_admin() && !selected.contains(&user.id));
-    if patch.role.is_some_and(|role| role != Role::Admin) && !keeps_admin {
+    if patch.role.is_some_and(|role| role != Role::Admin) && accounts.admin_except(&patch.ids).await?.is_none() {
         return Err(users::only_admin());
     }
 
-    let (used, mut items) = (accounts.store().used_bytes(None).await?, Vec::new());
+    let (used, mut items) = (accounts.store().used_bytes(&patch.ids).await?, Vec::new());
     for ids in patch.ids.chunks(PEOPLE_PER_CHANGE) {
         let changed = users::edit_many(&accounts, ids, |user| apply(&patch, user)).await?;
         let pairs = || changed.iter().filter_map(|user| Some((before.get(&user.id)?, user)));

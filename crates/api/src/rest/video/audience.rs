@@ -37,8 +37,8 @@ pub struct Audience {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Viewers {
     /// `public`, `unlisted` or `internal` for everybody whom this visibility admits. Otherwise `you`, `owner`, `person`,
-    /// `group`, `guests` for a guest link that works, or `others` for people who are not named. Treat further kinds like
-    /// `others`.
+    /// `group`, `learners` and `instructors` of a platform's course, `guests` for a guest link that works, or `others`
+    /// for people who are not named. Treat further kinds like `others`.
     #[schema(example = "group")]
     pub kind: String,
     /// The display name of an owner, the user name of a person, or the name of a group.

@@ -17,7 +17,7 @@ pub struct OutboxRecord {
     pub v: u32,
     /// The same for all attempts, so that the receiver can drop doubles.
     pub id: String,
-    /// [`Self::MAIL`], [`Self::EVENTS`], or the id of a webhook. Each receiver has its own queue.
+    /// [`Self::MAIL`], [`Self::EVENTS`], the id of a webhook, or the gradebook of a platform. Each receiver has its own queue.
     pub receiver: String,
     /// The receiver decides about its form.
     pub payload: serde_json::Value,

@@ -6,7 +6,7 @@ use triton_api::{BlobHash, UserId, VideoId, rest::video::VideoSort};
 use triton_media::captions::{Sentence, sentences};
 
 use super::{
-    super::{Durability, During as _, ListViewer, Store, StoreError, VideoListing},
+    super::{Durability, During as _, Learning, ListViewer, Store, StoreError, VideoListing},
     CaptionIndex, CaptionText, FoundPlace, SearchRequest,
     search::COUNTED_SENTENCES_MAX,
 };
@@ -165,7 +165,14 @@ async fn nothing_depends_on_videos_that_the_person_may_not_see() {
         library.put(*id, "a title", &["en"], more).await;
     }
     library.index_all(&["Replicas never lose data."]).await;
-    let person = |id, own| ListViewer::Person { id, groups: Vec::new(), own, is_admin: false, can_edit: true };
+    let person = |id, own| ListViewer::Person {
+        id,
+        groups: Vec::new(),
+        own,
+        is_admin: false,
+        can_edit: true,
+        learning: Learning::default(),
+    };
     // All pages of two videos, from the newest to the oldest one.
     for (viewer, expected) in [
         (ListViewer::Public, vec![3, 0]),
@@ -210,7 +217,14 @@ async fn unfinished_and_failed_videos_are_listed_for_their_owner_and_administrat
         let more = json!({"state": state, "published": published, "access": access});
         library.put(VideoId::generate(), title, &[], more).await;
     }
-    let person = |id, is_admin| ListViewer::Person { id, groups: Vec::new(), own: false, is_admin, can_edit: true };
+    let person = |id, is_admin| ListViewer::Person {
+        id,
+        groups: Vec::new(),
+        own: false,
+        is_admin,
+        can_edit: true,
+        learning: Learning::default(),
+    };
     for (viewer, expected) in [
         (ListViewer::Public, 3),
         (person(UserId::generate(), false), 3),

@@ -3,12 +3,12 @@
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use sqlx::SqliteConnection;
-use triton_api::{UserId, rest::video::Visibility};
+use triton_api::{CollectionId, UserId, rest::video::Visibility};
 
 use super::json_list;
 use crate::{
     journal::RecordKey,
-    records::{CollectionRecord, LoanRecord, VideoRecord, folded_tag},
+    records::{CollectionRecord, Enrolment, LoanRecord, VideoRecord, folded_tag},
     store::{During, StoreError},
 };
 
@@ -20,6 +20,23 @@ pub(super) const PEOPLE: &str = "people";
 /// The names of people and groups in the tables of shares.
 pub(super) fn principals<'a>(users: &'a [UserId], groups: &'a [String]) -> impl Iterator<Item = String> + 'a {
     users.iter().map(|id| format!("u:{id}")).chain(groups.iter().map(|name| format!("g:{name}")))
+}
+
+/// The names that stand for a person in these courses. Instructors are members, too.
+pub(in crate::store) fn course_principals<'a>(
+    courses: impl IntoIterator<Item = &'a Enrolment>,
+) -> impl Iterator<Item = String> {
+    let of =
+        |course: &Enrolment| [Some(members(course.collection)), course.teaches.then(|| instructors(course.collection))];
+    courses.into_iter().flat_map(of).flatten()
+}
+
+fn members(course: CollectionId) -> String {
+    format!("l:{course}")
+}
+
+fn instructors(course: CollectionId) -> String {
+    format!("t:{course}")
 }
 
 /// Replaces the shares, the loans and the tags of a video.
@@ -76,8 +93,10 @@ pub(in crate::store) async fn put_collection(
         Visibility::Private => ("finder", None),
         Visibility::Unlisted | Visibility::Unknown => ("unlisted", None),
     };
-    let audience = principals(&access.users, &access.groups).chain(all.map(str::to_owned));
+    let course = collection.course.as_ref().map(|_| *id);
+    let audience = principals(&access.users, &access.groups).chain(all.map(str::to_owned)).chain(course.map(members));
     let editors = principals(&editors.users, &editors.groups).chain(principals(access.owner.as_slice(), &[]));
+    let editors = editors.chain(course.map(instructors));
     for (role, until, principals) in
         [(role, *available_until, json_list(audience)), ("editor", None, json_list(editors))]
     {

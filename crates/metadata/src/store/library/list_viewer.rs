@@ -1,12 +1,13 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
 use sqlx::{QueryBuilder, Sqlite};
-use triton_api::{UserId, VideoId, clock};
+use triton_api::{CollectionId, UserId, VideoId, clock};
 
 use super::{
-    audience_rows::{EVERYBODY, PEOPLE, principals},
+    audience_rows::{EVERYBODY, PEOPLE, course_principals, principals},
     json_list,
 };
+use crate::records::Enrolment;
 
 /// The person who asks for a list of videos.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -26,6 +27,8 @@ pub enum ListViewer {
         is_admin: bool,
         /// True if the person's role permits editing collections.
         can_edit: bool,
+        /// The person's ties to learning platforms.
+        learning: Learning,
     },
     /// A person who asks only for their own videos.
     Owner(UserId),
@@ -37,6 +40,28 @@ pub enum ListViewer {
     Administrator,
     /// Exactly these videos. The caller has decided who may see them.
     Chosen(Vec<VideoId>),
+}
+
+/// The ways in which learning platforms widen and narrow the rights of a person.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Learning {
+    pub courses: Vec<Enrolment>,
+    /// True if the person does not count as "Everyone with an account".
+    pub is_outsider: bool,
+    /// The course of the launch that began the session. Shares and other courses admit the person to nothing then. Only the
+    /// videos that they manage remain.
+    pub only: Option<CollectionId>,
+}
+
+impl Learning {
+    /// Returns true if the session may use this collection.
+    pub fn reaches(&self, collection: CollectionId) -> bool {
+        self.only.is_none_or(|only| only == collection)
+    }
+
+    pub fn enrolment(&self, collection: CollectionId) -> Option<&Enrolment> {
+        self.courses.iter().find(|course| course.collection == collection)
+    }
 }
 
 /// The number of videos for which a query evaluates the condition.
@@ -63,10 +88,12 @@ impl ListViewer {
                 condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND (");
                 condition.is_in_found_collection().push(")))");
             }
-            Self::Person { id, own, is_admin, can_edit, .. } => {
-                condition
-                    .query
-                    .push(" AND (((+v.visibility IN ('public', 'internal') OR (+v.visibility = 'private' AND (");
+            Self::Person { id, own, is_admin, can_edit, learning, .. } => {
+                condition.query.push(if learning.is_outsider {
+                    " AND (((+v.visibility = 'public' OR (+v.visibility IN ('private', 'internal') AND ("
+                } else {
+                    " AND (((+v.visibility IN ('public', 'internal') OR (+v.visibility = 'private' AND ("
+                });
                 condition.is_in_found_collection().push(" OR ");
                 condition.is_shared().push(")))");
                 if !is_admin {
@@ -111,11 +138,21 @@ impl ListViewer {
     /// All names that stand for the person in the tables of shares, as a JSON array.
     pub(in crate::store) fn principals(&self) -> String {
         match self {
-            Self::Person { id, groups, .. } => {
-                json_list(principals(&[*id], groups).chain([EVERYBODY, PEOPLE].map(str::to_owned)))
+            Self::Person { id, groups, learning, .. } => {
+                let ids = [*id];
+                let named = principals(&ids, groups).filter(|_| learning.only.is_none());
+                let courses = learning.courses.iter().filter(|course| learning.reaches(course.collection));
+                let open = [Some(EVERYBODY), (!learning.is_outsider).then_some(PEOPLE)];
+                json_list(named.chain(course_principals(courses)).chain(open.into_iter().flatten().map(str::to_owned)))
             }
             _ => json_list([EVERYBODY]),
         }
+    }
+
+    /// The names under which the person edits the homes of videos. A launch does not narrow them.
+    fn editor_principals(&self) -> String {
+        let Self::Person { id, groups, learning, .. } = self else { return json_list([EVERYBODY]) };
+        json_list(principals(&[*id], groups).chain(course_principals(&learning.courses)))
     }
 }
 
@@ -127,20 +164,25 @@ pub(super) fn push_is_available(query: &mut QueryBuilder<Sqlite>, now_ms: i64) -
 struct Condition<'a> {
     query: &'a mut QueryBuilder<Sqlite>,
     candidates: Candidates,
+    viewer: &'a ListViewer,
     principals: String,
     now_ms: i64,
 }
 
 impl<'a> Condition<'a> {
-    fn new(viewer: &ListViewer, query: &'a mut QueryBuilder<Sqlite>, candidates: Candidates) -> Self {
-        Self { query, candidates, principals: viewer.principals(), now_ms: clock::now().as_millisecond() }
+    fn new(viewer: &'a ListViewer, query: &'a mut QueryBuilder<Sqlite>, candidates: Candidates) -> Self {
+        Self { query, candidates, viewer, principals: viewer.principals(), now_ms: clock::now().as_millisecond() }
     }
 
     fn is_in_charge(&mut self, id: UserId, can_edit: bool) -> &mut QueryBuilder<Sqlite> {
+        if !can_edit && matches!(self.viewer, ListViewer::Person { learning: Learning { only: Some(_), .. }, .. }) {
+            return self.query.push("FALSE");
+        }
         self.query.push("+v.owner = ").push_bind(id.to_string());
         if can_edit {
             self.query.push(" OR ");
-            self.has_row("v.collection", "s.collection", "collection_shares s WHERE s.role = 'editor' AND").push(")");
+            let rows = "collection_shares s WHERE s.role = 'editor' AND";
+            self.has_row("v.collection", "s.collection", rows, self.viewer.editor_principals()).push(")");
         }
         self.query
     }
@@ -165,21 +207,26 @@ impl<'a> Condition<'a> {
 
     fn is_finder(&mut self, collection: &str) -> &mut QueryBuilder<Sqlite> {
         let now_ms = self.now_ms;
-        self.has_row(collection, "s.collection", "collection_shares s WHERE s.role = 'finder' AND");
+        self.has_row(
+            collection,
+            "s.collection",
+            "collection_shares s WHERE s.role = 'finder' AND",
+            self.principals.clone(),
+        );
         self.query.push(" AND s.until_ms > ").push_bind(now_ms).push(")")
     }
 
     fn is_shared(&mut self) -> &mut QueryBuilder<Sqlite> {
-        self.has_row("v.row_id", "s.video", "video_shares s WHERE").push(")")
+        self.has_row("v.row_id", "s.video", "video_shares s WHERE", self.principals.clone()).push(")")
     }
 
-    /// True if `rows` has `value` in `column` for one of the person's principals. The caller may add conditions, and closes
+    /// True if `rows` has `value` in `column` for one of these principals. The caller may add conditions, and closes
     /// the bracket.
-    fn has_row(&mut self, value: &str, column: &str, rows: &str) -> &mut QueryBuilder<Sqlite> {
+    fn has_row(&mut self, value: &str, column: &str, rows: &str, principals: String) -> &mut QueryBuilder<Sqlite> {
         match self.candidates {
             Candidates::Few => self.query.push(format_args!("EXISTS (SELECT 1 FROM {rows} {column} = {value} AND +")),
             Candidates::Many => self.query.push(format_args!("+{value} IN (SELECT {column} FROM {rows} ")),
         };
-        self.query.push("s.principal IN (SELECT value FROM json_each(").push_bind(self.principals.clone()).push("))")
+        self.query.push("s.principal IN (SELECT value FROM json_each(").push_bind(principals).push("))")
     }
 }

@@ -1,0 +1,160 @@
+//! Turns a verified launch into a collection, an account and a session.
+//!
+//! A whole class can launch at once. Only the first launch writes a record that all of them share.
+
+use http::HeaderMap;
+use jiff::SignedDuration;
+use serde::de::IgnoredAny;
+use serde_json::json;
+use triton_api::{
+    CollectionId, UnknownFields, clock,
+    rest::{account::Role, lti::LAUNCH_TOKEN_PREFIX, video::TITLE_CHARS_MAX},
+};
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionRecord, CourseRecord, Enrolment, Title},
+    store::Stored,
+};
+
+use super::{LaunchMessage, LaunchState, PlatformIdentity, Refusal, sessions};
+use crate::{
+    Accounts,
+    records::{NameRecord, SessionKind, SessionRecord, UserRecord},
+    routes::{names::usable_name, users},
+    secrets,
+};
+
+/// A used nonce is kept this much longer than its state, because the clocks of web services differ.
+const NONCE_MARGIN: SignedDuration = SignedDuration::from_mins(10);
+
+impl Accounts {
+    /// Begins the session of a launch, once. Returns its token and the collection of its course.
+    pub async fn admit(
+        &self,
+        state: &LaunchState,
+        message: &LaunchMessage,
+        request: &HeaderMap,
+    ) -> Result<(String, CollectionId), Refusal> {
+        let collection = decide(self.journal(), || self.course_of(state, message)).await?;
+        let (token, name) = decide(self.journal(), || async {
+            self.check_unused(state).await?;
+            let used = json!({"v": 1, "expires_at": state.expires_at + NONCE_MARGIN});
+            let change = Change::new().put(RecordKey::used_nonce(&state.nonce), Expect::Absent, &used)?;
+            let (user, change) = self.with_member(change, message, collection).await?;
+            let launch = Some(message.launch(collection));
+            let session = SessionRecord { launch, ..SessionRecord::new(user.id, SessionKind::Launch, request) };
+            let secret = secrets::generate_with_time();
+            let change = self.with_session(change, &sessions::hash(&secret), &session).await?;
+            Ok::<_, Refusal>(((format!("{LAUNCH_TOKEN_PREFIX}{}{secret}", user.id), user.name), Some(change)))
+        })
+        .await?;
+        // The course is left out, because the log must not tell who has watched what.
+        tracing::info!(target: "audit", who = name, platform = %state.platform, "signed in with a learning platform");
+        Ok((token, collection))
+    }
+
+    async fn check_unused(&self, state: &LaunchState) -> Result<(), Refusal> {
+        match self.store().get::<IgnoredAny>(&RecordKey::used_nonce(&state.nonce)).await? {
+            Some(_) => {
+                Err(Refusal::new("replayed", "This launch was used already. Open the link in the course again."))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// A deleted collection is replaced by one with a new id, because videos and people may still name the old one.
+    async fn course_of(
+        &self,
+        state: &LaunchState,
+        message: &LaunchMessage,
+    ) -> Result<(CollectionId, Option<Change>), Refusal> {
+        self.check_unused(state).await?;
+        let key = message.course.key();
+        let stored = self.store().get::<CourseRecord>(&key).await?;
+        let found = match &stored {
+            Some(course) => self.store().collection(course.value.collection).await?,
+            None => None,
+        };
+        let expect = Expect::unchanged(found.as_ref());
+        let mut collection = found.map_or_else(|| new_collection(message), |found| found.value);
+        let mut change = None::<Change>;
+        if collection.course.is_none() {
+            collection.course = Some(message.course.clone());
+            change = Some(Change::new().put(RecordKey::collection(collection.id), expect, &collection)?);
+        }
+        let before = stored.as_ref().map(|stored| &stored.value);
+        let course = CourseRecord {
+            v: 1,
+            collection: collection.id,
+            members_url: message.members_url.clone().or_else(|| before?.members_url.clone()),
+            checked_at: before.map_or_else(clock::now, |before| before.checked_at),
+            rest: before.map(|before| before.rest.clone()).unwrap_or_default(),
+        };
+        if before != Some(&course) {
+            change = Some(change.unwrap_or_default().put(key, Expect::unchanged(stored.as_ref()), &course)?);
+        }
+        Ok((collection.id, change))
+    }
+
+    /// Adds the account and its enrolment to a change.
+    async fn with_member(
+        &self,
+        change: Change,
+        message: &LaunchMessage,
+        collection: CollectionId,
+    ) -> Result<(UserRecord, Change), Refusal> {
+        let identity = PlatformIdentity { platform: message.course.platform, subject: message.subject.clone() };
+        let known = self.store().get::<NameRecord>(&identity.key()).await?;
+        let found = match &known {
+            Some(known) => users::find(self, known.value.user_id).await?,
+            None => None,
+        };
+        let Some(Stored { value: before, revision }) = found else {
+            users::check_room(self).await?;
+            let mut user = new_user(message, &identity);
+            enrol(&mut user, message, collection);
+            let pointer = NameRecord { v: 1, user_id: user.id };
+            let change = change.put(identity.key(), Expect::unchanged(known.as_ref()), &pointer)?;
+            let change = users::with_new_person(change, &user)?;
+            return Ok((user, change));
+        };
+        if before.disabled {
+            return Err(Refusal::new("disabled", "The account for videos is disabled. Ask an administrator."));
+        }
+        let (key, mut user) = (RecordKey::user(before.id), before.clone());
+        enrol(&mut user, message, collection);
+        if user.is_only_of(identity.platform) {
+            user.display_name = message.name.as_deref().and_then(usable_name).unwrap_or(user.display_name);
+        }
+        let expect = Expect::At(revision);
+        let change = if user == before { change.require(key, expect) } else { change.put(key, expect, &user)? };
+        Ok((user, change))
+    }
+}
+
+/// A launch never takes a right. Moodle lets instructors switch to the role of a learner, which must not end their loans.
+fn enrol(user: &mut UserRecord, message: &LaunchMessage, collection: CollectionId) {
+    let LaunchMessage { teaches, administers, .. } = *message;
+    let (platform, since, rest) = (message.course.platform, clock::now(), UnknownFields::new());
+    user.enrol(Enrolment { collection, platform, teaches, administers, since, rest });
+}
+
+fn new_collection(message: &LaunchMessage) -> CollectionRecord {
+    let short: String = message.title.as_deref().unwrap_or_default().chars().take(TITLE_CHARS_MAX).collect();
+    let title = Title::parse(&short).map_or_else(|_| "Course".to_owned(), Title::into_string);
+    CollectionRecord { title, allow_comments: true, ..CollectionRecord::new(CollectionId::generate(), None) }
+}
+
+/// The user name has a random end. So namesakes do not collide, and nobody takes the name that a school will give out later.
+fn new_user(message: &LaunchMessage, identity: &PlatformIdentity) -> UserRecord {
+    let end: String = secrets::generate().chars().take(6).collect();
+    let unnamed = if message.teaches { "Instructor" } else { "Learner" };
+    let given = message.name.as_deref().and_then(usable_name);
+    let start = given.as_deref().unwrap_or(unnamed).replace(' ', ".").to_ascii_lowercase();
+    let display_name = given.unwrap_or_else(|| format!("{unnamed} {end}"));
+    UserRecord {
+        platforms: vec![identity.clone()],
+        made_by: Some(identity.platform),
+        ..UserRecord::new(format!("{start}-{end}"), display_name, Role::Viewer, Vec::new())
+    }
+}

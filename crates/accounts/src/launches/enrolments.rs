@@ -1,0 +1,194 @@
+//! Changes the courses of people: after a platform's list of members, and when accounts are joined or separated.
+
+use std::collections::HashMap;
+
+use jiff::{SignedDuration, Timestamp};
+use triton_api::{
+    CollectionId, PlatformId, ProblemType, RecordKind, UserId, clock,
+    rest::{
+        account::Role,
+        lti::{COURSES_MAX, LAUNCH_TOKEN_PREFIX},
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::Enrolment,
+    store::Stored,
+};
+
+use super::PlatformIdentity;
+use crate::{
+    Accounts, Identity,
+    records::{NameRecord, SessionRecord, UserRecord},
+    routes::{end_access::end_sessions, users},
+};
+
+/// The time after a sign-in in which accounts can be joined. At a shared computer, an older session may be somebody else's.
+const JOINABLE_FOR: SignedDuration = SignedDuration::from_mins(10);
+/// The number of people that one change edits. Each may have hundreds of courses.
+const PEOPLE_PER_CHANGE: usize = 10;
+
+/// The complete list of a course's active members.
+#[derive(Debug, Clone)]
+pub struct MemberList {
+    /// The time before its first page was requested. It cannot know who has joined since.
+    pub requested_at: Timestamp,
+    /// The platform's id of each member, with true unless their roles show that they do not teach.
+    pub members: HashMap<String, bool>,
+}
+
+impl UserRecord {
+    /// Returns true if only the launches of this platform open the account.
+    pub fn is_only_of(&self, platform: PlatformId) -> bool {
+        self.made_by == Some(platform) && self.password_hash.is_none() && self.provider_sign_in_at.is_none()
+    }
+
+    /// The id under which a platform knows the person.
+    pub fn subject_at(&self, platform: PlatformId) -> Option<&str> {
+        self.platforms.iter().find(|known| known.platform == platform).map(|known| known.subject.as_str())
+    }
+
+    /// Adds a course, or makes its learner an instructor. Only this moment makes a creator, so an administrator can undo it.
+    pub(super) fn enrol(&mut self, new: Enrolment) {
+        let known = self.courses.iter_mut().find(|known| known.collection == new.collection);
+        if new.teaches && known.as_ref().is_none_or(|known| !known.teaches) {
+            self.role = self.role.max(Role::Creator);
+        }
+        match known {
+            Some(known) if new.teaches && (!known.teaches || known.administers != new.administers) => *known = new,
+            Some(_) => {}
+            None => self.courses.push(new),
+        }
+        self.courses.drain(..self.courses.len().saturating_sub(COURSES_MAX));
+    }
+
+    fn follow(&mut self, collection: CollectionId, list: &MemberList) {
+        let is_covered =
+            |one: &Enrolment| one.collection == collection && one.since < list.requested_at && !one.administers;
+        let Some((place, course)) = self.courses.iter().enumerate().find(|(_, one)| is_covered(one)) else { return };
+        match self.subject_at(course.platform).and_then(|subject| list.members.get(subject)).copied() {
+            Some(may_teach) => self.courses[place].teaches &= may_teach,
+            None => drop(self.courses.remove(place)),
+        }
+    }
+}
+
+impl Accounts {
+    /// Takes the course from the people who have left it, and the role from former instructors. Returns how many have left.
+    pub async fn follow_member_list(&self, collection: CollectionId, list: &MemberList) -> Result<usize, ApiError> {
+        let (mut changed, mut removed) = (Vec::new(), 0);
+        for mut user in self.people_of_course(collection).await? {
+            let before = user.courses.clone();
+            user.follow(collection, list);
+            removed += before.len() - user.courses.len();
+            changed.extend((user.courses != before).then_some(user.id));
+        }
+        if changed.is_empty() {
+            return Ok(0);
+        }
+        for ids in changed.chunks(PEOPLE_PER_CHANGE) {
+            let follow = |user: &mut UserRecord| {
+                user.follow(collection, list);
+                Ok(())
+            };
+            users::edit_many(self, ids, follow).await?;
+        }
+        self.narrow_course(collection, false).await.map(|()| removed)
+    }
+
+    /// Ends the grants of a course after it has lost members, and the loans and links of those who have left. With `ends`, the
+    /// collection no longer stands for a course.
+    pub async fn narrow_course(&self, id: CollectionId, ends: bool) -> Result<(), ApiError> {
+        decide(self.journal(), || async {
+            let found = self.store().collection(id).await?.filter(|found| found.value.course.is_some());
+            let Some(Stored { mut value, revision }) = found else { return Ok(((), None)) };
+            value.access.epoch += 1;
+            value.course.take_if(|_| ends);
+            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &value)?)))
+        })
+        .await?;
+        self.end_unentitled_links_in(id).await
+    }
+
+    /// Gives the caller the courses of a launch's account, which it returns. The launch still works until [`Self::finish_joining`],
+    /// so that an interrupted request can be repeated.
+    pub async fn begin_joining(&self, caller: &Identity, token: &str) -> Result<UserRecord, ApiError> {
+        let own = caller.require_person()?;
+        let session = match own.credential.kind() {
+            RecordKind::Session => self.store().get::<SessionRecord>(&own.credential).await?,
+            _ => None,
+        };
+        if session.and_then(|session| session.value.created_at).is_none_or(|at| at + JOINABLE_FOR < clock::now()) {
+            return Err(ApiError::new(ProblemType::Unauthorized, "Sign in again, to show that this is your account."));
+        }
+        let launched = match self.person_of_launch(token.strip_prefix(LAUNCH_TOKEN_PREFIX).unwrap_or_default()).await {
+            // The caller is signed in, so 401 would mislead.
+            Err(error) if error.kind() == ProblemType::Unauthorized => return Err(conflict(error.detail())),
+            launched => launched?,
+        };
+        let other = self.user(launched.id).await?.ok_or_else(|| users::not_found(launched.id))?;
+        let take_courses = |user: &mut UserRecord| {
+            joinable(user, &other)?;
+            user.role = user.role.max(other.role.min(Role::Creator));
+            other.courses.iter().for_each(|course| user.enrol(course.clone()));
+            Ok(())
+        };
+        users::edit_many(self, &[own.id], take_courses).await?;
+        Ok(other)
+    }
+
+    /// Lets later launches open the account `own`, and disables the other one. It stays, because it has written comments.
+    pub async fn finish_joining(&self, own: UserId, other: UserId) -> Result<(), ApiError> {
+        decide(self.journal(), || async {
+            let mut kept = users::find(self, own).await?.ok_or_else(|| users::not_found(own))?;
+            let mut left = users::find(self, other).await?.ok_or_else(|| users::not_found(other))?;
+            let identity = joinable(&kept.value, &left.value)?;
+            let change = Change::new().put(identity.key(), Expect::Anything, &NameRecord { v: 1, user_id: own })?;
+            left.value.courses.drain(..).for_each(|course| kept.value.enrol(course));
+            kept.value.platforms.push(identity);
+            (left.value.platforms, left.value.disabled) = (Vec::new(), true);
+            let change = change.put(RecordKey::user(own), Expect::At(kept.revision), &kept.value)?;
+            Ok::<_, ApiError>(((), Some(change.put(RecordKey::user(other), Expect::At(left.revision), &left.value)?)))
+        })
+        .await?;
+        end_sessions(self, other).await?;
+        self.end_unentitled_links_of(other).await
+    }
+
+    /// Takes a platform's courses from a person. Their next launch creates a new account.
+    pub async fn separate(&self, id: UserId, platform: PlatformId) -> Result<(), ApiError> {
+        let left = decide(self.journal(), || async {
+            let Stored { value: mut user, revision } =
+                users::find(self, id).await?.ok_or_else(|| users::not_found(id))?;
+            let identity = user.platforms.extract_if(.., |known| known.platform == platform).next();
+            // A joining that has failed leaves courses without an identity.
+            let left: Vec<Enrolment> = user.courses.extract_if(.., |course| course.platform == platform).collect();
+            if identity.is_none() && left.is_empty() {
+                return Err(ApiError::not_found("This platform does not know the person."));
+            }
+            let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
+            Ok((left, Some(identity.iter().fold(change, |change, known| change.delete(known.key(), Expect::Anything)))))
+        })
+        .await?;
+        for course in left {
+            self.narrow_course(course.collection, false).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The identity that `other` can give to `own`.
+fn joinable(own: &UserRecord, other: &UserRecord) -> Result<PlatformIdentity, ApiError> {
+    let identity = other.platforms.iter().find(|known| other.is_only_of(known.platform) && other.role != Role::Admin);
+    let identity =
+        identity.ok_or_else(|| conflict("This launch already opens an account with a sign-in of its own."))?;
+    if own.subject_at(identity.platform).is_some() {
+        return Err(conflict("Your account is joined with another person of this platform. Separate them first."));
+    }
+    Ok(identity.clone())
+}
+
+fn conflict(detail: &str) -> ApiError {
+    ApiError::new(ProblemType::Conflict, detail)
+}

@@ -1,0 +1,23 @@
+//! The routes that the session of a launch may use. A new route is closed to it until it is listed here.
+
+use http::Method;
+use triton_api::ProblemType;
+use triton_http::ApiError;
+
+/// Refuses other routes. Within these, `may` decides about each video and collection.
+pub(crate) fn check_route(method: &Method, path: &str) -> Result<(), ApiError> {
+    let is_read = matches!(*method, Method::GET | Method::HEAD);
+    let parts: Vec<&str> = path.strip_prefix("/api/v1").unwrap_or(path).split('/').skip(1).collect();
+    let is_open = match parts.as_slice() {
+        ["collections", _, "copy" | "pin"] => false,
+        ["videos" | "uploads" | "media" | "duplicates", ..] | ["collections", _, ..] | ["lti", "session", ..] => true,
+        [
+            "session" | "site" | "collections" | "search" | "questions" | "continue" | "history" | "my-videos"
+            | "download",
+        ]
+        | ["hand-in-links", _] => is_read,
+        _ => false,
+    };
+    let detail = "A launch from a learning platform reaches only its course. Sign in on the website to do this.";
+    if is_open { Ok(()) } else { Err(ApiError::new(ProblemType::Forbidden, detail)) }
+}

@@ -1,0 +1,100 @@
+//! Connects, changes and removes platforms.
+
+use triton_accounts::{AuditDetail, Identity, NotedChange, launches::PlatformRecord};
+use triton_api::{
+    PlatformId, ProblemType,
+    rest::{
+        feature::Feature,
+        lti::{NewPlatform, PLATFORMS_MAX, PlatformPatch},
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey, decide},
+    records::CourseRecord,
+    store::Stored,
+};
+
+use super::tool_key::ToolKey;
+use crate::app::App;
+
+pub(crate) async fn find(app: &App, id: PlatformId) -> Result<Stored<PlatformRecord>, ApiError> {
+    app.accounts.platform(id).await?.ok_or_else(|| ApiError::not_found(format!("There is no platform {id}.")))
+}
+
+/// Checks that a further platform can be connected.
+pub(super) async fn prepare(app: &App) -> Result<(), ApiError> {
+    if !app.accounts.is_protected().await? {
+        return Err(conflict(
+            "Launches create accounts, so create the first administrator before you connect a platform.",
+        ));
+    }
+    app.membership.require(Feature::Lti)?;
+    if app.accounts.platforms().await?.len() >= PLATFORMS_MAX {
+        return Err(conflict(format!("There are {PLATFORMS_MAX} platforms, which is the maximum. Remove one first.")));
+    }
+    ToolKey::of(app).await.map(drop)
+}
+
+/// Commits a new platform together with `change`.
+pub(crate) async fn connect(
+    app: &App,
+    caller: &Identity,
+    new: NewPlatform,
+    change: Change,
+) -> Result<PlatformRecord, ApiError> {
+    let platform = PlatformRecord::new(new)?;
+    prepare(app).await?;
+    let key = RecordKey::platform(platform.id);
+    match app.journal.commit(change.put(key, Expect::Absent, &platform)?).await {
+        Err(JournalError::Conflict { .. }) if app.accounts.platform(platform.id).await?.is_some() => {
+            return Err(conflict("A platform with this issuer and client id is connected already. Change that one."));
+        }
+        committed => committed?,
+    };
+    note(app, caller, "platform-connected", &platform).await;
+    Ok(platform)
+}
+
+pub(crate) async fn edit(
+    app: &App,
+    caller: &Identity,
+    id: PlatformId,
+    patch: &PlatformPatch,
+) -> Result<PlatformRecord, ApiError> {
+    let platform = decide(&*app.journal, || async {
+        let Stored { value, revision } = find(app, id).await?;
+        let platform = value.patched(patch.clone())?;
+        let change = Change::new().put(RecordKey::platform(id), Expect::At(revision), &platform)?;
+        Ok::<_, ApiError>((platform, Some(change)))
+    })
+    .await?;
+    note(app, caller, "platform-changed", &platform).await;
+    Ok(platform)
+}
+
+/// The collections of its courses stay, without their members. The platform goes last, so that a failed request can be
+/// repeated. The second pass concerns the courses that were launched meanwhile.
+pub(crate) async fn remove(app: &App, caller: &Identity, id: PlatformId) -> Result<(), ApiError> {
+    let platform = find(app, id).await?.value;
+    end_courses(app, id).await?;
+    app.journal.commit(Change::new().delete(RecordKey::platform(id), Expect::Anything)).await?;
+    note(app, caller, "platform-removed", &platform).await;
+    end_courses(app, id).await
+}
+
+async fn end_courses(app: &App, id: PlatformId) -> Result<(), ApiError> {
+    for (_, course) in app.store.list::<CourseRecord>(&RecordKey::courses_prefix(id), u32::MAX).await? {
+        app.accounts.narrow_course(course.value.collection, true).await?;
+    }
+    Ok(())
+}
+
+async fn note(app: &App, caller: &Identity, event: &'static str, platform: &PlatformRecord) {
+    let detail = Some(AuditDetail::new(&platform.name));
+    app.accounts.note(caller, vec![NotedChange { detail, ..NotedChange::of_access(event) }]).await;
+}
+
+fn conflict(detail: impl Into<String>) -> ApiError {
+    ApiError::new(ProblemType::Conflict, detail)
+}

@@ -1,0 +1,186 @@
+//! Says for each operation of the API document who may use it.
+
+/// The people who may use an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Access {
+    /// Everybody.
+    Everybody,
+    /// Everybody, but a restricted video does not exist for those who may not watch or manage it.
+    OfVideo,
+    /// The same for a collection or a stream.
+    OfCollection,
+    /// Everybody with the address of the media, which contains a grant. Cookies do not matter.
+    Media,
+    /// People who may upload videos. An upload of somebody else does not exist.
+    Uploaders,
+    /// People who are signed in.
+    SignedIn,
+    /// Only the person in the path, and for some operations administrators.
+    Oneself,
+    /// Only the session of a launch from a learning platform.
+    Launches,
+    /// Administrators and the leaders of a group. The tests in `accounts/group_leaders.rs` check how far they reach.
+    GroupLeaders,
+    /// Administrators.
+    Admins,
+}
+
+/// Every operation must be listed here, so that nobody forgets to decide who may use it.
+pub(super) fn access(operation: &str) -> Option<Access> {
+    Some(match operation {
+        "listVideos"
+        | "search"
+        | "describeUploads"
+        | "describeUpload"
+        | "showSession"
+        | "signIn"
+        | "signOut"
+        | "setUp"
+        | "healthz"
+        | "readyz"
+        | "metrics"
+        | "openLink"
+        | "openCollectionLink"
+        | "openHandInLink"
+        | "openStreamLink"
+        | "listCollections"
+        | "oembed"
+        | "showSite"
+        | "showLogo"
+        | "showInvitation"
+        | "acceptInvitation"
+        | "showPasswordLink"
+        | "usePasswordLink"
+        | "resetPassword"
+        | "confirmEmail"
+        | "unsubscribe"
+        | "openUnsubscription"
+        | "beginProviderSignIn"
+        | "finishProviderSignIn" => Access::Everybody,
+        "showVideo"
+        | "editVideo"
+        | "deleteVideo"
+        | "retryVideo"
+        | "followVideo"
+        | "listCaptions"
+        | "putCaption"
+        | "postCaption"
+        | "deleteCaption"
+        | "downloadOriginal"
+        | "downloadEpisode"
+        | "restoreVideo"
+        | "listLinks"
+        | "createLink"
+        | "deleteLink"
+        | "restoreLink"
+        | "putPosition"
+        | "putPoster"
+        | "deletePoster"
+        | "listDuplicates"
+        | "endLoan"
+        | "downloadVideos"
+        | "putCuts"
+        | "deleteCuts"
+        | "showUncut"
+        | "uncutFile"
+        | "uncutMediaFile"
+        | "showWaveform"
+        | "replaceFile"
+        | "cancelReplacement"
+        | "restoreFormerFile"
+        | "deleteFormerFile"
+        | "showVideoStatistics"
+        | "downloadVideoStatistics"
+        | "reportAttendance"
+        | "reportPlayed"
+        | "listSlides"
+        | "readSlides"
+        | "startTranscription"
+        | "cancelTranscription"
+        | "listComments"
+        | "createComment"
+        | "editComment"
+        | "deleteComment"
+        | "editDiscussion"
+        | "putSlice"
+        | "showBroadcast"
+        | "endBroadcast" => Access::OfVideo,
+        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
+        | "slidePicture" => Access::Media,
+        // Creators search for people and groups to share a video with.
+        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
+        | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
+        "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
+        | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
+        | "listQuestions" | "listNotices" | "readNotices" | "listStreams" => Access::SignedIn,
+        "listInvitations" | "createInvitation" | "deleteInvitation" | "createPasswordLink" | "listGroupMembers"
+        | "removeGroupMember" | "mailPasswordLink" => Access::GroupLeaders,
+        "listWebhooks" | "createWebhook" | "showWebhook" | "editWebhook" | "deleteWebhook" | "testWebhook"
+        | "setGroupLeaders" | "createUser" | "showUser" | "editUser" | "deleteUser" | "linkIdentity"
+        | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup"
+        | "renameGroup" | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser"
+        | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
+        | "cancelYearEnd" | "countRoles" | "testMail" => Access::Admins,
+        "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
+        _ => return access_in_library(operation).or_else(|| access_for_platforms(operation)),
+    })
+}
+
+/// The operations on one collection or one stream.
+fn access_in_library(operation: &str) -> Option<Access> {
+    Some(match operation {
+        "showCollection"
+        | "editCollection"
+        | "deleteCollection"
+        | "pinCollection"
+        | "listCollectionVideos"
+        | "placeVideos"
+        | "removeShortcut"
+        | "editLoan"
+        | "copyCollection"
+        | "showFeed"
+        | "downloadCollection"
+        | "listCollectionLinks"
+        | "createCollectionLink"
+        | "deleteCollectionLink"
+        | "restoreCollectionLink"
+        | "showCollectionStatistics"
+        | "downloadCollectionStatistics"
+        | "listAttendance"
+        | "downloadAttendance"
+        | "remind"
+        | "listHandInLinks"
+        | "listMissingHandIns"
+        | "createHandInLink"
+        | "deleteHandInLink"
+        | "showStream"
+        | "editStream"
+        | "deleteStream"
+        | "replaceStreamKey"
+        | "listStreamLinks"
+        | "createStreamLink"
+        | "deleteStreamLink" => Access::OfCollection,
+        _ => return None,
+    })
+}
+
+/// The operations for learning platforms. The tests in `lti` check how far a launch reaches.
+fn access_for_platforms(operation: &str) -> Option<Access> {
+    Some(match operation {
+        "beginLaunch" | "beginLaunchWithForm" | "finishLaunch" | "showToolKeys" | "registerPlatform" => {
+            Access::Everybody
+        }
+        "showLaunch" | "pickVideos" | "reportProgress" => Access::Launches,
+        "checkMembers" => Access::OfCollection,
+        "listKnowingPlatforms" | "joinPlatform" | "separatePlatform" => Access::Oneself,
+        "showTool"
+        | "listPlatforms"
+        | "connectPlatform"
+        | "showPlatform"
+        | "editPlatform"
+        | "removePlatform"
+        | "createRegistrationLink"
+        | "listRefusals" => Access::Admins,
+        _ => return None,
+    })
+}

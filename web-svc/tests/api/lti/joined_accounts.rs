@@ -1,0 +1,52 @@
+//! A person joins the account of a launch with their own.
+
+use reqwest::Method;
+use serde_json::json;
+use triton_testkit::Dialect;
+
+use super::{Campus, LAUNCH, VIDEOS, items, platforms_of, text, watch};
+use crate::support::{callers::People, test_app::pass_hours};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn joining_needs_a_fresh_sign_in_and_can_be_undone() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let People { anonymous, creator, viewer, .. } = &campus.people;
+    let teacher = campus.instructor("tom", "bio").await;
+    let lecture = campus.lecture_of(&campus.instructor("sue", "bio").await).await;
+    let own = campus.video_of(&teacher).await;
+    teacher.send(Method::PUT, &format!("{VIDEOS}/{lecture}/position"), json!({"position_ms": 500}), 204).await;
+    let launch = teacher.json(LAUNCH).await;
+    assert_eq!(launch["can_join"], true);
+    let links = format!("/api/v1/collections/{}/hand-in-links", text(&launch["collection"]));
+    let link = teacher.send(Method::POST, &links, json!({"name": "Homework"}), 201).await;
+
+    let (platforms, body) = (platforms_of(creator).await, json!({"launch_token": teacher.token}));
+    viewer.send(Method::POST, &platforms, body.clone(), 403).await;
+    let new = json!({"name": "script", "scopes": ["read", "upload", "manage"]});
+    let token = text(&creator.send(Method::POST, "/api/v1/tokens", new, 201).await["secret"]);
+    let script = anonymous.with("script", "authorization", format!("Bearer {token}"));
+    assert!(script.request(Method::POST, &platforms).json(&body).send().await.unwrap().status().is_client_error());
+    pass_hours(1);
+    teacher.join(creator, 401).await;
+    assert_eq!(watch(creator, &lecture).await, 404);
+
+    teacher.join(&anonymous.sign_in("creator").await, 204).await;
+    assert_eq!(watch(&teacher, &lecture).await, 401, "the account of the launch has ended");
+    let again = anonymous.sign_in("viewer").await;
+    let reused = again.request(Method::POST, &platforms_of(&again).await).json(&body).send().await.unwrap();
+    assert!(reused.status().is_client_error());
+    assert_eq!(creator.json(&format!("{VIDEOS}/{lecture}")).await["position_ms"], 500);
+    creator.send(Method::PATCH, &format!("{VIDEOS}/{own}"), json!({"title": "Mine"}), 200).await;
+    assert_eq!(items(&creator.json(&links).await)[0]["id"], link["id"], "the links of the course stay");
+    let joined = campus.instructor("tom", "bio").await;
+    assert_eq!(joined.user().await["name"], "creator");
+    assert_eq!(joined.json(LAUNCH).await["can_join"], false);
+
+    let known = items(&creator.json(&platforms).await).remove(0);
+    assert_eq!((&known["name"], &known["courses"]), (&json!("Moodle"), &json!(1)));
+    creator.send(Method::DELETE, &format!("{platforms}/{}", text(&known["id"])), json!({}), 204).await;
+    assert_eq!([watch(creator, &lecture).await, watch(&joined, &lecture).await], [404, 401]);
+    let separate = campus.instructor("tom", "bio").await;
+    assert_ne!(separate.user().await["name"], "creator");
+    assert_eq!([watch(&separate, &lecture).await, watch(&separate, &own).await], [200, 404]);
+}
