@@ -4,6 +4,7 @@
   import { explain } from './api/problem';
   import Notice from './components/Notice.svelte';
   import { language } from './lib/language.svelte';
+  import { launch } from './lib/launch';
   import { isReachable } from './lib/load-code';
   import { followLink, navigation } from './lib/navigation.svelte';
   import { loginPath, type Route } from './lib/route';
@@ -17,6 +18,13 @@
   import { site } from './site/site.svelte';
   import { uploadStatus } from './upload/upload-status.svelte';
   import { prepareCode, prepareVideo } from './watch/prepare';
+
+  interface Props {
+    /** The course of a learning platform has its own frame and fewer pages. */
+    Frame?: typeof Shell;
+    pages?: typeof PAGES;
+  }
+  const { Frame = Shell, pages = PAGES }: Props = $props();
 
   /** Pages from which people open videos. */
   const LISTS: Route['page'][] = ['home', 'videos', 'search', 'history', 'collection', 'saved'];
@@ -38,7 +46,7 @@
 
   async function show(route: Route): Promise<void> {
     try {
-      const { default: Page } = await PAGES[route.page]();
+      const { default: Page } = await pages[route.page]();
       const left = shown && shown.path !== location.pathname ? shown.path : null;
       if (left && (await navigation.beforeLeaving?.()) === false) return navigation.go(left);
       if (route !== navigation.route) return;
@@ -57,7 +65,7 @@
 
   /** Somebody may have signed in or out in another tab, or changed who can watch new uploads. */
   function refreshSession(): void {
-    if (document.hidden || isIsolated) return;
+    if (document.hidden || isIsolated || launch.token) return;
     void session.load();
     void site.load();
   }
@@ -100,7 +108,7 @@
   });
 
   $effect(() => {
-    if (session.sendsMail && session.hasAccount && session.user) rememberLanguage(session.user, language.current);
+    if (session.sendsMail && session.hasAccount && session.user && !launch.token) rememberLanguage(session.user, language.current);
   });
 
   function warnBeforeLeaving(event: BeforeUnloadEvent): void {
@@ -120,9 +128,9 @@
 
 {#if shown}
   {@const { Page, route, path } = shown}
-  <Shell page={route.page} bind:main>
+  <Frame page={route.page} bind:main>
     {#key path}<Page {...route} />{/key}
-  </Shell>
+  </Frame>
   <Toast />
 {:else if failure}
   <Notice error={explain(failure)} />

@@ -1,5 +1,6 @@
 import { mount } from 'svelte';
 import App from './App.svelte';
+import { JOIN_PATH } from './lib/route';
 import { site } from './site/site.svelte';
 import './styles/tokens.css';
 import './styles/base.css';
@@ -17,4 +18,8 @@ if (!target) throw new Error('index.html has no #app element');
 
 site.start();
 
-export default mount(App, { target });
+if (location.pathname.startsWith('/lti/') && location.pathname !== JOIN_PATH) {
+  void import('./lti/Launch.svelte').then(({ default: Launch }) => mount(Launch, { target }));
+} else {
+  mount(App, { target });
+}

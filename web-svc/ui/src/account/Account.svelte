@@ -1,5 +1,6 @@
 <script lang="ts">
   import { session } from '../lib/session.svelte';
+  import JoinedPlatforms from '../lti/join/JoinedPlatforms.svelte';
   import OwnMail from '../mail/OwnMail.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
@@ -32,6 +33,7 @@
       <div>
         {#key changes}<Sessions />{/key}
         <Tokens user={session.user} />
+        <JoinedPlatforms user={session.user} />
         <YourData user={session.user} />
       </div>
     </div>

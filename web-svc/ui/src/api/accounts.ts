@@ -67,8 +67,8 @@ export function setUp(name: string, password: string, token: string | null): Pro
   return bodyOf(api.POST('/api/v1/setup', { body: token ? { token, name, password } : { name, password } }));
 }
 
-export async function listUsers(q = ''): Promise<User[]> {
-  return (await bodyOf(api.GET('/api/v1/users', { params: { query: q ? { q } : {} } }))).items;
+export async function listUsers(q = '', limit?: number): Promise<User[]> {
+  return (await bodyOf(api.GET('/api/v1/users', { params: { query: { q: q || undefined, limit } } }))).items;
 }
 
 export function addUser(user: NewUser): Promise<User> {

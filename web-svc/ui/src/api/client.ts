@@ -1,5 +1,6 @@
 /** Typed requests to web-svc on the same origin. */
 
+import { launch, launchHeaders } from '../lib/launch';
 import { captionWarnings } from './caption-warnings';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
@@ -192,6 +193,13 @@ export function whenSignedOut(listener: () => void): void {
   onSignedOut = listener;
 }
 
+/** Without `omit`, the browser could answer with the session that index.html has preloaded for the cookie. */
+function launchCredentials(url: string | Request, init: RequestInit): RequestInit {
+  if (!launch.token) return {};
+  const given = new Headers(init.headers ?? (typeof url === 'string' ? {} : url.headers));
+  return { headers: { ...launchHeaders(), ...Object.fromEntries(given) }, credentials: 'omit' };
+}
+
 /** Sends a request; an answer that is no success becomes a `RequestFailed`. */
 export async function request(url: string | Request, init: RequestInit, timeout_ms = TIMEOUT_MS): Promise<Response> {
   // AbortSignal.any does the same, but many people have browsers from before 2024.
@@ -202,7 +210,7 @@ export async function request(url: string | Request, init: RequestInit, timeout_
   }
   let response: Response;
   try {
-    response = await fetch(url, { ...init, signal: stop.signal });
+    response = await fetch(url, { ...init, ...launchCredentials(url, init), signal: stop.signal });
   } catch (error) {
     throw isAborted(error) ? error : noAnswer();
   }

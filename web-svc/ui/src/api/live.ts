@@ -1,5 +1,6 @@
 /** Follows one video's changes: by server-sent events, or by polling when streams are scarce. */
 
+import { launch } from '../lib/launch';
 import { getVideo, isAborted, videoUrl } from './client';
 import { RequestFailed } from './problem';
 import type { VideoChange } from './video';
@@ -22,7 +23,8 @@ export function followVideo(id: string, follower: Follower, collection?: string)
   let stop: (() => void) | null = null;
   const start = (): void => {
     if (document.hidden || stop) return;
-    stop = streams < STREAMS_MAX ? stream(id, follower, fallBack, collection) : poll(id, follower, 0, collection);
+    // An EventSource cannot send the token of a launch.
+    stop = streams < STREAMS_MAX && !launch.token ? stream(id, follower, fallBack, collection) : poll(id, follower, 0, collection);
   };
   const pause = (): void => {
     stop?.();

@@ -10,6 +10,7 @@ type Schemas = components['schemas'];
 export type Belongings = Schemas['Belongings'];
 export type Group = Schemas['Group'];
 export type GroupMember = Schemas['Page_GroupMember']['items'][number];
+export type RoleCount = Schemas['Page_RoleCount']['items'][number];
 export type PeoplePatch = Schemas['PeoplePatch'];
 export type PeopleImport = Schemas['PeopleImport'];
 export type ImportNote = Schemas['ImportNote'];
@@ -18,11 +19,34 @@ export type PasswordLink = Schemas['PasswordLink'];
 export type OpenPasswordLink = Schemas['OpenPasswordLink'];
 
 /** The limits of the server. */
+export const PAGE_PEOPLE_MAX = 1_000;
 export const SELECTED_PEOPLE_MAX = 1_000;
 export const INVITATION_USES_MAX = 1_000;
 export const LEADERS_MAX = 20;
 export const LEADER_USES_MAX = 100;
 export const PEOPLE_FILE_BYTES_MAX = 2 * 1024 * 1024;
+
+export interface PeopleFilter {
+  /** A part of a name or group. The exact name of a group means only this group, so that "1a" does not find 11a. */
+  text: string;
+  group?: string;
+}
+
+export function getPeople({ text, group }: PeopleFilter, limit: number, cursor?: string): Promise<Schemas['Page_User']> {
+  const search = text ? { q: text, exact_group: true } : {};
+  return bodyOf(api.GET('/api/v1/users', { params: { query: { ...search, group, limit, cursor } } }));
+}
+
+/** The creators and administrators who are not disabled. */
+export async function getStaff(): Promise<User[]> {
+  const { items } = await bodyOf(api.GET('/api/v1/users', { params: { query: { staff: true } } }));
+  // During an upgrade, an older web service may answer, which lists everybody.
+  return items.filter(({ role, disabled }) => role !== 'viewer' && !disabled);
+}
+
+export async function getRoleCounts(): Promise<RoleCount[]> {
+  return (await bodyOf(api.GET('/api/v1/role-counts'))).items;
+}
 
 export async function getGroups(): Promise<Group[]> {
   return (await bodyOf(api.GET('/api/v1/groups'))).items;

@@ -1,5 +1,7 @@
 /** The frames of a storyboard: parts of one image, listed in a WebVTT file. */
 
+import { addressForElement, launchHeaders } from '../lib/launch';
+
 export interface Frame {
   start_s: number;
   image: string;
@@ -37,14 +39,14 @@ export function spreadFrames(frames: Frame[], count: number): Frame[] {
 
 /** Returns null if there are no frames. */
 export async function loadStoryboard(address: string, signal: AbortSignal): Promise<Storyboard | null> {
-  const response = await fetch(address, { signal });
+  const response = await fetch(address, { signal, headers: launchHeaders() });
   if (!response.ok) throw new Error(`the storyboard answered ${response.status}`);
   const frames = readFrames(await response.text(), new URL(address, location.href));
   if (!frames[0]) return null;
   const image = new Image();
-  image.src = frames[0].image;
+  image.src = await addressForElement(frames[0].image);
   await image.decode();
-  return { frames, width: image.naturalWidth, height: image.naturalHeight };
+  return { frames: frames.map((frame) => ({ ...frame, image: image.src })), width: image.naturalWidth, height: image.naturalHeight };
 }
 
 /** Loads a storyboard for a component that also works without it. Returns a function that cancels this. */

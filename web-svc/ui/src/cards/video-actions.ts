@@ -6,6 +6,7 @@ import { cancelUpload, deleteVideo, restoreVideo } from '../api/client';
 import { explain } from '../api/problem';
 import { canBeCut, type Video } from '../api/video';
 import type { MenuEntry } from '../components/Menu.svelte';
+import { launch } from '../lib/launch';
 import { loadOrExplain } from '../lib/load-code';
 import { cutPath, editPath, statisticsPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
@@ -27,14 +28,15 @@ export interface CardList {
 export function videoEntries(video: Video, cardList: CardList, others: MenuEntry[] = []): MenuEntry[] {
   const onChange = (changed: Video): void => cardList.replace(changed);
   const share = (): void => void shareVideo(video.id, { onChange, collection: cardList.collection?.id });
-  const entries: MenuEntry[] = [
-    { label: m.home_share(), icon: Share2, onSelect: share },
-    { label: m.home_copy_link(), icon: Link, onSelect: () => void copyLink(video, share) },
-  ];
-  if (session.user && !cardList.collection?.is_saved) {
+  const entries: MenuEntry[] = [];
+  if (!launch.token) {
+    entries.push({ label: m.home_share(), icon: Share2, onSelect: share });
+    entries.push({ label: m.home_copy_link(), icon: Link, onSelect: () => void copyLink(video, share) });
+  }
+  if (session.user && !launch.token && !cardList.collection?.is_saved) {
     entries.push({ label: m.collections_save(), icon: Bookmark, onSelect: () => void loadCollecting().then((code) => code?.saveVideo(video)) });
   }
-  if (session.mayUpload) entries.push(collectEntry(video, onChange));
+  if (session.mayUpload && !launch.token) entries.push(collectEntry(video, onChange));
   if (video.can_manage) {
     const { id } = video;
     const title = video.title || m.shell_untitled();

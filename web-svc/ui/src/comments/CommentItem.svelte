@@ -9,6 +9,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDuration, formatMoment } from '../lib/format';
+  import { inCourse } from '../lib/launch';
   import { m } from '../paraglide/messages';
   import { splitDescription } from '../watch/description-parts';
   import CommentForm from './CommentForm.svelte';
@@ -75,7 +76,7 @@
 
 {#snippet stamp(text: string, time_s: number, classes: string)}<a
     class="number {classes}"
-    href="/v/{open.video}?t={Math.floor(time_s)}"
+    href={inCourse(`/v/${open.video}?t=${Math.floor(time_s)}`)}
     onclick={(event) => jump(event, time_s)}
   >
     {text}

@@ -4,6 +4,7 @@
   import type { TaggedVideo } from '../api/client';
   import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video } from '../api/video';
   import Notice from '../components/Notice.svelte';
+  import { launch } from '../lib/launch';
   import { navigation } from '../lib/navigation.svelte';
   import { editPath } from '../lib/route';
   import { toaster } from '../lib/toast.svelte';
@@ -89,8 +90,8 @@
       onChange={(available_until) => (form.facts = { ...form.facts, available_until })}
     />
   </div>
-  <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home}{m.sharing_home_adds()}{/if}</p>
-  <Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />
+  <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home && !launch.token}{m.sharing_home_adds()}{/if}</p>
+  {#if !launch.token}<Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />{/if}
   {#if form.newer}
     {@const { title, description, visibility, tags } = form.newer}
     <div class="notice warning" role="alert">

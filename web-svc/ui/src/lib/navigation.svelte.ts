@@ -1,6 +1,7 @@
 /** Client-side navigation over the history API. */
 
 import { tick } from 'svelte';
+import { inCourse } from './launch';
 import { parseRoute, searchPath, type Route } from './route';
 import { scrollWhenPossible } from './scroll';
 
@@ -62,7 +63,8 @@ class Navigation {
     return [...this.#entries.values()].flatMap(({ kept }) => [...kept.values()]);
   }
 
-  go(path: string): void {
+  go(target: string): void {
+    const path = inCourse(target);
     if (path === location.pathname + location.search) {
       // Without a connection, the page of this address has not appeared. Another click tries again.
       this.#read();
@@ -89,7 +91,7 @@ class Navigation {
   /** Changes the address without a new entry in the history, as filters do. */
   replace(path: string): void {
     const before = location.pathname;
-    history.replaceState(history.state, '', path);
+    history.replaceState(history.state, '', inCourse(path));
     if (location.pathname !== before) {
       this.#arrival = 'step';
       this.#entry.scroll_px = 0;

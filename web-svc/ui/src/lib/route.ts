@@ -1,5 +1,7 @@
 /** The addresses of the page. Pure: the history API is in navigation.svelte.ts. */
 
+import { inCourse, launch, withoutCourse } from './launch';
+
 export type Route =
   | { page: 'home' }
   | ({ page: 'videos' } & VideoFilters)
@@ -40,6 +42,8 @@ export type Route =
   | { page: 'activity'; person?: string }
   | { page: 'settings' }
   | { page: 'webhooks' }
+  | { page: 'platforms' }
+  | { page: 'join' }
   | { page: 'account' }
   | { page: 'unknown' };
 
@@ -98,11 +102,15 @@ type SimplePage =
   | 'classes'
   | 'settings'
   | 'webhooks'
+  | 'platforms'
   | 'account'
   | 'setup';
 
+/** The window in which somebody joins the account of a launch with their own. */
+export const JOIN_PATH = '/lti/join';
+
 export function parseRoute(pathname: string, search: string, hash = ''): Route {
-  const path = pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname;
+  const path = withoutCourse(pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname);
   const query = new URLSearchParams(search);
   const q = query.get('q')?.trim() ?? '';
   switch (path) {
@@ -147,6 +155,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
         problem: oneOf(PROVIDER_PROBLEMS, query.get('problem')),
         invitation: query.get('invitation') ?? undefined,
       };
+    case JOIN_PATH:
+      return { page: 'join' };
     case '/year-end':
       return { page: 'year-end' };
     case '/history':
@@ -159,6 +169,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/classes':
     case '/settings':
     case '/webhooks':
+    case '/platforms':
     case '/account':
     case '/setup':
       return { page: path.slice(1) as SimplePage };
@@ -180,7 +191,7 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
   const q = query.get('q')?.trim() || undefined;
   switch (folder) {
     case '/v':
-      return { page: 'watch', id: name, start_s, q, collection: query.get('c') || undefined, comment: query.get('comment') || undefined };
+      return { page: 'watch', id: name, start_s, q, collection: query.get('c') || launch.collection, comment: query.get('comment') || undefined };
     case '/c':
       return { page: 'collection', id: name, q, share: query.has('share') || undefined };
     case '/cs':
@@ -349,7 +360,7 @@ export function parseUrl(text: string, base?: string): URL | null {
 
 function withQuery(path: string, values: Record<string, string | undefined>): string {
   const given = Object.entries(values).filter((entry): entry is [string, string] => entry[1] !== undefined);
-  return given.length > 0 ? `${path}?${new URLSearchParams(given)}` : path;
+  return inCourse(given.length > 0 ? `${path}?${new URLSearchParams(given)}` : path);
 }
 
 function oneOf<T extends string>(values: readonly T[], value: string | null): T | undefined {

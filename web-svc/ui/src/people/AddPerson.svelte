@@ -1,10 +1,10 @@
 <script lang="ts">
   import { KeyRound, Link } from 'lucide';
-  import { addUser, generatePassword, NAME_CHARS_MAX, type Role, type User } from '../api/accounts';
+  import { addUser, generatePassword, listUsers, NAME_CHARS_MAX, type Role, type User } from '../api/accounts';
   import { addInvitation, explainJoining, type Invitation } from '../api/invitations';
   import { freeName } from '../account/free-name';
   import UserNameField from '../account/UserNameField.svelte';
-  import { INVITATION_USES_MAX } from '../api/people';
+  import { INVITATION_USES_MAX, PAGE_PEOPLE_MAX } from '../api/people';
   import { explain } from '../api/problem';
   import CopyField from '../components/CopyField.svelte';
   import Icon from '../components/Icon.svelte';
@@ -19,14 +19,12 @@
   import RoleField from './RoleField.svelte';
 
   interface Props {
-    /** Everybody who has an account. */
-    people: User[];
     /** True to invite many people with one link. */
     isClass?: boolean;
     onAdd(): void;
     onDone(): void;
   }
-  const { people, isClass = false, onAdd, onDone }: Props = $props();
+  const { isClass = false, onAdd, onDone }: Props = $props();
 
   const WAYS = [
     { value: 'invitation', icon: Link, name: m.people_by_link, explanation: m.people_by_link_hint },
@@ -60,7 +58,14 @@
 
   async function create(): Promise<void> {
     const password = generatePassword();
-    const user = await addUser({ name: name.trim(), display_name: displayName.trim() || undefined, password, role, groups, email: email || undefined });
+    const user = await addUser({
+      name: name.trim(),
+      display_name: displayName.trim() || undefined,
+      password,
+      role,
+      groups,
+      email: email || undefined,
+    });
     account = { user, password };
   }
 
@@ -72,7 +77,11 @@
   }
 
   async function findFree(wanted: string): Promise<string> {
-    return freeName(wanted, people.map((person) => person.name));
+    const similar = await listUsers(wanted, PAGE_PEOPLE_MAX);
+    return freeName(
+      wanted,
+      similar.map((person) => person.name),
+    );
   }
 </script>
 
@@ -118,7 +127,11 @@
       </label>
     {/if}
     {#if session.sendsMail && !isClass}
-      <AddressField label={m.mail_address_optional()} hint={way === 'invitation' ? m.mail_invitation_hint() : undefined} bind:value={email} />
+      <AddressField
+        label={m.mail_address_optional()}
+        hint={way === 'invitation' ? m.mail_invitation_hint() : undefined}
+        bind:value={email}
+      />
     {/if}
     <GroupsField bind:groups />
     <RoleField bind:value={role} />

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { changeUser, explainUserChange, removeUser, type User } from '../api/accounts';
-  import { getBelongings, handOver, type Belongings } from '../api/people';
+  import { getBelongings, getStaff, handOver, type Belongings } from '../api/people';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { toaster } from '../lib/toast.svelte';
@@ -11,16 +11,16 @@
 
   interface Props {
     person: User;
-    people: User[];
     /** False if the person can only be disabled. */
     removes: boolean;
     onEnd(): void;
     onDone(): void;
   }
-  const { person, people, removes, onEnd, onDone }: Props = $props();
+  const { person, removes, onEnd, onDone }: Props = $props();
 
   const attempt = new Attempt();
   let belongings = $state.raw<Belongings | null>(null);
+  let staff = $state.raw<User[]>([]);
   let heirName = $state('');
   let keepsLinks = $state(false);
   let erasesName = $state(false);
@@ -29,7 +29,7 @@
   // During an upgrade, an older web service may answer, which knows no streams.
   const streams = $derived(belongings?.streams ?? 0);
   const loans = $derived(belongings?.loans ?? 0);
-  const heirs = $derived(people.filter(({ id, role, disabled }) => id !== person.id && role !== 'viewer' && !disabled));
+  const heirs = $derived(staff.filter(({ id }) => id !== person.id));
   const heir = $derived(heirs.find(({ name }) => name === heirName));
   const uploaded = $derived(heir ? 0 : (belongings?.uploaded ?? 0));
   const handedIn = $derived(belongings?.handed_in ?? 0);
@@ -38,7 +38,11 @@
     (belongings?.links ?? []).map((link) => ({ ...link, keeper: link.keeper ?? (link.is_own ? heir?.display_name : null) })),
   );
 
-  onMount(() => void attempt.run(async () => void (belongings = await getBelongings(person.id))));
+  onMount(() => void attempt.run(load));
+
+  async function load(): Promise<void> {
+    [belongings, staff] = await Promise.all([getBelongings(person.id), getStaff()]);
+  }
 
   async function disable(): Promise<void> {
     await changeUser(person.id, { disabled: true });

@@ -1,9 +1,9 @@
 <script lang="ts">
   import { FileUp, GraduationCap, Mail, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
-  import { onMount } from 'svelte';
-  import { changeUser, explainUserChange, foldedName, listUsers, type Role, type User, type UserPatch } from '../api/accounts';
+  import { onMount, untrack } from 'svelte';
+  import { changeUser, explainUserChange, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
-  import { SELECTED_PEOPLE_MAX } from '../api/people';
+  import { getGroups, SELECTED_PEOPLE_MAX } from '../api/people';
   import { explain } from '../api/problem';
   import ChoiceChip from '../cards/ChoiceChip.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -23,13 +23,13 @@
   import ImportPeople from './bulk/ImportPeople.svelte';
   import InvitationLink from './bulk/InvitationLink.svelte';
   import InvitationRow from './InvitationRow.svelte';
+  import { PeopleList } from './people-list.svelte';
   import PersonDialog, { type PersonAction } from './PersonDialog.svelte';
   import PersonRow from './PersonRow.svelte';
 
-  /** Large schools have thousands of people, and nobody reads them all. */
-  const SHOWN_STEP = 100;
   /** Below this number, everybody is visible at once. */
   const FILTER_FROM = 10;
+  const TYPING_PAUSE_MS = 150;
   const REFRESH_MS = 30_000;
   /** The titles of the dialogs. */
   const TASKS = {
@@ -45,67 +45,78 @@
   };
 
   const loading = new Attempt();
-  let people: User[] | null = $state.raw(null);
+  const list = new PeopleList();
+  let groups: string[] = $state.raw([]);
   let invitations: Invitation[] = $state.raw([]);
+  /** Counts the requests for groups and invitations, so that a late answer changes nothing. */
+  let restRequests = 0;
   let filter = $state('');
   let chosenGroup = $state<string>();
-  let shownMax = $state(SHOWN_STEP);
   let task: keyof typeof TASKS | null = $state(null);
   let shownInvitation: Invitation | null = $state.raw(null);
   let opened: { person: User; action: PersonAction; role?: Role } | null = $state.raw(null);
 
-  const groups = $derived.by(() => {
-    const names = (people ?? []).flatMap((person) => person.groups);
-    return [...new Set(names)].sort((a, b) => a.localeCompare(b, undefined, { numeric: true }));
-  });
-  const hasFilters = $derived.by(() => (people?.length ?? 0) >= FILTER_FROM || filter !== '' || chosenGroup !== undefined);
-  /** The exact name of a group means only this group, so that "1a" does not find 11a. */
-  const typedGroups = $derived(groups.filter((name) => foldedName(name) === foldedName(filter)));
-  // The chosen group may have lost its members or its name.
+  const people = $derived(list.people);
+  // The chosen group may have lost its name.
   const group = $derived(groups.find((name) => name === chosenGroup));
-  const matching = $derived.by(() => {
-    const part = foldedName(filter);
-    const has = (text: string): boolean => foldedName(text).includes(part);
-    const fits = (name: string): boolean => (typedGroups.length > 0 ? typedGroups.includes(name) : has(name));
-    const members = (people ?? []).filter((person) => !group || person.groups.includes(group));
-    return members.filter((person) => has(person.display_name) || has(person.name) || person.groups.some(fits));
-  });
+  const text = $derived(filter.trim());
+  const hasFilters = $derived.by(() => (people?.length ?? 0) >= FILTER_FROM || filter !== '' || !!group || list.isFiltered);
 
-  const selection = new Selection(() => matching);
+  const selection = new Selection(() => people ?? []);
   const selected = $derived(selection.rows);
-  const isAllSelected = $derived(selected.length > 0 && selected.length >= Math.min(matching.length, SELECTED_PEOPLE_MAX));
+  const isAllSelected = $derived(
+    selected.length >= SELECTED_PEOPLE_MAX || (selected.length === people?.length && selected.length > 0 && !list.hasMore),
+  );
 
   onMount(() => {
-    load();
+    void loading.run(loadRest);
     const timer = setInterval(() => void refresh(), REFRESH_MS);
     return () => clearInterval(timer);
   });
 
+  $effect(() => {
+    const wanted = { text, group };
+    const isTyping = text !== '' && text !== untrack(() => list.filter.text);
+    const timer = setTimeout(() => void list.find(wanted).catch(fail), isTyping ? TYPING_PAUSE_MS : 0);
+    return () => clearTimeout(timer);
+  });
+
+  function fail(error: unknown): void {
+    loading.error = explain(error);
+  }
+
   function load(): void {
-    void loading.run(async () => {
-      [people, invitations] = await Promise.all([listUsers(), listInvitations()]);
-    });
+    void loading.run(async () => void (await Promise.all([list.reload(), loadRest()])));
+  }
+
+  async function loadRest(): Promise<void> {
+    const request = ++restRequests;
+    const [allGroups, open] = await Promise.all([getGroups(), listInvitations()]);
+    if (request !== restRequests) return;
+    groups = allGroups.map(({ name }) => name).sort(new Intl.Collator(undefined, { numeric: true }).compare);
+    invitations = open;
   }
 
   /** Shows who has joined meanwhile. Open menus and dialogs stay. */
   async function refresh(): Promise<void> {
     if (document.hidden || !people) return;
-    const shown = { people, invitations };
     // Without an answer, the next round asks again.
-    const fresh = await Promise.all([listUsers(), listInvitations()]).catch(() => null);
-    // Somebody may have changed the list in the meantime.
-    if (fresh && shown.people === people && shown.invitations === invitations) [people, invitations] = fresh;
+    await Promise.all([list.reload(), loadRest()]).catch(() => null);
   }
 
   function show(...changed: User[]): void {
-    const copies = new Map(changed.map((person) => [person.id, person]));
-    people = (people ?? []).map((person) => copies.get(person.id) ?? person);
-    if (copies.has(session.user?.id ?? '')) void session.load();
+    list.replace(changed);
+    if (changed.some(({ id }) => id === session.user?.id)) void session.load();
+    // The change may have added a group, or taken people out of the filter.
+    void refresh();
   }
 
-  function toggleAll(): void {
-    if (isAllSelected) selection.clear();
-    else selection.selectFirst(SELECTED_PEOPLE_MAX);
+  async function toggleAll(): Promise<void> {
+    if (isAllSelected) return selection.clear();
+    selection.selectFirst(SELECTED_PEOPLE_MAX);
+    if (!list.hasMore || selected.length >= SELECTED_PEOPLE_MAX) return;
+    await list.extend(SELECTED_PEOPLE_MAX - selected.length).catch(fail);
+    if (selected.length > 0) selection.selectFirst(SELECTED_PEOPLE_MAX);
   }
 
   function close(): void {
@@ -113,10 +124,10 @@
   }
 
   /** Saves at once. `back` undoes it. */
-  async function change(person: User, patch: UserPatch, back: UserPatch, text: string): Promise<void> {
+  async function change(person: User, patch: UserPatch, back: UserPatch, notice: string): Promise<void> {
     try {
       show(await changeUser(person.id, patch));
-      toaster.show(text, async () => show(await changeUser(person.id, back)));
+      toaster.show(notice, async () => show(await changeUser(person.id, back)));
     } catch (error) {
       const { what, todo } = explainUserChange(error);
       toaster.show(`${what}. ${todo}`);
@@ -126,6 +137,7 @@
   async function withdraw(invitation: Invitation): Promise<void> {
     try {
       await withdrawInvitation(invitation.id);
+      restRequests += 1;
       invitations = invitations.filter((other) => other.id !== invitation.id);
       toaster.show(m.people_withdrawn());
     } catch (error) {
@@ -189,7 +201,7 @@
             <input
               class="check"
               type="checkbox"
-              bind:checked={() => isAllSelected, toggleAll}
+              bind:checked={() => isAllSelected, () => void toggleAll()}
               indeterminate={selected.length > 0 && !isAllSelected}
             />
             <span class="visually-hidden">{m.studio_select_all()}</span>
@@ -203,12 +215,12 @@
       </tr>
     </thead>
     <tbody>
-      {#each matching.slice(0, shownMax) as person (person.id)}
+      {#each people ?? [] as person (person.id)}
         <PersonRow
           {person}
           isSelected={selection.has(person)}
           onToggle={(isRange) => selection.toggle(person, isRange)}
-          onChange={(patch, back, text) => void change(person, patch, back, text)}
+          onChange={(patch, back, notice) => void change(person, patch, back, notice)}
           onAction={(action, role) => (opened = { person, action, role })}
         />
       {/each}
@@ -226,22 +238,22 @@
       {/if}
     </tbody>
   </table>
-  {#if people && matching.length === 0}
+  {#if people?.length === 0}
     <p class="muted">{m.people_nobody_found()}</p>
-  {:else if matching.length > shownMax}
-    <button class="button" type="button" onclick={() => (shownMax += SHOWN_STEP)}>{m.shell_load_more()}</button>
+  {:else if list.hasMore}
+    <button class="button" type="button" onclick={() => void list.extend().catch(fail)}>{m.shell_load_more()}</button>
   {/if}
 {/if}
 
 <Dialog title={TASKS[task ?? 'add']()} bind:open={() => task !== null, close}>
   {#if task === 'add' || task === 'class'}
-    <AddPerson people={people ?? []} isClass={task === 'class'} onAdd={load} onDone={close} />
+    <AddPerson isClass={task === 'class'} onAdd={load} onDone={close} />
   {:else if task === 'import'}
     <ImportPeople onImport={load} onDone={close} />
   {:else if task === 'list'}
-    <GroupList people={people ?? []} onChange={load} />
+    <GroupList onChange={load} />
   {:else if task === 'factor'}
-    <DemandFactor people={people ?? []} onDone={close} />
+    <DemandFactor onDone={close} />
   {:else if task === 'role' || task === 'groups'}
     <ChangePeople people={selected} part={task} onChange={(changed) => show(...changed)} onDone={close} />
   {:else if task === 'notices'}
@@ -253,7 +265,7 @@
 
 {#if opened}
   {#key opened}
-    <PersonDialog {...opened} people={people ?? []} onChange={show} onEnd={load} onClose={() => (opened = null)} />
+    <PersonDialog {...opened} onChange={show} onEnd={load} onClose={() => (opened = null)} />
   {/key}
 {/if}
 

@@ -20,6 +20,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { toaster } from '../lib/toast.svelte';
+  import JoinedPlatforms from '../lti/join/JoinedPlatforms.svelte';
   import { m } from '../paraglide/messages';
   import PasswordLink from './bulk/PasswordLink.svelte';
   import EditPerson from './EditPerson.svelte';
@@ -27,7 +28,6 @@
 
   interface Props {
     person: User;
-    people: User[];
     action: PersonAction;
     /** The new role for `lower`. */
     role?: Role;
@@ -36,7 +36,7 @@
     onEnd(): void;
     onClose(): void;
   }
-  const { person, people, action, role = 'viewer', onChange, onEnd, onClose }: Props = $props();
+  const { person, action, role = 'viewer', onChange, onEnd, onClose }: Props = $props();
 
   const attempt = new Attempt();
   const name = $derived(person.display_name);
@@ -93,7 +93,9 @@
     {#if action === 'lower'}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={lower}>{m.people_change_role()}</button>
     {:else if action === 'factor'}
-      <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void resetFactor()}>{m.people_factor_reset_now()}</button>
+      <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void resetFactor()}>
+        {m.people_factor_reset_now()}
+      </button>
     {:else}
       <button class="button primary" type="button" disabled={attempt.busy} onclick={resetPassword}>{m.people_create_password()}</button>
     {/if}
@@ -103,10 +105,11 @@
 <Dialog {title} bind:open>
   {#if action === 'edit'}
     <EditPerson {person} {onChange} onDone={() => (open = false)} />
+    <JoinedPlatforms user={person} />
   {:else if action === 'link'}
     <PasswordLink {person} />
   {:else if action === 'remove' || action === 'disable'}
-    <EndAccount {person} {people} removes={action === 'remove'} {onEnd} onDone={() => (open = false)} />
+    <EndAccount {person} removes={action === 'remove'} {onEnd} onDone={() => (open = false)} />
   {:else if action === 'lower'}
     {@render question(linksWarning(person, role) ?? '', m.shell_cancel())}
   {:else if action === 'factor'}

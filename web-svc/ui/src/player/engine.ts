@@ -2,6 +2,7 @@
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import type { Playback } from '../api/video';
+import { launchHeaders, needsToken } from '../lib/launch';
 import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, type Quality } from './controls/quality';
@@ -76,6 +77,9 @@ function newPlayer(): shaka.Player | null {
   });
   // On slow machines, shaka would block a quality for 30 s. It then is not in the menu, and seeking could stop the video for good.
   player.configure('abr.droppedFrames', false);
+  player.getNetworkingEngine()?.registerRequestFilter((_type, { uris, headers }) => {
+    if (uris.every(needsToken)) Object.assign(headers, launchHeaders());
+  });
   return player;
 }
 

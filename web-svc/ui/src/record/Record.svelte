@@ -4,6 +4,7 @@
   import { untrack } from 'svelte';
   import BroadcastFigures from '../broadcast/BroadcastFigures.svelte';
   import EmptyState from '../components/EmptyState.svelte';
+  import { uploadPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
@@ -58,7 +59,7 @@
   {#if obstacle}
     <EmptyState title={obstacle.what} icon={VideoOff}>
       <p>{obstacle.todo}</p>
-      <a class="button primary" href="/upload">{m.shell_upload_files()}</a>
+      <a class="button primary" href={uploadPath(collection)}>{m.shell_upload_files()}</a>
     </EmptyState>
   {:else}
     <h1>{heading}</h1>

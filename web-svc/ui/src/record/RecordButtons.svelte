@@ -4,6 +4,7 @@
   import EndQuestion from '../broadcast/EndQuestion.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Icon from '../components/Icon.svelte';
+  import { launch } from '../lib/launch';
   import { m } from '../paraglide/messages';
   import { recorder } from './recorder.svelte';
 
@@ -51,7 +52,7 @@
   <button bind:this={mainButton} class="button primary" type="button" aria-disabled={!main.run} onclick={() => main.run?.()}>
     <Icon icon={main.icon} />{main.label}
   </button>
-  {#if capture.stream && !recording && !recorder.liveStream}
+  {#if capture.stream && !recording && !recorder.liveStream && !launch.token}
     <button class="button" type="button" aria-disabled={recorder.isStarting} onclick={goLive}><Icon icon={Radio} />{m.live_go()}</button>
   {/if}
   {#if recording?.isRunning && !recording.isBroadcast}

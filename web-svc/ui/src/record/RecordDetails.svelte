@@ -4,6 +4,7 @@
   import { TITLE_CHARS_MAX } from '../api/video';
   import CopyField from '../components/CopyField.svelte';
   import Notice from '../components/Notice.svelte';
+  import { launch } from '../lib/launch';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import Audience from '../sharing/Audience.svelte';
@@ -19,7 +20,7 @@
 </script>
 
 {#if draft.error}<Notice error={draft.error} />{/if}
-{#if id}
+{#if id && !launch.token}
   <div>
     <CopyField label={m.upload_link()} value={location.origin + watchPath(id)} />
     <p class="hint">{recording?.isBroadcast ? m.live_link_hint() : m.record_link_hint()}</p>
@@ -36,9 +37,11 @@
   />
 </label>
 {#if !recording?.isBroadcast}<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>{/if}
-{#if !recording}<p class="hint">{m.live_go_hint()}</p>{/if}
-{#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
-<Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
+{#if !launch.token}
+  {#if !recording}<p class="hint">{m.live_go_hint()}</p>{/if}
+  {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
+  <Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
+{/if}
 
 <style>
   .hint {

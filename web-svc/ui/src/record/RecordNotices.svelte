@@ -6,6 +6,7 @@
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { formatAbout, formatBytes } from '../lib/format';
+  import { launch } from '../lib/launch';
   import { loginPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
@@ -61,7 +62,7 @@
 
 {#snippet delayActions()}
   <div class="actions">
-    {#if status === 401}<a class="button" href={loginPath('/record')} target="_blank">{m.shell_sign_in()}</a>{/if}
+    {#if status === 401 && !launch.token}<a class="button" href={loginPath('/record')} target="_blank">{m.shell_sign_in()}</a>{/if}
     {#if recording?.stage !== 'discarding'}
       <button class="button" type="button" onclick={() => void recording?.saveFile()}>{m.record_save_file()}</button>
       <span class="muted number">{m.record_waiting({ size: formatBytes(waiting_bytes) })}</span>

@@ -8,6 +8,7 @@
   import ProgressBar from '../components/ProgressBar.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatBytes, formatBytesOf } from '../lib/format';
+  import { launch } from '../lib/launch';
   import { cutPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import PendingEdit from '../watch/PendingEdit.svelte';
@@ -46,7 +47,14 @@
       <strong>{files.file_name}</strong>
       <span class="muted">{formatBytes(video.original_bytes)}{video.cuts && !video.cuts.pending ? ` · ${m.replace_is_cut()}` : ''}</span>
     </span>
-    <a class="icon-button" href={files.original} download aria-label={m.cut_download_original()} title={m.cut_download_original()}>
+    <a
+      class="icon-button"
+      hidden={Boolean(launch.token)}
+      href={files.original}
+      download
+      aria-label={m.cut_download_original()}
+      title={m.cut_download_original()}
+    >
       <Icon icon={Download} />
     </a>
   </div>

@@ -14,6 +14,11 @@ const WORDS: Record<string, (() => string) | undefined> = {
   guests: m.sharing_who_guests,
 };
 
+/** These people are chosen, too, but by their learning platform. */
+const OF_COURSE: typeof WORDS = { learners: m.lti_who_learners, instructors: m.lti_who_instructors };
+/** A video can be lent to other courses than the one that is open. */
+const OF_ANY_COURSE: typeof WORDS = { learners: m.lti_who_any_learners, instructors: m.lti_who_any_instructors };
+
 /** For example "You, and Biology 101 through the collection". */
 export function whoCanWatch(shared: Shared): string {
   const who = describeWithTime(shared);
@@ -55,12 +60,12 @@ function describeAudience(shared: Shared): string {
   let who = capitalized(formatList(wordsFor(people)));
   if (people.length < own.length) who = m.sharing_who_and_guests({ who });
   if (home.length > 0) who = m.sharing_who_through({ own: who, others: formatList(wordsFor(home)) });
-  if (lent.length > 0) who = m.loans_who_through({ who, others: formatList(wordsFor(lent)) });
+  if (lent.length > 0) who = m.loans_who_through({ who, others: formatList(wordsFor(lent, OF_ANY_COURSE)) });
   return editors.length > 0 ? m.sharing_who_editors({ who, names: formatList(wordsFor(editors)) }) : who;
 }
 
-function wordsFor(viewers: Viewers[]): string[] {
-  return [...new Set(viewers.map(({ kind, name }) => name ?? WORDS[kind]?.() ?? m.sharing_who_others()))];
+function wordsFor(viewers: Viewers[], ofCourse = OF_COURSE): string[] {
+  return [...new Set(viewers.map(({ kind, name }) => name ?? (WORDS[kind] ?? ofCourse[kind])?.() ?? m.sharing_who_others()))];
 }
 
 function capitalized(text: string): string {

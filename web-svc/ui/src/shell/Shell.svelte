@@ -21,7 +21,7 @@
 
   const isEmbed = $derived(page.startsWith('embed'));
   /** Pages for people who are not in yet, or who only see one video. */
-  const isPlain = $derived(['login', 'setup', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in'].includes(page));
+  const isPlain = $derived(['login', 'setup', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in', 'join'].includes(page));
 
   /** Only administrators load this code. If it does not arrive, the page works without the banner. */
   const loadBanner = () => import('../machines/HealthBanner.svelte').catch(() => null);

@@ -5,6 +5,7 @@ import {
   CirclePlus,
   Clapperboard,
   Film,
+  GraduationCap,
   History,
   House,
   Layers,
@@ -65,6 +66,7 @@ export function places(): { main: Place[]; administration: Place[]; upload: Plac
     );
   }
   administration.push({ page: 'webhooks', path: '/webhooks', name: m.webhooks_title(), icon: Webhook, hasTab: false });
+  administration.push({ page: 'platforms', path: '/platforms', name: m.lti_platforms(), icon: GraduationCap, hasTab: false });
   administration.push({ page: 'settings', path: '/settings', name: m.shell_site(), icon: SlidersHorizontal, hasTab: false });
   return {
     main,

@@ -1,9 +1,10 @@
 <script lang="ts">
+  import { launch } from '../lib/launch';
   import { m } from '../paraglide/messages';
   import { site } from './site.svelte';
 </script>
 
-{#if site.current.legal_url}<a class="legal" href={site.current.legal_url}>{m.shell_legal()}</a>{/if}
+{#if site.current.legal_url}<a class="legal" href={site.current.legal_url} target={launch.token && '_blank'}>{m.shell_legal()}</a>{/if}
 
 <style>
   a {

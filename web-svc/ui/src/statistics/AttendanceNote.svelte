@@ -1,12 +1,9 @@
-<!-- Tells a person that a collection records what they watch. Only this note sends such reports, so none is sent without it. -->
+<!-- Tells a person that a collection records what they watch. -->
 <script lang="ts">
-  import { UserCheck } from 'lucide';
-  import { untrack } from 'svelte';
   import { attendanceOf, type Video } from '../api/video';
-  import Icon from '../components/Icon.svelte';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
-  import { reportPlayed } from './played-reports';
+  import ReportNote from './ReportNote.svelte';
 
   const { video, player }: { video: Video; player: PlayerState } = $props();
   const attendance = $derived(attendanceOf(video));
@@ -15,43 +12,8 @@
     if (attendance?.title) return m.statistics_note_named({ title: attendance.title });
     return attendance?.owner ? m.statistics_note_owner({ name: attendance.owner }) : m.statistics_note();
   });
-
-  $effect(() => {
-    const [{ media }, fixed] = [player, address];
-    return media && fixed ? untrack(() => reportPlayed(media, () => fixed)) : undefined;
-  });
 </script>
 
 {#if address}
-  {#key address}<p role="note"><Icon icon={UserCheck} /><span>{text}</span></p>{/key}
+  {#key address}<ReportNote {address} {text} {player} />{/key}
 {/if}
-
-<style>
-  p {
-    display: flex;
-    gap: var(--space-2);
-    padding: var(--space-2) var(--space-3);
-    border-radius: var(--radius-m);
-    background: var(--fill);
-    color: var(--text);
-  }
-
-  /* Full screen covers the page, and continues with the next video. The note shows above it for ten seconds. */
-  :global(:root:fullscreen) p {
-    position: fixed;
-    z-index: var(--layer-toast);
-    inset: var(--space-4) var(--space-4) auto;
-    width: fit-content;
-    margin-inline: auto;
-    background: rgb(0 0 0 / 80%);
-    color: var(--media-text);
-    pointer-events: none;
-    animation: leave 300ms 10s forwards;
-  }
-
-  @keyframes leave {
-    to {
-      opacity: 0;
-    }
-  }
-</style>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Film, FolderOpen, Plus, Upload, Video } from 'lucide';
   import Icon from '../components/Icon.svelte';
+  import { launch } from '../lib/launch';
   import { recordPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { uploadQueue as queue } from './upload-queue.svelte';
@@ -35,7 +36,7 @@
       <button class="button" type="button" onclick={() => input?.click()}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
       <a class="button" href={recordPath(collection)}><Icon icon={Video} />{m.shell_record()}</a>
     </div>
-    {#if !collection}<p>{m.collect_folder_hint()}</p>{/if}
+    {#if !collection && !launch.token}<p>{m.collect_folder_hint()}</p>{/if}
   </div>
 {:else}
   <div class="more">

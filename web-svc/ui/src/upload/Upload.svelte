@@ -9,6 +9,7 @@
   import Icon from '../components/Icon.svelte';
   import ProgressBar from '../components/ProgressBar.svelte';
   import { formatAbout, formatBytes } from '../lib/format';
+  import { launch } from '../lib/launch';
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
@@ -84,7 +85,7 @@
 
   const summary = $derived.by(() => {
     if (unfinished.length === 0 && failed > 0) return received > 0 ? m.upload_some_failed({ count: failed }) : '';
-    if (unfinished.length === 0) return items.some((item) => item.stage === 'received') ? m.upload_may_close() : '';
+    if (unfinished.length === 0) return items.some((item) => item.stage === 'received') && !launch.token ? m.upload_may_close() : '';
     if (unfinished.some((item) => item.isOffline)) return m.upload_offline();
     if (unfinished.some((item) => item.setback)) return m.upload_held_up();
     if (queue.rest_bytes === 0) return m.upload_checking_all();
@@ -212,7 +213,7 @@
         {#each homes as home (home.id)}
           <Destination collection={home} hasUploads={items.some((item) => item.collection === home.id)} />
         {/each}
-        {#if homeless.length > 1}<CollectOffer items={homeless} />{/if}
+        {#if homeless.length > 1 && !launch.token}<CollectOffer items={homeless} />{/if}
         <ul class={{ several: selected.length > 1 }} bind:this={list}>
           {#each items as item (item.key)}
             <UploadRow

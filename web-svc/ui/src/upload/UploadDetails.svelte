@@ -2,6 +2,7 @@
   import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../api/video';
   import CopyField from '../components/CopyField.svelte';
   import Notice from '../components/Notice.svelte';
+  import { launch } from '../lib/launch';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import Audience from '../sharing/Audience.svelte';
@@ -57,8 +58,10 @@
     </label>
   {/if}
   {#if single?.video}<FileNotices video={single.latest ?? single.video} />{/if}
-  {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
-  <Audience value={audience} onChange={changeAudience} />
+  {#if !launch.token}
+    {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
+    <Audience value={audience} onChange={changeAudience} />
+  {/if}
   <label class="field">
     {m.upload_description()}
     <textarea
@@ -71,7 +74,7 @@
     ></textarea>
   </label>
   <!-- The list has its own button for the link, so the link may be below the edge of small windows. -->
-  {#if single}
+  {#if single && !launch.token}
     <div>
       <CopyField label={m.upload_link()} value={link} />
       <p class="hint">{whoCanOpen(sharedOf(single))}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>

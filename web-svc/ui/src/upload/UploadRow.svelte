@@ -6,6 +6,7 @@
   import Icon from '../components/Icon.svelte';
   import ProgressBar from '../components/ProgressBar.svelte';
   import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../lib/format';
+  import { launch } from '../lib/launch';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { widestVisibility } from '../sharing/reach';
@@ -166,18 +167,20 @@
       {#if video && isPlayable(video)}
         <a class="icon-button" href={watchPath(id)} title={m.upload_watch()} aria-label={m.upload_of({ action: m.upload_watch(), title })}><Icon icon={Play} /></a>
       {/if}
-      {@render action(Share2, m.home_share(), () => void share(id))}
-      <button
-        class="button copy-link"
-        type="button"
-        aria-label={m.upload_of({ action: m.upload_copy_link(), title })}
-        onclick={() => {
-          void copyLink({ ...shared, id }, () => void share(id));
-          onCopied();
-        }}
-      >
-        <Icon icon={Link} /><span>{m.upload_copy_link()}</span>
-      </button>
+      {#if !launch.token}
+        {@render action(Share2, m.home_share(), () => void share(id))}
+        <button
+          class="button copy-link"
+          type="button"
+          aria-label={m.upload_of({ action: m.upload_copy_link(), title })}
+          onclick={() => {
+            void copyLink({ ...shared, id }, () => void share(id));
+            onCopied();
+          }}
+        >
+          <Icon icon={Link} /><span>{m.upload_copy_link()}</span>
+        </button>
+      {/if}
     {/if}
   </div>
 </li>

@@ -2,6 +2,7 @@
 
 import { getVideo, whenVideoChanges } from '../api/client';
 import { explain, RequestFailed } from '../api/problem';
+import { launch } from '../lib/launch';
 import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
@@ -100,7 +101,8 @@ class UploadQueue {
     const fitting = fresh.slice(0, Math.max(0, ITEMS_MAX - this.items.length));
     skipped.present += unknown.length - fresh.length;
     skipped.leftOut += fresh.length - fitting.length;
-    if (folder !== null && fitting.length > 0) collection ??= await createDestination(folder);
+    // A launch cannot create collections.
+    if (folder !== null && fitting.length > 0 && !launch.token) collection ??= await createDestination(folder);
     const added = fitting.map(({ file, captions }) => Object.assign(UploadItem.of(file), { captions }));
     if (collection) for (const item of added) item.enter(collection);
     this.items = [...this.items, ...added];

@@ -5,6 +5,7 @@ import { request, UPLOAD_PROTOCOL, UPLOADS, uploadUrl } from '../api/client';
 import { explain, noAnswer, parseProblem, RequestFailed, type Explanation } from '../api/problem';
 import type { Visibility } from '../api/video';
 import { formatBytes } from '../lib/format';
+import { launchHeaders } from '../lib/launch';
 import { m } from '../paraglide/messages';
 import { mayBeVideo } from './dropped-files';
 
@@ -67,7 +68,7 @@ export interface Transfer {
 export function sendFile(id: string, file: File, events: TransferEvents, credentials: Credentials = {}): Transfer {
   const upload = new Upload(file, {
     uploadUrl: new URL(uploadUrl(id), location.href).href,
-    headers: credentials,
+    headers: { ...launchHeaders(), ...credentials },
     chunkSize: CHUNK_BYTES,
     retryDelays: RETRY_DELAYS_MS,
     storeFingerprintForResuming: false,

@@ -4,6 +4,7 @@ import { audienceOf, type AudienceChoice } from '../api/audiences';
 import { changeVideo } from '../api/client';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Video, VideoPatch, Visibility } from '../api/video';
+import { launch } from '../lib/launch';
 import { session } from '../lib/session.svelte';
 import { readChoice, saveChoice } from '../lib/storage';
 import { site } from '../site/site.svelte';
@@ -24,6 +25,8 @@ const lastVisibilityKey = (): string => `visibility ${session.user?.id ?? ''}`;
 
 /** New videos get the audience that the site has for them, or else the one that the person chose last. */
 export function startingVisibility(): Visibility {
+  // In a launch, the course decides who can watch.
+  if (launch.token) return 'private';
   if (site.current.default_visibility) return site.current.default_visibility;
   const last = readChoice(lastVisibilityKey());
   if (last === 'public' || last === 'unlisted') return last;

@@ -11,6 +11,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDate, formatDuration, formatMoment } from '../lib/format';
+  import { launch } from '../lib/launch';
   import { navigation } from '../lib/navigation.svelte';
   import { collectionPath, cutPath, editPath, statisticsPath, videosPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -48,24 +49,26 @@
   const second = $derived(Math.floor(player.linkTime_s));
   let detailsOpen = $state(false);
 
-  const entries: MenuEntry[] = $derived([
+  const siteEntries: MenuEntry[] = $derived([
     {
       label: second > 0 ? m.watch_copy_link_at({ time: formatDuration(second * 1000) }) : m.watch_copy_link(),
       icon: Link,
       onSelect: () => void copyLink(video, share, second),
     },
     ...(session.mayUpload ? [collectEntry(video, (changed) => watched.replace(changed))] : []),
-    ...(video.can_manage ? ownerEntries() : []),
   ]);
+  const entries = $derived.by((): MenuEntry[] => {
+    if (launch.token) return video.can_manage ? ownerEntries() : [];
+    return video.can_manage ? [...siteEntries, 'line', ...ownerEntries()] : siteEntries;
+  });
 
   function ownerEntries(): MenuEntry[] {
     return [
-      'line',
       { label: m.watch_edit_details(), icon: Pencil, href: editPath(video.id) },
       ...(canBeCut(video) ? [{ label: m.cut_title(), icon: Scissors, href: cutPath(video.id) }] : []),
       ...(video.live ? [] : [{ label: m.replace_choose(), icon: Replace, href: `${editPath(video.id)}#file` }]),
       { label: m.watch_captions(), icon: Captions, href: `${editPath(video.id)}#captions` },
-      ...(video.cuts && video.files ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
+      ...(video.cuts && video.files && !launch.token ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
       { label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', video.id) },
       { label: m.watch_technical(), icon: Info, onSelect: () => (detailsOpen = true) },
       'line',
@@ -99,9 +102,13 @@
 </script>
 
 {#snippet badge()}
-  <button class="badge" type="button" aria-label={m.watch_who({ name: audience.name })} onclick={share}>
-    <Icon icon={audience.icon} />{audience.name}
-  </button>
+  {#if launch.token}
+    <span class="badge"><Icon icon={audience.icon} />{audience.name}</span>
+  {:else}
+    <button class="badge" type="button" aria-label={m.watch_who({ name: audience.name })} onclick={share}>
+      <Icon icon={audience.icon} />{audience.name}
+    </button>
+  {/if}
 {/snippet}
 
 <article>
@@ -126,8 +133,8 @@
       <CaptionProgress {video} />
     </div>
     <div class="actions">
-      <button class="button" type="button" onclick={share}><Icon icon={Share2} />{m.watch_share()}</button>
-      {#if session.user}
+      {#if !launch.token}<button class="button" type="button" onclick={share}><Icon icon={Share2} />{m.watch_share()}</button>{/if}
+      {#if session.user && !launch.token}
         <button class="button" type="button" aria-pressed={video.saved ?? false} onclick={() => void toggleSaved()}>
           <Icon icon={video.saved ? BookmarkCheck : Bookmark} />{video.saved ? m.collections_saved() : m.collections_save()}
         </button>
@@ -135,7 +142,7 @@
       {#if video.download}
         <a class="button" href={video.download} download><Icon icon={Download} />{m.watch_download()}</a>
       {/if}
-      <Menu label={m.watch_more()} class="button" {entries}><Icon icon={Ellipsis} />{m.watch_more()}</Menu>
+      {#if entries.length > 0}<Menu label={m.watch_more()} class="button" {entries}><Icon icon={Ellipsis} />{m.watch_more()}</Menu>{/if}
     </div>
   </div>
   {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
@@ -148,7 +155,7 @@
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
   {#if tagsOf(video).length > 0}
     <ul class="chips" aria-label={m.watch_tags()}>
-      {#each video.tags as tag (tag)}<li><a class="chip" href={videosPath({ tag })}><span>{tag}</span></a></li>{/each}
+      {#each video.tags as tag (tag)}<li><a class="chip" href={launch.collection ? collectionPath(launch.collection, tag) : videosPath({ tag })}><span>{tag}</span></a></li>{/each}
     </ul>
   {/if}
 </article>
@@ -223,7 +230,7 @@
     text-overflow: ellipsis;
   }
 
-  .badge:hover {
+  button.badge:hover {
     background: var(--fill-strong);
   }
 

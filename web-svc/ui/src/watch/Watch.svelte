@@ -1,6 +1,6 @@
 <script lang="ts">
   import { ChevronDown, Lock, RotateCw, VideoOff } from 'lucide';
-  import { onMount, untrack } from 'svelte';
+  import { onMount, untrack, type Snippet } from 'svelte';
   import { isPlayable } from '../api/video';
   import EmptyState from '../components/EmptyState.svelte';
   import Icon from '../components/Icon.svelte';
@@ -29,8 +29,14 @@
     q?: string;
     collection?: string;
     comment?: string;
+    /** Replaces the text about a video that cannot be opened. */
+    missing?: Snippet;
+    /** Shows in place of the player. The video plays when it goes. */
+    cover?: Snippet;
+    /** Shows below the player. */
+    note?: Snippet<[PlayerState]>;
   }
-  const { id, start_s, q, collection, comment }: Props = $props();
+  const { id, start_s, q, collection, comment, missing, cover, note }: Props = $props();
 
   const THEATRE = 'theatre';
   const TAB = 'watch-tab';
@@ -42,7 +48,7 @@
   const video = $derived(watched.video);
   const isPortrait = $derived((video?.height ?? 0) > (video?.width ?? 0));
   // People who follow a link to a comment read first.
-  const autoplay = untrack(() => !comment) && (navigator.userActivation?.hasBeenActive ?? false);
+  const autoplay = untrack(() => Boolean(cover) || (!comment && (navigator.userActivation?.hasBeenActive ?? false)));
 
   /** Everything else waits for the first picture, but not for ever. */
   const PATIENCE_MS = 1_500;
@@ -110,7 +116,9 @@
   <title>{pageTitle(watched.gone ? m.watch_gone() : video?.title || m.shell_untitled())}</title>
 </svelte:head>
 
-{#if watched.gone && watched.isLost && !session.signedOut}
+{#if watched.gone && missing}
+  {@render missing()}
+{:else if watched.gone && watched.isLost && !session.signedOut}
   <div role="alert">
     <EmptyState title={m.ends_lost()} icon={VideoOff}>
       <p>{m.ends_lost_hint()}</p>
@@ -134,6 +142,8 @@
     <div class="player">
       {#if !video}
         <div class="room" role="status" aria-label={m.watch_loading()}></div>
+      {:else if cover}
+        {@render cover()}
       {:else if isPlayable(video) && video.playback}
         <LazyPlayer
           {video}
@@ -154,6 +164,7 @@
       <a class="icon-button leave" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
     </div>
     <div class="below">
+      {@render note?.(player)}
       {#if video}<VideoDetails {video} {watched} {player} />{/if}
       {#await comments then loaded}
         {#if video && loaded}<loaded.default {video} {player} {collection} {comment} onChange={() => watched.renew()} />{/if}

@@ -375,3 +375,21 @@ test('a teacher leads a class: a password link, an invitation, and a pupil who l
   await button('Take out', page).click();
   await page.getByText('0 people').waitFor();
 });
+
+test('a long list of people loads in pages, and the search and the selection reach all of them', async () => {
+  const { page } = teacher;
+  const rows = Array.from({ length: 230 }, (_, i) => `student${i + 100};Student ${i + 100};campus\n`);
+  await send('POST', '/user-imports', { data: `Benutzername;Name;Gruppe\n${rows.join('')}` });
+  const count = () => page.locator('[data-person]').count();
+  await page.setViewportSize(WIDTHS.desktop);
+  await teacher.visit('/people');
+  await eventually(count, 100);
+  await page.getByLabel('Find a person or group').fill('dent 329');
+  await eventually(count, 1);
+  await page.getByLabel('Find a person or group').fill('campus');
+  await eventually(count, 100);
+  await page.getByRole('button', { name: 'Load more' }).click();
+  await eventually(count, 200);
+  await page.getByLabel('Select all').check();
+  await page.getByText('230 selected').waitFor();
+});

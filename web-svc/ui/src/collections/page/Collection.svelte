@@ -10,6 +10,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
+  import { launch } from '../../lib/launch';
   import { navigation } from '../../lib/navigation.svelte';
   import { collectionPath, loginPath, savedPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
@@ -133,7 +134,7 @@
     </EmptyState>
   {:else}
     <div class="chips tools">
-      {#if !isArranging}<FindField label={m.collections_search()} {q} onFind={find} />{/if}
+      {#if !isArranging && !launch.token}<FindField label={m.collections_search()} {q} onFind={find} />{/if}
       {#if (collection.can_manage || collection.is_saved) && !q && videos.items.length > 1}
         <button class={['button', isArranging ? 'primary' : 'quiet']} type="button" onclick={() => (isArranging = !isArranging)}>
           {#if isArranging}{m.shell_done()}{:else}<Icon icon={ArrowUpDown} />{m.collections_arrange()}{/if}

@@ -30,11 +30,13 @@
   import { Attempt } from '../../lib/attempt.svelte';
   import { copyText } from '../../lib/clipboard';
   import { formatMoment, formatRough } from '../../lib/format';
+  import { launch } from '../../lib/launch';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/navigation.svelte';
   import { collectionPath, statisticsPath, uploadPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
+  import CourseMembers from '../../lti/platforms/CourseMembers.svelte';
   import { m } from '../../paraglide/messages';
   import AttendanceLoss from '../../statistics/AttendanceLoss.svelte';
   import Description from '../../watch/Description.svelte';
@@ -86,16 +88,16 @@
     const { pinned, download, feed, can_own } = collection;
     const found: MenuEntry[] = [];
     const add = (label: string, icon: typeof Pin, onSelect: () => unknown) => found.push({ label, icon, onSelect });
-    if (session.user && !is_saved) {
+    if (session.user && !is_saved && !launch.token) {
       add(pinned ? m.collections_unpin() : m.collections_pin(), pinned ? PinOff : Pin, () => orExplain(togglePin));
     }
-    if (download) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
+    if (download && !launch.token) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
     if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
     if (is_saved || !can_manage) return found;
     found.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('collection', id) });
     add(m.collections_hand_in(), Inbox, () => (dialog = 'hand-in'));
     add(m.collections_edit(), Pencil, () => (dialog = 'edit'));
-    add(m.loans_copy(), CopyPlus, () => (dialog = 'copy'));
+    if (!launch.token) add(m.loans_copy(), CopyPlus, () => (dialog = 'copy'));
     if (collection.archived) add(m.ends_bring_back(), ArchiveRestore, () => orExplain(() => archive(false)));
     else
       found.push({
@@ -111,7 +113,7 @@
   });
 
   $effect(() => {
-    if (!share) return;
+    if (!share || launch.token) return;
     untrack(() => {
       // Otherwise, a reload or the back button would open the dialog again.
       navigation.replace(collectionPath(id));
@@ -167,6 +169,7 @@
     <p class="muted">{facts}</p>
     {#if can_manage && !is_saved}
       <CollectionAudience {collection} />
+      {#if collection.course}<CourseMembers {id} course={collection.course} />{/if}
       <MissingRole {collection} />
     {/if}
     <div class="chips">
@@ -186,9 +189,11 @@
         </a>
       {/if}
       {#if !is_saved}
-        <button class="button" type="button" onclick={() => void orExplain(openSharing)}>
-          <Icon icon={Share2} />{m.watch_share()}
-        </button>
+        {#if !launch.token}
+          <button class="button" type="button" onclick={() => void orExplain(openSharing)}>
+            <Icon icon={Share2} />{m.watch_share()}
+          </button>
+        {/if}
         {#if can_manage}
           <a class={['button', { primary: collection.video_count === 0 }]} href={uploadPath(id)}>
             <Icon icon={Upload} />{m.collections_upload()}

@@ -4,6 +4,7 @@
   import { languageName } from '../../api/caption-names';
   import type { Uncut } from '../../api/editing';
   import { formatDuration } from '../../lib/format';
+  import { addressForElement } from '../../lib/launch';
   import { m } from '../../paraglide/messages';
   import { loadCues } from '../../watch/panel/transcript-lines';
   import type { Editing } from '../model/editing.svelte';
@@ -42,7 +43,9 @@
 
   async function load(wanted: typeof caption): Promise<void> {
     if (!wanted) return;
-    const cues = await loadCues(wanted.url).catch(() => null);
+    const cues = await addressForElement(wanted.url)
+      .then(loadCues)
+      .catch(() => null);
     if (wanted !== caption) return;
     [sentences, hasFailed, focused, anchor] = [sentencesOf(cues ?? [], frames), cues === null, 0, null];
   }

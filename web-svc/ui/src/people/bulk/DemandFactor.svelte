@@ -1,6 +1,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { ROLES, type Role, type User } from '../../api/accounts';
+  import { ROLES, type Role } from '../../api/accounts';
+  import { getRoleCounts, type RoleCount } from '../../api/people';
   import { explainOlderService } from '../../api/second-factor';
   import { changeSite } from '../../api/site';
   import Notice from '../../components/Notice.svelte';
@@ -11,19 +12,23 @@
   import { site } from '../../site/site.svelte';
 
   interface Props {
-    people: User[];
     onDone(): void;
   }
-  const { people, onDone }: Props = $props();
+  const { onDone }: Props = $props();
 
   const attempt = new Attempt();
+  let counts: RoleCount[] = $state.raw([]);
   /** Null until the administrator changes something. */
   let edited: Role[] | null = $state.raw(null);
   const roles: Role[] = $derived(edited ?? site.current.second_factor_roles ?? []);
   const affectsSelf = $derived(roles.includes('admin') && session.user?.has_password && !session.user.second_factor);
 
-  // Another administrator may have changed the roles.
-  onMount(() => void site.load());
+  onMount(async () => {
+    // Another administrator may have changed the roles.
+    void site.load();
+    // The form also works without the numbers.
+    counts = await getRoleCounts().catch(() => []);
+  });
 
   function toggle(role: Role): void {
     edited = roles.includes(role) ? roles.filter((other) => other !== role) : [...roles, role];
@@ -31,8 +36,8 @@
 
   /** Leaves out people who cannot sign in with a password. */
   function progress(role: Role): string {
-    const members = people.filter((person) => person.role === role && person.has_password && !person.disabled);
-    return m.people_factor_count({ count: members.filter((person) => person.second_factor).length, total: members.length });
+    const found = counts.find((count) => count.role === role);
+    return found ? m.people_factor_count({ count: found.with_second_factor, total: found.with_password }) : '';
   }
 
   async function save(event: SubmitEvent): Promise<void> {

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Pencil, Trash2, UserCog } from 'lucide';
   import { onMount, tick } from 'svelte';
-  import { foldedName, GROUP_CHARS_MAX, type User } from '../../api/accounts';
+  import { foldedName, GROUP_CHARS_MAX } from '../../api/accounts';
   import { addGroup, deleteGroup, getGroups, renameGroup, type Group } from '../../api/people';
   import { explain, readsServerTexts, RequestFailed, type Explanation } from '../../api/problem';
   import Icon from '../../components/Icon.svelte';
@@ -16,12 +16,10 @@
   type Action = 'rename' | 'delete' | 'lead';
 
   interface Props {
-    /** Everybody who has an account. */
-    people: User[];
     /** Runs after people or invitations may have changed. */
     onChange(): void;
   }
-  const { people, onChange }: Props = $props();
+  const { onChange }: Props = $props();
 
   const attempt = new Attempt();
   let groups: Group[] = $state.raw([]);
@@ -103,7 +101,7 @@
     {@const { name: group, members, from_provider, shares, leaders = [] } = entry}
     <li>
       {#if opened?.group === group && opened.action === 'lead'}
-        <NameLeaders {group} {people} leaders={leaders.map((leader) => leader.name)} onSave={showLeaders} onCancel={showLeaders} />
+        <NameLeaders {group} leaders={leaders.map((leader) => leader.name)} onSave={showLeaders} onCancel={showLeaders} />
       {:else if opened?.group === group}
         <form
           onsubmit={(event) => save(event, newName, () => (opened?.action === 'rename' ? renameGroup(group, newName) : deleteGroup(group)))}

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { foldedName, type User } from '../../api/accounts';
-  import { LEADERS_MAX, setLeaders } from '../../api/people';
+  import { getStaff, LEADERS_MAX, setLeaders } from '../../api/people';
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { session } from '../../lib/session.svelte';
@@ -11,25 +11,25 @@
     group: string;
     /** The user names of the present leaders. */
     leaders: string[];
-    /** Everybody who has an account. */
-    people: User[];
     onSave(): void;
     onCancel(): void;
   }
-  const { group, leaders, people, onSave, onCancel }: Props = $props();
+  const { group, leaders, onSave, onCancel }: Props = $props();
 
   /** Longer lists get a search field. */
   const SHOWN_MAX = 8;
   const attempt = new Attempt();
   let chosen = $state.raw(untrack(() => leaders));
   let text = $state('');
+  let candidates = $state.raw<User[]>([]);
 
-  const candidates = $derived(people.filter(({ role, disabled }) => role !== 'viewer' && !disabled));
   const shown = $derived.by(() => {
     const found = candidates.filter(({ name, display_name }) => foldedName(`${display_name} ${name}`).includes(foldedName(text)));
     const first = found.slice(0, SHOWN_MAX);
     return candidates.filter((person) => chosen.includes(person.name) || first.includes(person));
   });
+
+  onMount(() => void attempt.run(async () => void (candidates = await getStaff())));
 
   function toggle(name: string): void {
     chosen = chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name];

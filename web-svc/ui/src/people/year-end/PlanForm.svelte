@@ -9,11 +9,11 @@
   interface Props {
     overview: YearEnd;
     groups: Group[];
-    people: User[];
+    heirs: User[];
     busy: boolean;
     onPreview(plan: YearPlan): void;
   }
-  const { overview, groups, people, busy, onPreview }: Props = $props();
+  const { overview, groups, heirs, busy, onPreview }: Props = $props();
 
   type Fate = 'stays' | 'moves' | 'leaves' | 'loses-shares';
 
@@ -26,7 +26,6 @@
   let erasesNames = $state(false);
   let trashes = $state(false);
 
-  const heirs = $derived(people.filter(({ role, disabled }) => role !== 'viewer' && !disabled));
   const isEmpty = $derived(archive.length === 0 && rows.every(({ fate }) => fate === 'stays'));
 
   function rowOf(group: Group): Group & { fate: Fate; to: string } {

@@ -1,8 +1,8 @@
 <!-- Leads from the proposal through the preview to the run, and continues an interrupted one. -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
-  import { listUsers, type User } from '../../api/accounts';
-  import { getGroups, type Group } from '../../api/people';
+  import type { User } from '../../api/accounts';
+  import { getGroups, getStaff, type Group } from '../../api/people';
   import * as year from '../../api/year-end';
   import Notice from '../../components/Notice.svelte';
   import ProgressBar from '../../components/ProgressBar.svelte';
@@ -14,7 +14,7 @@
   import PlanPreview from './PlanPreview.svelte';
 
   const attempt = new Attempt();
-  let loaded = $state.raw<{ overview: year.YearEnd; groups: Group[]; people: User[] } | null>(null);
+  let loaded = $state.raw<{ overview: year.YearEnd; groups: Group[]; heirs: User[] } | null>(null);
   let checked = $state.raw<{ plan: year.YearPlan; preview: year.YearPreview } | null>(null);
   let isRunning = $state(false);
   let hasRun = $state(false);
@@ -26,8 +26,8 @@
   onMount(() => void attempt.run(load));
 
   async function load(): Promise<void> {
-    const [overview, groups, people] = await Promise.all([year.getYearEnd(), getGroups(), listUsers()]);
-    loaded = { overview, groups, people };
+    const [overview, groups, heirs] = await Promise.all([year.getYearEnd(), getGroups(), getStaff()]);
+    loaded = { overview, groups, heirs };
   }
 
   async function show(change: () => Promise<void> | void): Promise<void> {

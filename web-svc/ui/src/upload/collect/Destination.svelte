@@ -2,6 +2,7 @@
   import { Layers, Share2 } from 'lucide';
   import type { Collection } from '../../api/collections';
   import Icon from '../../components/Icon.svelte';
+  import { launch } from '../../lib/launch';
   import { collectionPath } from '../../lib/route';
   import { m } from '../../paraglide/messages';
   import { whoCanWatch } from '../../sharing/who-can-watch';
@@ -20,7 +21,7 @@
     <strong>{m.collect_into()} <a href={collectionPath(collection.id)}>{collection.title}</a></strong>
     <p>{m.collect_who({ who: whoCanWatch(collection) })}</p>
   </div>
-  {#if hasUploads}
+  {#if hasUploads && !launch.token}
     <a class="button primary" href="{collectionPath(collection.id)}?share"><Icon icon={Share2} />{m.collect_share()}</a>
   {/if}
 </div>
