@@ -211,6 +211,11 @@ def complete(operation: str, case, kwargs: dict):
             kwargs["data"] = api.send("GET", "/api/v1/admin/metadata").content
         case "addNode":
             case.body["url"] = FACTS["nodes"][-1]
+            # The nodes of this installation have no TLS.
+            case.body.pop("tls", None)
+        case "listMissingHandIns":
+            # Only a group of the collection's audience can be named.
+            (case.query or {}).pop("group", None)
         case "applyRebalance":
             settle()
             stage_change()

@@ -1,11 +1,11 @@
 //! Sends the watched share of a video to a platform's gradebook (Assignment and Grade Services).
 
 use http::{Method, StatusCode, header};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use triton_accounts::launches::{PlatformRecord, Refusal};
-use triton_api::{UserId, rest::statistics::FINISHED_PERCENT};
+use triton_api::{UserId, clock, rest::statistics::FINISHED_PERCENT};
 use triton_http::{ApiError, LongTimer};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -96,7 +96,7 @@ async fn post(app: &App, platform: &PlatformRecord, subject: &str, grade: &Grade
     url.path_segments_mut().map_err(|()| RequestError::Address)?.pop_if_empty().push("scores");
     let score = json!({
         "userId": subject,
-        "timestamp": format!("{:.3}", Timestamp::now()),
+        "timestamp": format!("{:.3}", clock::now()),
         "scoreGiven": grade.percent(),
         "scoreMaximum": 100,
         "activityProgress": if grade.percent() >= FINISHED_PERCENT { "Completed" } else { "InProgress" },

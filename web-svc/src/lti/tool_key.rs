@@ -4,7 +4,6 @@
 //! does not work in constant time.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use jiff::Timestamp;
 use openssl::{
     error::ErrorStack,
     hash::MessageDigest,
@@ -14,6 +13,7 @@ use openssl::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
@@ -68,7 +68,7 @@ impl ToolKey {
 
     /// Adds the times to these claims, and signs them as a JWT.
     pub(super) fn sign(&self, mut claims: Value) -> Result<String, ApiError> {
-        let now = Timestamp::now().as_second();
+        let now = clock::now().as_second();
         (claims["iat"], claims["exp"]) = (json!(now - BACKDATED_SECONDS), json!(now + VALID_SECONDS));
         let header = json!({"alg": "RS256", "typ": "JWT", "kid": self.id()});
         let content = [header, claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");

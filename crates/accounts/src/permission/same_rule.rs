@@ -189,7 +189,7 @@ fn launch_reaches_only_its_course_and_the_videos_that_an_instructor_manages() {
         let within = Within { home: all.iter().find(|home| Some(home.id) == video.collection), borrowers: &all };
         let is_outsider = known.learning.is_outsider;
         let stranger = Learning { is_outsider, ..Learning::default() };
-        let stranger = person(UserId::generate(), Role::Viewer, Vec::new(), Scope::ALL.to_vec(), stranger);
+        let stranger = person(UserId::generate(), Role::Viewer, Vec::new(), known.scopes.clone(), stranger);
         let whole = Learning { only: None, ..known.learning.clone() };
         let whole = person(known.id, known.role, known.groups.clone(), Scope::ALL.to_vec(), whole);
         let is_expected = video.collection == Some(course)

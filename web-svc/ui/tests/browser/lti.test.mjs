@@ -106,6 +106,7 @@ test('a learner is told that it counts, and has captions, comments and the place
   await frame.waitForFunction(() =>
     [...window.triton.video.textTracks].some(({ activeCues }) => activeCues?.[0]?.text === 'The cell divides.'),
   );
+  await frame.evaluate(() => window.triton.video.pause());
   await frame.getByRole('tab', { name: 'Transcript' }).click();
   await frame.getByRole('link', { name: 'The cell divides.' }).waitFor();
   await frame.getByRole('textbox', { name: 'Ask a question' }).fill('Why two cells?');
@@ -113,8 +114,14 @@ test('a learner is told that it counts, and has captions, comments and the place
   await frame.getByRole('listitem').getByText('Why two cells?').waitFor();
 
   const accepted = (end) => page.waitForResponse((answer) => answer.url().endsWith(end) && answer.ok());
-  await Promise.all([accepted('/session/progress'), frame.evaluate(() => void (window.triton.video.playbackRate = 2))]);
-  await Promise.all([accepted('/position'), frame.evaluate(() => window.triton.video.pause())]);
+  // The page pauses by itself, so that a busy machine cannot let the video reach its end.
+  const watchMiddle = () => {
+    const { video } = window.triton;
+    video.currentTime = 8;
+    video.addEventListener('timeupdate', () => video.currentTime > 10 && video.pause());
+    void video.play();
+  };
+  await Promise.all([accepted('/session/progress'), accepted('/position'), frame.evaluate(watchMiddle)]);
   await session.picture('lti-watch');
   assert.match(frame.url(), /\/lti\/c\/[^/]+\/v\/[^/?]+$/);
   await Promise.all([frame.waitForNavigation(), frame.evaluate(() => location.reload())]);
