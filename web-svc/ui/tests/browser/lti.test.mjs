@@ -118,7 +118,7 @@ test('a learner is told that it counts, and has captions, comments and the place
   const watchMiddle = () => {
     const { video } = window.triton;
     video.currentTime = 8;
-    video.addEventListener('timeupdate', () => video.currentTime > 10 && video.pause());
+    video.addEventListener('timeupdate', () => video.currentTime > 12 && video.pause());
     void video.play();
   };
   await Promise.all([accepted('/session/progress'), accepted('/position'), frame.evaluate(watchMiddle)]);
