@@ -22,8 +22,9 @@ pub(crate) enum PlatformCommand {
     Edit(EditArguments),
     /// Remove a platform. Its people can no longer open their courses
     Remove {
+        // Its id is a hash, so it can begin with a hyphen.
         /// The platform
-        #[arg(value_parser = quantities::id::<PlatformId>)]
+        #[arg(allow_hyphen_values = true, value_parser = quantities::id::<PlatformId>)]
         id: PlatformId,
     },
     /// List the last refused launches with their causes
@@ -63,7 +64,7 @@ pub(crate) struct AddArguments {
 #[derive(Debug, Args)]
 pub(crate) struct EditArguments {
     /// The platform
-    #[arg(value_parser = quantities::id::<PlatformId>)]
+    #[arg(allow_hyphen_values = true, value_parser = quantities::id::<PlatformId>)]
     id: PlatformId,
     /// The name that people see
     #[arg(long)]
