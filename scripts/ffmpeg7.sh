@@ -22,6 +22,10 @@ RUN apt-get update \
 END
 
 say "Media tests"
+# The tests keep encoded videos for each other, and those of two versions of ffmpeg differ.
+forget_videos() { rm -f "$TARGET"/tmp/ready-video-*.json; }
+forget_videos
+trap forget_videos EXIT
 nextest=$(command -v cargo-nextest)
 docker run --rm --init --volume "$PWD:$PWD" --volume "$TARGET:$TARGET" --volume "$nextest:$nextest:ro" --workdir "$PWD" \
   tritontube/ffmpeg7 "$nextest" nextest run --no-fail-fast \
