@@ -12,13 +12,16 @@ const INSTRUCTOR = { name: 'Ms Rossi', role: 'Instructor', course: 'Biology' };
 const LEARNER = { name: 'Ada', role: 'Learner', course: 'Biology' };
 /** Playwright turns partitioned storage off. People's browsers have it. */
 const BLOCKING = ['--test-third-party-cookie-phaseout', FLAGS.at(-1).replace(',ThirdPartyStoragePartitioning', '')];
+/** A launch moves the frame between two processes and back. Playwright can get their events in the wrong order, and then loses the frame. */
+const ONE_PROCESS = '--disable-site-isolation-trials';
 
 let installation, platform, session, page, video, custom;
 
 before(async () => {
   installation = await Installation.startWithVideo({ title: 'Mitosis', visibility: 'private' });
   [video] = installation.videos;
-  [platform, session] = await Promise.all([LearningPlatform.start(installation.url), Session.open(installation.url, [], BLOCKING)]);
+  platform = await LearningPlatform.start(installation.url);
+  session = await Session.open(installation.url, [], [...BLOCKING, ONE_PROCESS]);
   ({ page } = session);
   await send('POST', '/setup', ADMIN);
   await send('PUT', `/videos/${video}/captions/en`, 'WEBVTT\n\n00:00.000 --> 00:20.000\nThe cell divides.\n');
@@ -131,7 +134,9 @@ test('a learner is told that it counts, and has captions, comments and the place
 
 test('a learner of another course gets 404, until its instructor confirms the copy', async () => {
   const copy = { course: 'Biology again', custom };
-  const answered = page.waitForResponse((answer) => answer.url().includes(`/api/v1/videos/${video}`));
+  // The page of the last learner would still get answers about this video.
+  await page.goto('about:blank');
+  const answered = page.waitForResponse((answer) => new URL(answer.url()).pathname === `/api/v1/videos/${video}`);
   await (await open({ ...LEARNER, name: 'Ben', ...copy })).getByText('Your instructor may still have to confirm it').waitFor();
   assert.equal((await answered).status(), 404);
 
