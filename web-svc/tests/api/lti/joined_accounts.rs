@@ -2,10 +2,14 @@
 
 use reqwest::Method;
 use serde_json::json;
-use triton_testkit::Dialect;
+use triton_testkit::{Dialect, Visit, clips, eventually};
 
-use super::{Campus, LAUNCH, VIDEOS, items, platforms_of, text, watch};
-use crate::support::{callers::People, test_app::pass_hours};
+use super::{Campus, LAUNCH, Launched, VIDEOS, items, platforms_of, text, watch};
+use crate::{
+    SETTLE_DEADLINE,
+    api::{collections::hand_ins, statistics::course::view},
+    support::{callers::People, test_app::pass_hours},
+};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn joining_needs_a_fresh_sign_in_and_can_be_undone() {
@@ -49,4 +53,39 @@ async fn joining_needs_a_fresh_sign_in_and_can_be_undone() {
     let separate = campus.instructor("tom", "bio").await;
     assert_ne!(separate.user().await["name"], "creator");
     assert_eq!([watch(&separate, &lecture).await, watch(&separate, &own).await], [200, 404]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn grade_attendance_and_hand_in_follow_a_learner_who_joins() {
+    let mut campus = Campus::start(Dialect::Moodle).await;
+    let teacher = Launched::by(&campus.platform, &Visit::instructor("tom", "bio").picking()).await;
+    let (course, lecture) = (teacher.course_path(), campus.lecture_of(&teacher).await);
+    teacher.send(Method::PATCH, &course, json!({"takes_attendance": true}), 200).await;
+    let link = teacher.send(Method::POST, &format!("{course}/hand-in-links"), json!({"name": "Poem"}), 201).await;
+    let link = link["url"].as_str().unwrap().rsplit('/').next().unwrap();
+    let graded = teacher.pick(&campus.platform, json!({"videos": [lecture], "counts": true})).await.remove(0);
+    let visit = Visit::learner("anna", "bio").opening(&graded);
+    let report = async |learner: &Launched, range_ms| {
+        for path in [format!("{LAUNCH}/progress"), format!("{VIDEOS}/{lecture}/attendance")] {
+            learner.send(Method::POST, &path, view(&[range_ms]), 204).await;
+        }
+    };
+
+    let anna = Launched::by(&campus.platform, &visit).await;
+    let dir = tempfile::tempdir().unwrap();
+    let file = std::fs::read(clips::clip(dir.path(), "poem.mp4", 1, "160x90")).unwrap();
+    let upload = hand_ins::begin(&anna, link, file.len()).await.unwrap();
+    assert_eq!(hand_ins::append(&anna, &upload, link, &file).await, 204);
+    report(&anna, [0, 600]).await;
+    campus.web.restart().await;
+    anna.join(&campus.people.anonymous.sign_in("viewer").await, 204).await;
+    assert_eq!(campus.people.viewer.json(&course).await["own_hand_ins"][0]["assignment"], "Poem");
+
+    report(&Launched::by(&campus.platform, &visit).await, [400, 1000]).await;
+    campus.web.restart().await;
+    let attendance = items(&teacher.json(&format!("{course}/attendance")).await);
+    let rows: Vec<_> = attendance.iter().map(|person| json!([person["name"], person["finished"]])).collect();
+    assert_eq!(rows, [json!(["viewer", 1])]);
+    let last_score = || campus.platform.scores().pop().map(|score| json!([score["userId"], score["scoreGiven"]]));
+    eventually(SETTLE_DEADLINE, async || last_score() == Some(json!(["anna", 100]))).await;
 }
