@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use tokio::{sync::watch, time::Instant};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
-    BlobKey, NodeId,
+    BlobHash, BlobKey, NodeId,
     client::{Caller, NodeClient},
     rest::layout::{Layout, LayoutNode, LayoutRecord, NodeState},
 };
@@ -166,10 +166,12 @@ fn files(dir: PathBuf) -> Vec<PathBuf> {
 }
 
 impl Cluster {
-    /// Writes a blob and waits until all copies are there.
+    /// Writes a blob to each replica directly. On a busy machine, the ring would give up on the copy beyond the quorum.
     pub async fn put_everywhere(&self, key: &BlobKey, content: &Bytes) {
-        self.ring.put(key, content.clone()).await.unwrap();
-        eventually("all copies are there", || self.ring.write_bytes_in_flight() == 0).await;
+        let (hash, epoch) = (BlobHash::of(content), self.record().write_epoch());
+        for id in self.replicas_of(key) {
+            self.node(id).direct.put(key, hash, content.clone(), epoch).await.unwrap();
+        }
     }
 }
 

@@ -33,7 +33,9 @@ async fn read_avoiding(slow: &TestNode, cluster: &Cluster, key: &BlobKey) -> Byt
 
 #[tokio::test]
 async fn slow_stream_resumes_from_another_replica_and_its_node_is_avoided_afterwards() {
-    let cluster = Cluster::start(4, 3).await;
+    // If a hedge overtook the slow node's first answer, the ring would avoid the node before it has ever streamed.
+    let no_hedges = RingLimits { hedge_below_bytes_per_second: 0, ..long_answer_timeouts() };
+    let cluster = Cluster::start_with(4, 3, no_hedges).await;
     let (key, content) = (key("a/b"), content(1, MIB));
     cluster.put_everywhere(&key, &content).await;
     let replicas = cluster.replicas_of(&key);
