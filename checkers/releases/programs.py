@@ -35,7 +35,7 @@ class Programs:
         self.bin_dir, self.folder = Path(bin_dir), Path(folder)
         ignored = re.compile(r"TRITON_.*|AWS_.*|ETCD.*|RUST_LOG|XDG_CONFIG_HOME|.*_proxy", re.IGNORECASE)
         self.env = {name: value for name, value in os.environ.items() if not ignored.fullmatch(name)}
-        # OpenSSL would read all certificates of the system for each new client, and nothing here uses TLS.
+        # OpenSSL would read all certificates of the system for each new client, and no client here needs them.
         self.env.update(HOME=str(folder), NO_COLOR="1", SSL_CERT_FILE=os.devnull)
 
     def run(self, program, *args, env=None):
@@ -59,7 +59,8 @@ class Programs:
         return output_of(self.run(installed(name), *args))
 
     @contextlib.contextmanager
-    def running(self, path, args, is_ready, env=None):
+    def running(self, path, args, is_ready, env=None, crashes=False):
+        """Stops the program at the end of the block. If it `crashes`, it gets no time to finish anything."""
         with tempfile.TemporaryFile(dir=self.folder) as log:
             process = subprocess.Popen(
                 [path, *args],
@@ -81,6 +82,8 @@ class Programs:
                 wait_for(path.name, has_started)
                 yield
             finally:
+                if crashes and process.poll() is None:
+                    os.killpg(process.pid, signal.SIGKILL)
                 process.terminate()
                 try:
                     process.wait(30)
@@ -89,20 +92,20 @@ class Programs:
                     process.wait()
 
     @contextlib.contextmanager
-    def serve(self, program, *args, env=None):
+    def serve(self, program, *args, env=None, crashes=False):
         client = Client(None)
 
         def is_ready(output):
-            announced = re.search(rf"{program} listens on http://(\S+)\n", output)
-            client.address = announced and announced[1]
-            return announced and client.status("/readyz") == 200
+            client.listeners = dict(re.findall(rf"{program} listens on (\w+)://(\S+)\n", output))
+            client.address = client.listeners.get("http")
+            return client.address and client.status("/readyz") == 200
 
         env = {"TRITON_SPEECH_MODEL": "off", "TRITON_SLIDES": "off", **(env or {})}
-        with self.running(self.bin_dir / program, ["--listen", ANY_PORT, *args], is_ready, env):
+        with self.running(self.bin_dir / program, ["--listen", ANY_PORT, *args], is_ready, env, crashes):
             yield client
 
-    def web(self, data_dir, *args, env=None):
-        return self.serve("web-svc", "--data-dir", data_dir, "--node-listen", ANY_PORT, *args, env=env)
+    def web(self, data_dir, *args, **options):
+        return self.serve("web-svc", "--data-dir", data_dir, "--node-listen", ANY_PORT, *args, **options)
 
     @contextlib.contextmanager
     def etcd(self, snapshot=None):
@@ -131,6 +134,8 @@ class Programs:
 class Client:
     def __init__(self, address, headers=None):
         self.address, self.headers = address, headers or {}
+        # The address for each protocol that the service has announced.
+        self.listeners = {}
 
     def request(self, method, path, body=None, headers=None):
         headers = {**self.headers, **(headers or {})}
@@ -158,8 +163,12 @@ class Client:
 
     def signed_in(self, person):
         credentials = {"name": person["name"], "password": person["password"]}
-        cookies = self.succeed("POST", "/api/v1/session", credentials)[0].get_all("Set-Cookie")
-        return Client(self.address, {"Cookie": "; ".join(cookie.split(";")[0] for cookie in cookies)})
+        headers = self.succeed("POST", "/api/v1/session", credentials)[0]
+        return Client(self.address, {"Cookie": cookies_of(headers)})
+
+
+def cookies_of(headers):
+    return "; ".join(cookie.split(";")[0] for cookie in headers.get_all("Set-Cookie"))
 
 
 def send_upload(client, content, offset, title, headers=None):
@@ -211,8 +220,10 @@ def read_json(path):
 
 
 def wait_for(what, condition, seconds=DEADLINE_SECONDS):
+    """Returns the first true result of `condition`."""
     deadline = time.monotonic() + seconds
-    while not condition():
+    while not (result := condition()):
         if STOPPING.is_set() or time.monotonic() > deadline:
             raise Failure(f"waited in vain for {what}")
         time.sleep(0.05)
+    return result
