@@ -2,11 +2,9 @@
 """Freezes the data and the interface of a release, for check.py."""
 
 import argparse
-import contextlib
 import json
 import re
 import shutil
-import sqlite3
 import sys
 import tarfile
 import tempfile
@@ -14,6 +12,7 @@ from pathlib import Path
 
 from command_line import describe_cli, describe_tritonctl
 from freezing.descriptions import describe_people, describe_video
+from freezing.lasting import lasting, make_lasting
 from freezing.sample_installation import (
     PART_BYTES,
     Videos,
@@ -23,7 +22,8 @@ from freezing.sample_installation import (
     upload,
     wait_until_ready,
 )
-from freezing.sample_library import FAR_FUTURE, store_library
+from freezing.sample_library import store_library
+from freezing.sample_school import freeze_school
 from metric_names import current_metrics
 from programs import Programs, output_of, send_upload
 from stored.video_files import sha256
@@ -39,7 +39,7 @@ def main():
         out = Path(work) / "out"
         (out / "openapi").mkdir(parents=True)
         programs = Programs(bin_dir, out)
-        commit = re.search(r"\((\w+)\)", programs.run("web-svc", "--version").stdout)
+        commit = re.search(r"\((\w{8})\w*\)", programs.run("web-svc", "--version").stdout)
         if not commit:
             sys.exit("web-svc --version names no commit: build it in a git checkout")
         freeze(programs, commit[1], Path(work))
@@ -73,6 +73,7 @@ def freeze(programs, commit, work):
     with programs.serve("storage-svc", work / "node") as node:
         describe_interface("storage-svc", "storage", node)
     expected["videos"] = list(videos.values())
+    expected["school"] = freeze_school(programs.bin_dir, out / "school", work)
     bucket, cli = freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), describe_cli(programs)
     for name, value in {"expected": expected, "metrics": metrics, "cli": cli, "bucket": bucket}.items():
         (out / f"{name}.json").write_text(json.dumps(value, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
@@ -139,23 +140,6 @@ def freeze_etcd_and_s3(programs, out):
             etcdctl("put", key, lasting(key.removeprefix(prefix), etcdctl("get", "--print-value-only", key)))
         etcdctl("snapshot", "save", out / "etcd.snapshot")
     return objects
-
-
-def make_lasting(catalog):
-    with contextlib.closing(sqlite3.connect(catalog)) as database:
-        database.create_function("lasting", 2, lasting)
-        database.executescript("UPDATE records SET value = lasting(key, value); VACUUM")
-
-
-def lasting(key, value):
-    """A record that neither expires nor names this machine. The programs make all other changes themselves."""
-    field, text = {
-        "upload": ("expires_at", FAR_FUTURE),
-        "invitation": ("expires_at", FAR_FUTURE),
-        "video": ("replaced_at|deleted_at", FAR_FUTURE),
-        "cluster": ("destination", "/mnt/backup"),
-    }.get(key.partition("/")[0], (None, None))
-    return re.sub(rf'"({field})":"[^"]*"', rf'"\1":"{text}"', value) if field else value
 
 
 def anonymised(member):

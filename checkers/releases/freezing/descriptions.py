@@ -7,6 +7,8 @@ from stored.video_files import files_of, sha256
 
 # Days become months, and a restore sets the time of a replacement anew.
 OF_TODAY = {"days", "replaced_at"}
+# Their ports change with each start.
+OF_THIS_PROCESS = {"rtmp_url", "rtmps_url"}
 
 
 def describe_video(anonymous, client, frozen):
@@ -37,19 +39,22 @@ def describe_people(anonymous, admin, expected, videos, paths):
             credentials = {"name": person["name"], "password": person["password"]}
             person["sign_in_status"] = anonymous.request("POST", "/api/v1/session", credentials)[0]
             continue
-        client = anonymous.signed_in(person)
-        person["videos"] = {video["id"]: client.status(f"/api/v1/videos/{video['id']}") for video in videos.values()}
-        person["answers"] = {path: brief(client.json(path)) for path in paths[person["name"]]}
+        describe_person(anonymous.signed_in(person), person, videos, paths[person["name"]])
     # It grows when the upload is finished, and only the data directory has the upload.
     del expected["people"][0]["record"]["used_bytes"]
     link = expected["library"]["guest_link"]
     link["answer"] = brief(anonymous.json(link["path"], "POST", {"password": link["password"]}))
 
 
+def describe_person(client, person, videos, paths):
+    person["videos"] = {video["id"]: client.status(f"/api/v1/videos/{video['id']}") for video in videos.values()}
+    person["answers"] = {path: brief(client.json(path)) for path in paths}
+
+
 def brief(answer):
-    """An answer without the fields that depend on the day, and without its videos, which are compared elsewhere."""
+    """An answer without the fields that depend on the day or the process. Its videos are compared elsewhere."""
 
     def short(item):
         return {"id": item["id"]} if "renditions" in item else item
 
-    return without(OF_TODAY, json.loads(json.dumps(answer), object_hook=short))
+    return without(OF_TODAY | OF_THIS_PROCESS, json.loads(json.dumps(answer), object_hook=short))

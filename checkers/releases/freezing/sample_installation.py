@@ -1,5 +1,6 @@
 """Fills an installation with videos and people."""
 
+import functools
 import json
 import re
 import struct
@@ -13,10 +14,13 @@ SUBRIP = "1\n00:00:00,200 --> 00:00:00,900\n{}\n"
 SPEECH = "Hello and welcome to this lecture. Today we are going to talk about the history of the computer."
 
 
+def make_clip(folder, name, *args):
+    subprocess.run(["ffmpeg", "-v", "error", *args, "-fflags", "+bitexact", name], cwd=folder, check=True)
+    return (folder / name).read_bytes()
+
+
 def make_clips(folder):
-    def ffmpeg(name, *args):
-        subprocess.run(["ffmpeg", "-v", "error", *args, "-fflags", "+bitexact", name], cwd=folder, check=True)
-        return (folder / name).read_bytes()
+    ffmpeg = functools.partial(make_clip, folder)
 
     def source(seconds, size):
         return ["-f", "lavfi", "-i", f"testsrc=d={seconds}:s={size}:r=10", "-f", "lavfi", "-i", f"sine=d={seconds}"]

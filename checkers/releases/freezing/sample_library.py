@@ -2,11 +2,10 @@
 
 from findings import without
 from freezing.descriptions import describe_video
+from freezing.lasting import FAR_FUTURE
 from freezing.sample_installation import SUBRIP, put_captions, token_of, wait_until_ready
 from programs import send_upload, wait_for, wait_until_packed
 from stored.video_files import sha256
-
-FAR_FUTURE = "2126-01-01T00:00:00Z"
 
 
 def store_library(anonymous, videos, expected):

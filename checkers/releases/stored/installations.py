@@ -7,10 +7,15 @@ from command_line import check_tritonctl
 from metric_names import check_metrics
 from programs import output_of, read_json, wait_until_packed
 from stored.contents import as_administrator, check_first_accounts, check_installation, check_plays, check_upload
+from stored.school_installations import check_school_backup, check_school_data, check_school_export
 
 
 def checks_of(expected):
     """Yields (name, check) for everything that this archive allows, the slowest first."""
+    if "school" in expected:
+        yield "school", check_school_data
+        yield "school's encrypted backup", check_school_backup
+        yield "school's export", check_school_export
     for number in expected.get("backups", []):
         yield f"backup {number}", functools.partial(check_backup, number=number)
     if expected.get("has_etcd_and_s3"):

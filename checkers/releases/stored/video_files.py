@@ -28,6 +28,13 @@ def hls_files(client, path):
     return found
 
 
+def played_ms(client, path):
+    """The length of the first video rendition in a master playlist."""
+    rendition = re.search(r"^[^#\s].*", client.get(path).decode(), re.MULTILINE)[0]
+    seconds = re.findall(r"^#EXTINF:([\d.]+)", client.get(urljoin(path, rendition)).decode(), re.MULTILINE)
+    return round(1000 * sum(map(float, seconds)))
+
+
 def dash_files(client, path):
     def with_base(address, element):
         return urljoin(address, element.findtext("{*}BaseURL", ""))

@@ -1,0 +1,26 @@
+"""Rewrites the few fields with which stored records would expire, or name this machine."""
+
+import contextlib
+import re
+import sqlite3
+
+FAR_FUTURE = "2126-01-01T00:00:00Z"
+
+
+def make_lasting(catalog):
+    with contextlib.closing(sqlite3.connect(catalog)) as database:
+        database.create_function("lasting", 2, lasting)
+        database.executescript("UPDATE records SET value = lasting(key, value); VACUUM")
+
+
+def lasting(key, value):
+    """A record that neither expires nor names this machine. The programs make all other changes themselves."""
+    field, text = {
+        "upload": ("expires_at", FAR_FUTURE),
+        "invitation": ("expires_at", FAR_FUTURE),
+        "outbox": ("expires_at", FAR_FUTURE),
+        "grade": ("expires_at", FAR_FUTURE),
+        "video": ("replaced_at|deleted_at", FAR_FUTURE),
+        "cluster": ("destination", "/mnt/backup"),
+    }.get(key.partition("/")[0], (None, None))
+    return re.sub(rf'"({field})":"[^"]*"', rf'"\1":"{text}"', value) if field else value
