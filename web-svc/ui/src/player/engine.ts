@@ -3,6 +3,7 @@
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import type { Playback } from '../api/video';
 import { launchHeaders, needsToken } from '../lib/launch';
+import { configureAdaptation } from './adaptation/configure';
 import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, type Quality } from './controls/quality';
@@ -70,13 +71,12 @@ function newPlayer(): shaka.Player | null {
   const player = new shaka.Player();
   // Captions are <track> elements, which come and go while a video plays; those in the manifest are for other players.
   player.configure({
-    streaming: { bufferingGoal: 30, bufferBehind: 60, retryParameters: RETRIES },
+    streaming: { retryParameters: RETRIES },
     manifest: { disableText: true, retryParameters: RETRIES },
     // Otherwise, a weak device would choose AV1 although it cannot decode it in time.
     preferredDecodingAttributes: ['smooth'],
   });
-  // On slow machines, shaka would block a quality for 30 s. It then is not in the menu, and seeking could stop the video for good.
-  player.configure('abr.droppedFrames', false);
+  configureAdaptation(player);
   player.getNetworkingEngine()?.registerRequestFilter((_type, { uris, headers }) => {
     if (uris.every(needsToken)) Object.assign(headers, launchHeaders());
   });
