@@ -57,8 +57,10 @@ const RECONNECT_S = 2;
 /** Shorter than any segment. */
 const EDGE_S = 0.5;
 
-/** A picked quality shows at once: what was buffered of the old one is dropped. */
+/** A picked quality shows soon, because the buffer of the old one is dropped. */
 const CLEAR_BUFFER = true;
+/** Firefox and WebKit never play again if the part that they are showing is dropped. */
+const KEPT_BUFFER_S = 2;
 
 let polyfilled = false;
 
@@ -157,7 +159,7 @@ export class Engine {
     if (!player) return;
     player.configure('abr.enabled', trackId === null);
     const track = player.getVariantTracks().find((candidate) => candidate.id === trackId);
-    if (track) player.selectVariantTrack(track, CLEAR_BUFFER);
+    if (track) player.selectVariantTrack(track, CLEAR_BUFFER, KEPT_BUFFER_S);
   }
 
   /** Plays another audio track. Returns the qualities with it, because their ids differ. */
@@ -165,7 +167,7 @@ export class Engine {
     const { player } = this;
     const track = player?.getAudioTracks()[index];
     if (!player || !track) return [];
-    player.selectAudioTrack(track);
+    player.selectAudioTrack(track, KEPT_BUFFER_S);
     return qualitiesNow(player);
   }
 
