@@ -1,4 +1,4 @@
-//! The video input of an ffmpeg run: the video track of the source, or a waveform generated from its audio.
+//! The video input of an ffmpeg run: the video track of the source, or a picture generated for its audio.
 
 use std::path::Path;
 
@@ -6,6 +6,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{
     filters::{held_frame, source_frames},
+    sound_symbol::symbol_frames,
     uniform_audio::{AudioSelection, run_with_feed},
     waveform::waveform_frames,
 };
@@ -51,6 +52,10 @@ impl Pipeline {
         media_seconds: f64,
     ) -> Result<VideoInput<'a>, RunError> {
         let video = &info.video;
+        if video.is_symbol() {
+            let graph = symbol_frames(video);
+            return Ok(VideoInput { input: self.common_arguments(), graph, context: InputContext::default() });
+        }
         if video.is_waveform {
             let selection = AudioSelection { info, index: video.index, seek_seconds };
             let feed = self.audio_feed(source, selection, directory, media_seconds);

@@ -1,9 +1,10 @@
-//! Generates a video of the audio waveform for audio-only files. Pure.
+//! Generates a video of the audio waveform. Plans up to version 0.3.0 have one for audio-only files, and their cuts and unfinished
+//! chunks have to match it. Pure.
 
 use crate::probe::source_info::VideoStream;
 
 /// Width and height of the generated video.
-pub(crate) const WAVEFORM_SIZE: [u32; 2] = [640, 360];
+const WAVEFORM_SIZE: [u32; 2] = [640, 360];
 /// Colours of the waveform, one for each channel.
 const COLOURS: &str = "0x5B9BFF|0x5B9BFF";
 /// Waveforms drawn per second. More would flicker and cost more. At this rate, each of the 640 columns covers a whole

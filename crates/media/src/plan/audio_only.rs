@@ -1,8 +1,8 @@
-//! Chooses the video for an audio-only file: its cover art, or a generated waveform.
+//! Chooses the video for an audio-only file: its cover art, or a generated symbol.
 
 use crate::{
     FrameRate, Pipeline,
-    encode::waveform::WAVEFORM_SIZE,
+    encode::sound_symbol::SYMBOL_SIZE,
     error::{PipelineError, SourceFault},
     probe::{
         ffprobe::Probe,
@@ -12,14 +12,12 @@ use crate::{
     },
 };
 
-/// Frame rate of generated waveforms.
-const WAVEFORM_RATE: FrameRate = FrameRate::ALL[2];
 /// The largest cover art, in lines. A larger image would waste space, because it stays on screen for the whole file and
 /// people rarely look at it.
 const COVER_LINES_MAX: u32 = 720;
 
 impl Pipeline {
-    /// Returns the cover art as the video, or else a description of the waveform that is generated from the audio.
+    /// Returns the cover art as the video, or else a description of the symbol that stands for sound.
     pub(crate) async fn audio_only_video(
         &self,
         probe: Probe<'_>,
@@ -43,18 +41,18 @@ impl Pipeline {
         if let Some(cover) = self.cover_art(probe, report, start, seconds).await? {
             return Ok(cover);
         }
-        let [width, height] = WAVEFORM_SIZE;
+        let [width, height] = SYMBOL_SIZE;
         Ok(VideoStream {
             index: audio.index,
             codec: audio.codec().to_owned(),
             width,
             height,
-            frame_rate: WAVEFORM_RATE,
-            frames: WAVEFORM_RATE.frames_in(seconds).max(1),
+            frame_rate: FrameRate::STILL,
+            frames: FrameRate::STILL.frames_in(seconds).max(1),
             start,
-            held: None,
+            held: Some(HeldFrame::Throughout),
             interlaced: false,
-            pixel_format: "rgba".to_owned(),
+            pixel_format: "yuv420p".to_owned(),
             colour: Colour::Bt709,
             gamut: Gamut::default(),
             odd_matrix: false,

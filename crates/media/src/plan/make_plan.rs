@@ -19,6 +19,8 @@ use crate::{
 const HEAD_BYTES: u64 = 4096;
 /// Concurrent requests for the starts of keyframes.
 const HEAD_REQUESTS_MAX: usize = 8;
+/// x264's preset for the symbol of sound. Slower ones would only search for motion that it does not have.
+const SYMBOL_PRESET: &str = "ultrafast";
 
 impl Pipeline {
     /// Plans the renditions of a probed source. If its bitstream conforms, it becomes the top rendition, and its
@@ -55,7 +57,8 @@ impl Pipeline {
 
     /// Plans a probed source without reading it: the full ladder, and every rendition is encoded.
     pub fn plan_without_passthrough(&self, info: SourceInfo) -> Plan {
-        let plan = Plan { preset: Some(self.settings.preset.clone()), ..Plan::new(info) };
+        let preset = if info.video.is_symbol() { SYMBOL_PRESET } else { &self.settings.preset };
+        let plan = Plan { preset: Some(preset.to_owned()), ..Plan::new(info) };
         if self.settings.av1 { plan.with_extra() } else { plan }
     }
 

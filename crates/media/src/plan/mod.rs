@@ -75,7 +75,12 @@ pub struct AudioPlan {
 impl Plan {
     /// The plan for a probed source if all renditions are encoded and none is copied.
     pub fn new(info: SourceInfo) -> Self {
-        let rungs = ladder(info.video.width, info.video.height, info.video.frame_rate);
+        let mut rungs = ladder(info.video.width, info.video.height, info.video.frame_rate);
+        // The symbol needs far fewer bits than its sound, so smaller ones would help nobody.
+        let is_symbol = info.video.is_symbol();
+        if is_symbol {
+            rungs.truncate(1);
+        }
         let grid = if info.video.is_waveform { Grid::uniform } else { Grid::with_short_start };
         let grid = grid(info.video.frames, info.video.frame_rate);
         let tracks = info.audio.iter().take(AUDIO_TRACKS_MAX).enumerate();
@@ -87,7 +92,7 @@ impl Plan {
             extra: Vec::new(),
             grid,
             has_passthrough: false,
-            is_quiet: false,
+            is_quiet: is_symbol,
             audio,
             preset: None,
             cut: None,

@@ -203,7 +203,8 @@ pub struct VideoStream {
     /// True if the frames carry television captions (CEA-608 or 708), which both encoding and copying keep.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_captions: bool,
-    /// True if the file has no video track. `index` is then an audio track, and the video shows its waveform.
+    /// True if the file has no video track. `index` is then an audio track, and the video is generated: a moving
+    /// waveform, or a symbol if the frame is held. Older workers draw a waveform for both, with the same init segment.
     #[serde(rename = "drawn", default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waveform: bool,
     /// True if all frames before the first keyframe must be dropped, because the decoder returns them although they
@@ -227,6 +228,11 @@ pub enum HeldFrame {
 }
 
 impl VideoStream {
+    /// Returns true if the video is the still image that stands for sound.
+    pub(crate) fn is_symbol(&self) -> bool {
+        self.is_waveform && self.held == Some(HeldFrame::Throughout)
+    }
+
     /// The first output frame that shows the held frame.
     pub(crate) fn held_from(&self) -> Option<u64> {
         match self.held? {

@@ -1,9 +1,9 @@
-//! Audio-only files get a generated waveform as their video. Everything else works as for other videos.
+//! Audio-only files get a generated image as their video. Everything else works as for other videos.
 
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
-use triton_media::{Demuxer, Growth, Limits, PipelineError, Plan, SourceFault};
+use triton_media::{Demuxer, Growth, Limits, PipelineError, Plan, SourceFault, SourceInfo, Track, VideoStream};
 
 use crate::{
     fixture::{click_times, clicks, make, numbered, run},
@@ -23,16 +23,39 @@ pub(crate) fn brightness(video: &str) -> Vec<u8> {
     frames
 }
 
-/// Checks that every click is audible and visible at its second, in every rendition.
-pub(crate) fn assert_clicks_in_audio_and_video(name: &str, published: &Published, tolerance_seconds: f64) {
+/// The plan with a moving waveform that version 0.3.0 has stored for an audio-only file.
+pub(crate) fn with_waveform(info: SourceInfo) -> Plan {
+    let video = VideoStream {
+        frame_rate: FRAME_RATE.to_string().parse().unwrap(),
+        frames: info.duration_ms() * u64::from(FRAME_RATE) / 1000,
+        held: None,
+        pixel_format: "rgba".to_owned(),
+        ..info.video.clone()
+    };
+    Plan::new(SourceInfo { video, ..info })
+}
+
+/// Checks that every click is audible at its second, and that the video is as long as the audio.
+pub(crate) fn assert_clicks_in_audio(name: &str, published: &Published, tolerance_seconds: f64) {
     assert!(published.plan.info.video.is_waveform);
-    let names: Vec<&str> = published.video.iter().map(|track| track.name.as_str()).collect();
-    assert_eq!(names, ["360p", "240p", "144p"], "{name}");
+    for track in &published.video {
+        assert!((track.seconds() - f64::from(SECONDS)).abs() < 0.21, "{name}, {}: {} s", track.name, track.seconds());
+    }
     let times = click_times(&published.assembled(&published.audio[0]));
     assert_eq!(times.len(), SECONDS as usize, "{name}: {times:?}");
     for (second, time) in times.iter().enumerate() {
         assert!((time - second as f64).abs() < tolerance_seconds, "{name}: click {second} at {time}");
     }
+}
+
+#[tokio::test]
+async fn stored_plan_with_a_waveform_shows_every_click_in_every_rendition() {
+    let bench = TestBench::start().await;
+    let name = "a.mp3";
+    make(&bench.path(name), &clicks(f64::from(SECONDS)), "-c:a libmp3lame -q:a 4");
+    let published = bench.publish_plan(name, with_waveform(bench.probe(name).await.unwrap())).await;
+    let names: Vec<&str> = published.video.iter().map(|track| track.name.as_str()).collect();
+    assert_eq!(names, ["360p", "240p", "144p"]);
     for track in &published.video {
         let frames = brightness(&published.assembled(track));
         let expected = (SECONDS * FRAME_RATE) as usize;
@@ -56,10 +79,26 @@ async fn assert_plays(name: &str, options: &str, tolerance_seconds: f64) {
     let bench = TestBench::start().await;
     make(&bench.path(name), &clicks(f64::from(SECONDS)), options);
     let published = bench.publish(name).await;
-    assert_clicks_in_audio_and_video(name, &published, tolerance_seconds);
+    assert_clicks_in_audio(name, &published, tolerance_seconds);
     let presentation = published.presentation(Growth::Complete);
     assert!(presentation.dash_manifest().contains(r#"contentType="audio""#), "{name}");
     assert!(presentation.hls_master().contains("AUDIO"), "{name}");
+}
+
+#[tokio::test]
+async fn generated_image_takes_less_than_a_quarter_of_the_space_of_its_sound() {
+    let bench = TestBench::with_default_preset().await;
+    let noise = ["-f", "lavfi", "-i", "anoisesrc=d=13:a=0.1"].map(str::to_owned);
+    make(&bench.path("a.wav"), &noise, "-c:a pcm_s16le");
+    let plan = bench.pipeline.plan_without_passthrough(bench.probe("a.wav").await.unwrap());
+    let published = bench.publish_plan("a.wav", plan).await;
+    let bytes = |tracks: &[Track]| -> u64 {
+        tracks.iter().flat_map(|track| &track.segments).map(|segment| segment.bytes_len).sum()
+    };
+    assert!(bytes(&published.video) * 4 < bytes(&published.audio), "{:?}", published.video);
+    let frames = brightness(&published.assembled(&published.video[0]));
+    assert_eq!(frames.len(), 130);
+    assert!(frames.iter().all(|mean| (30..100).contains(mean) && mean.abs_diff(frames[0]) <= 1), "{frames:?}");
 }
 
 #[tokio::test]
@@ -160,7 +199,7 @@ async fn duration_is_measured_if_the_header_is_wrong() {
     claim_hours(&mut flac);
     std::fs::write(bench.path("hours.flac"), flac).unwrap();
     let info = bench.probe("hours.flac").await.unwrap();
-    assert_eq!(info.video.frames, 250);
+    assert_eq!(info.video.frames, 100);
 }
 
 #[tokio::test]
@@ -168,7 +207,7 @@ async fn samples_are_not_counted_as_frames() {
     // QuickTime counts samples: 48,000 per second, in about 47 packets.
     let bench = TestBench::with_limits(Limits { frames_max: 1_000, ..Limits::default() }).await;
     make(&bench.path("a.mov"), &clicks(2.0), "-c:a pcm_s16le");
-    assert_eq!(bench.probe("a.mov").await.unwrap().video.frames, 50);
+    assert_eq!(bench.probe("a.mov").await.unwrap().video.frames, 20);
 }
 
 #[tokio::test]

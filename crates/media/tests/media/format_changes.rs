@@ -178,7 +178,9 @@ async fn long_gap_is_silent_and_later_audio_stays_in_sync() {
     // Long gaps are filled in pieces of a minute.
     const GAP: u32 = 70;
     let bench = TestBench::start().await;
-    let published = bench.publish(&make_audio_with_gap(&bench, GAP)).await;
+    let name = make_audio_with_gap(&bench, GAP);
+    let plan = crate::audio_only_files::with_waveform(bench.probe(&name).await.unwrap());
+    let published = bench.publish_plan(&name, plan).await;
     assert_clicks(&published, (0..10).chain(GAP + 10..GAP + 20), 0.03);
     let frames = crate::audio_only_files::brightness(&published.assembled(&published.video[0]));
     let at = |second: u32| &frames[second as usize * RATE - 3..second as usize * RATE + 4];

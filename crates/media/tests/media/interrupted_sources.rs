@@ -93,6 +93,7 @@ async fn encode_audio(bench: &TestBench, name: &str, plan: &Plan) -> (Result<(),
 async fn missing_audio_is_not_shown_as_a_silent_waveform() {
     let bench = TestBench::start().await;
     let plan = plan_then_break(&bench, "a.wav", "-vn -c:a pcm_s16le").await;
+    let plan = crate::audio_only_files::with_waveform(plan.info);
     let (source, work, cancel) = (bench.server.source("a.wav"), bench.directory.path(), CancellationToken::new());
     let last = plan.grid.chunks.last().unwrap().index;
     assert_transient(bench.pipeline.encode_chunk(&plan, last, &source, work, |_| (), &cancel).await);

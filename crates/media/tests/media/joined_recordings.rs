@@ -3,7 +3,7 @@
 use triton_media::Plan;
 
 use crate::{
-    audio_only_files::assert_clicks_in_audio_and_video,
+    audio_only_files::assert_clicks_in_audio,
     fixture::{click_times, clicks, frame_numbers, input, make, numbered, words},
     test_bench::{Published, TestBench},
 };
@@ -82,14 +82,14 @@ async fn joined_program_streams_play_to_the_end() {
 }
 
 #[tokio::test]
-async fn all_songs_of_internet_radio_are_heard_and_drawn() {
+async fn all_songs_of_internet_radio_are_heard() {
     let bench = TestBench::start().await;
     for codec in ["libvorbis", "libopus"] {
         make(&bench.path("song.ogg"), &clicks(11.0), &format!("-c:a {codec}"));
         join(&bench, &["song.ogg"; 2], "a.ogg");
         if codec == "libvorbis" {
             let published = bench.publish("a.ogg").await;
-            assert_clicks_in_audio_and_video("a.ogg", &published, 0.05);
+            assert_clicks_in_audio("a.ogg", &published, 0.05);
         } else {
             let plan = Plan::new(bench.probe("a.ogg").await.unwrap());
             assert_clicks(codec, &bench.publish_audio("a.ogg", plan).await, 22, 0.06);

@@ -146,7 +146,7 @@ async fn cover_art_becomes_the_video() {
 }
 
 #[tokio::test]
-async fn undecodable_cover_art_is_replaced_by_a_waveform() {
+async fn undecodable_cover_art_is_replaced_by_a_generated_image() {
     let bench = TestBench::start().await;
     make(&bench.path("cover.png"), &numbered("25", 1, "64:64"), "-frames:v 1");
     let inputs = [clicks(2.0), input(&bench.path("cover.png"))].concat();

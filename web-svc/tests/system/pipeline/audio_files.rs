@@ -23,7 +23,7 @@ async fn audio_file_plays_with_generated_video_and_is_deleted_completely() {
     let video = web.upload(&file).await;
     let video = web.ready(video.id, READY_DEADLINE).await;
     let names: Vec<&str> = video.renditions.iter().map(|rendition| rendition.name.as_str()).collect();
-    assert_eq!(names, ["360p", "240p", "144p", "audio-0"]);
+    assert_eq!(names, ["360p", "audio-0"]);
     assert!(video.duration_ms.unwrap().abs_diff(14_000) <= 100, "{video:?}");
     let playback = video.playback.unwrap();
     for manifest in [&playback.dash, &playback.hls] {
