@@ -9,7 +9,7 @@ use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
     store::{Durability, Store},
 };
-use triton_testkit::{PausableFfprobe, WebService, eventually};
+use triton_testkit::{PausableProgram, WebService, eventually};
 
 use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
@@ -22,14 +22,14 @@ use crate::{
 const JSON: [(&str, &str); 1] = [("content-type", "application/json")];
 
 /// A service that does not transcode, and whose checks can be paused.
-async fn service_with(ffprobe: &PausableFfprobe) -> WebService {
+async fn service_with(ffprobe: &PausableProgram) -> WebService {
     let args = ["--transcode-slots", "0", "--sandbox", "off"];
     WebService::start_with(&args, |program| program.env("PATH", &ffprobe.path)).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_for_the_offset_do_not_wait_for_a_long_check_and_start_no_other_one() {
-    let (ffprobe, content) = (PausableFfprobe::install(), clip(300_000));
+    let (ffprobe, content) = (PausableProgram::ffprobe(), clip(300_000));
     let web = service_with(&ffprobe).await;
     let (tus, client) = (Tus::new(&web), web.client());
     let path = tus.create(content.len(), &[]).await;
@@ -51,7 +51,7 @@ async fn requests_for_the_offset_do_not_wait_for_a_long_check_and_start_no_other
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn new_uploads_are_answered_before_a_proxy_gives_up() {
-    let (ffprobe, content) = (PausableFfprobe::install(), clip(300_000));
+    let (ffprobe, content) = (PausableProgram::ffprobe(), clip(300_000));
     let web = service_with(&ffprobe).await;
     let (tus, client) = (Tus::new(&web), web.client());
     let part = tus.create(content.len(), &[("upload-concat", "partial")]).await;
@@ -97,7 +97,7 @@ async fn edits_during_the_check_are_kept_and_do_not_restart_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn video_is_retried_once_although_the_first_client_gives_up() {
-    let (ffprobe, content) = (PausableFfprobe::install(), clip(300_000));
+    let (ffprobe, content) = (PausableProgram::ffprobe(), clip(300_000));
     let mut web = service_with(&ffprobe).await;
     let (tus, client) = (Tus::new(&web), web.client());
     let path = tus.create(content.len(), &[]).await;

@@ -2,7 +2,7 @@
 
 use triton_api::rest::video::VideoState;
 use triton_metadata::store::{Durability, Store};
-use triton_testkit::{PausableFfprobe, Program, WebService, clips, eventually};
+use triton_testkit::{PausableProgram, Program, WebService, clips, eventually};
 
 use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::slow_upload::SlowUpload};
 
@@ -120,7 +120,7 @@ async fn form_can_be_cancelled_like_any_other_upload_and_leaves_nothing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn form_cancelled_while_its_file_is_examined_leaves_nothing() {
-    let ffprobe = PausableFfprobe::install();
+    let ffprobe = PausableProgram::ffprobe();
     let (web, upload) = upload_until_check(&ffprobe).await;
     cancel_upload(&web).await;
     upload.disconnect().await;
@@ -129,7 +129,7 @@ async fn form_cancelled_while_its_file_is_examined_leaves_nothing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn received_form_becomes_a_video_although_its_client_gives_up() {
-    let ffprobe = PausableFfprobe::install();
+    let ffprobe = PausableProgram::ffprobe();
     let (web, upload) = upload_until_check(&ffprobe).await;
     let (id, client) = (web.videos().await[0].id, web.client());
     upload.disconnect().await;
@@ -138,7 +138,7 @@ async fn received_form_becomes_a_video_although_its_client_gives_up() {
 }
 
 /// Sends a whole form to a new service, whose check of the file is then paused.
-async fn upload_until_check(ffprobe: &PausableFfprobe) -> (WebService, SlowUpload) {
+async fn upload_until_check(ffprobe: &PausableProgram) -> (WebService, SlowUpload) {
     let dir = tempfile::tempdir().unwrap();
     let clip = std::fs::read(clips::clip(dir.path(), "clip.mp4", 2, "320x180")).unwrap();
     let args = ["--transcode-slots", "0", "--sandbox", "off"];

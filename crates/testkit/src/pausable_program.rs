@@ -1,4 +1,4 @@
-//! An ffprobe that takes as long as a test needs.
+//! An ffprobe or ffmpeg that takes as long as a test needs.
 
 use std::{
     fs::{self, Permissions},
@@ -7,22 +7,33 @@ use std::{
 
 use tempfile::TempDir;
 
-/// Runs the installed ffprobe, but waits while it is paused. The service needs `--sandbox off` and this `PATH`.
+/// Runs the installed program, but waits while it is paused. The service needs `--sandbox off` and this `PATH`.
 #[derive(Debug)]
-pub struct PausableFfprobe {
+pub struct PausableProgram {
     /// The value of `PATH` for the service.
     pub path: String,
     dir: TempDir,
 }
 
-impl PausableFfprobe {
-    /// Creates the program. It is not paused.
-    pub fn install() -> Self {
+impl PausableProgram {
+    /// Creates an ffprobe. It is not paused.
+    pub fn ffprobe() -> Self {
+        Self::install("ffprobe", "*")
+    }
+
+    /// Creates an ffmpeg whose pauses affect only the chunks of ladders. It is not paused.
+    pub fn ladder() -> Self {
+        Self::install("ffmpeg", "*-keyint_min*")
+    }
+
+    /// Only runs whose arguments match the shell's `pattern` can pause.
+    fn install(name: &str, pattern: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let (program, installed) = (dir.path().join("ffprobe"), std::env::var("PATH").unwrap());
+        let (program, installed) = (dir.path().join(name), std::env::var("PATH").unwrap());
         let script = format!(
-            "#!/bin/sh\nPATH='{installed}' dir='{}'\nif [ -e \"$dir/paused\" ]; then : >\"$dir/runs/$$\"; fi\n\
-             while [ -e \"$dir/paused\" ]; do sleep 0.1; done\nexec ffprobe \"$@\"\n",
+            "#!/bin/sh\nPATH='{installed}' dir='{}'\ncase \"$*\" in {pattern}) ;; *) exec {name} \"$@\" ;; esac\n\
+             if [ -e \"$dir/paused\" ]; then : >\"$dir/runs/$$\"; fi\n\
+             while [ -e \"$dir/paused\" ]; do sleep 0.1; done\nexec {name} \"$@\"\n",
             dir.path().display()
         );
         fs::write(&program, script).unwrap();
