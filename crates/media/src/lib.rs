@@ -8,6 +8,8 @@
 //!    [`Pipeline::encode_audio`] for every audio track. These runs may happen in any order and on any machine.
 //! 4. A [`Presentation`] describes the results.
 //!
+//! Meanwhile, [`Pipeline::encode_early_video`] and [`Pipeline::encode_early_audio`] make the parts that viewers ask for.
+//!
 //! This crate does not use the database or the ring. Decisions (sniffing, frame rate, ladder, grid, filters, manifests)
 //! are pure functions in their own modules, separate from the code that runs programs or reads files.
 //!
@@ -28,6 +30,7 @@ pub mod captions;
 mod content;
 mod cut;
 mod discontinuities;
+mod early;
 mod encode;
 mod error;
 mod extract;
@@ -44,7 +47,8 @@ pub mod speech;
 pub use content::Sight;
 pub use cut::{CutError, CutPlan, PEAK_INTERVAL_MS, UncutSegments, download};
 pub use discontinuities::Discontinuity;
-pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file};
+pub use early::{EarlyPiece, EarlyTrack};
+pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file, segment_number};
 pub use error::{PipelineError, SourceFault};
 pub use extract::chosen_poster::FramePlace;
 pub use extract::logo::Logo;
@@ -187,6 +191,9 @@ impl Default for Limits {
 const CHOSEN_POSTERS_MAX: usize = 2;
 /// The niceness of background work, which is the highest one.
 const NICENESS_MAX: i32 = 19;
+/// The niceness of work for viewers. It lies between that of broadcasts, which is 0, and [`Limits::niceness`].
+const WAITING_VIEWER_NICENESS: i32 = 3;
+const VIEWER_NICENESS: i32 = 7;
 
 impl Pipeline {
     /// Checks the tools of this machine.
@@ -220,6 +227,14 @@ impl Pipeline {
     fn in_background(&self) -> Self {
         let mut settings = self.settings.clone();
         settings.limits.niceness = NICENESS_MAX;
+        Self { settings, ..self.clone() }
+    }
+
+    /// The same pipeline for work that a viewer needs. If the viewer `is_waiting` for it already, only broadcasts come first.
+    #[must_use]
+    pub fn for_viewer(&self, is_waiting: bool) -> Self {
+        let mut settings = self.settings.clone();
+        settings.limits.niceness = if is_waiting { WAITING_VIEWER_NICENESS } else { VIEWER_NICENESS };
         Self { settings, ..self.clone() }
     }
 

@@ -17,7 +17,7 @@ use crate::{
     Pipeline,
     error::PipelineError,
     ffmpeg::{
-        command::ProgressReader,
+        command::{Arguments, ProgressReader},
         runner::{RunError, private_directory},
     },
     package::fragment::{FragmentError, FragmentedTrack, unexpected},
@@ -26,13 +26,13 @@ use crate::{
 };
 
 /// Sample rate of every audio rendition, and also its timescale.
-const SAMPLE_RATE: u32 = 48_000;
+pub(crate) const SAMPLE_RATE: u32 = 48_000;
 /// Samples in one AAC-LC block.
-const BLOCK_SAMPLES: u32 = 1024;
+pub(crate) const BLOCK_SAMPLES: u32 = 1024;
 /// Blocks that ffmpeg's encoder emits before the first real sample.
-const PRIMING_BLOCKS: usize = 1;
-const BITRATE: &str = "128k";
-const ENCODER_FILE: &str = "audio.mp4";
+pub(crate) const PRIMING_BLOCKS: usize = 1;
+pub(crate) const BITRATE_BPS: u32 = 128_000;
+pub(crate) const ENCODER_FILE: &str = "audio.mp4";
 
 /// How often the encoder's output is checked for complete segments. The first interval is short, because viewers are
 /// waiting. Later the audio is far ahead of the video.
@@ -78,14 +78,8 @@ impl Pipeline {
         let pipeline = self.in_background();
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
-        arguments
-            .option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE))
-            .words("-map [a0] -c:a aac -profile:a aac_low -b:a")
-            .word(BITRATE)
-            .option("-frames:a", blocks_max(plan.info.duration()))
-            .words("-map_metadata -1 -map_chapters -1 -fflags +bitexact")
-            .words("-movflags +empty_moov+default_base_moof+skip_trailer -frag_duration 4000000 -f mp4")
-            .word(ENCODER_FILE);
+        arguments.option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE));
+        aac_output(&mut arguments, blocks_max(plan.info.duration()));
         let invocation = pipeline.ffmpeg_run(None, arguments, directory.path(), media_seconds);
         let total_us = plan.info.duration_ms() * 1000;
         let mut reader = ProgressReader::default();
@@ -105,6 +99,29 @@ impl Pipeline {
         let segmenter = AudioSegmenter::new(plan, audio, directory.path())?;
         tokio::try_join!(encoding, deliver_segments(segmenter, source, &ended, on_segments)).map(drop)
     }
+}
+
+impl Plan {
+    /// The blocks at which the segments of an audio track begin, followed by the total number of blocks.
+    pub(crate) fn audio_blocks(&self) -> Vec<usize> {
+        block_boundaries(&self.boundaries_seconds(), usize::MAX)
+    }
+
+    /// The start time of each video segment, and the end of the last one.
+    fn boundaries_seconds(&self) -> Vec<f64> {
+        self.grid.boundaries().into_iter().map(|frame| self.info.video.frame_rate.seconds(frame)).collect()
+    }
+}
+
+/// Adds the options that encode the graph's output `a0` into [`ENCODER_FILE`].
+pub(crate) fn aac_output(arguments: &mut Arguments, blocks_max: u64) {
+    arguments
+        .words("-map [a0] -c:a aac -profile:a aac_low")
+        .option("-b:a", BITRATE_BPS)
+        .option("-frames:a", blocks_max)
+        .words("-map_metadata -1 -map_chapters -1 -fflags +bitexact")
+        .words("-movflags +empty_moov+default_base_moof+skip_trailer -frag_duration 4000000 -f mp4")
+        .word(ENCODER_FILE);
 }
 
 /// The number of blocks at which encoding stops if the filter graph does not end: at least one second after the video.
@@ -164,7 +181,6 @@ struct AudioSegmenter {
 
 impl AudioSegmenter {
     fn new(plan: &Plan, audio: &AudioPlan, directory: &Path) -> Result<Self, PipelineError> {
-        let rate = plan.info.video.frame_rate;
         let folder = directory.join(audio.name.as_str());
         std::fs::create_dir(&folder)
             .map_err(|error| PipelineError::transient("create a directory for audio", error))?;
@@ -172,7 +188,7 @@ impl AudioSegmenter {
             name: audio.name.clone(),
             path: directory.join(ENCODER_FILE),
             folder,
-            boundaries_seconds: plan.grid.boundaries().into_iter().map(|frame| rate.seconds(frame)).collect(),
+            boundaries_seconds: plan.boundaries_seconds(),
             track: None,
             written: 0,
         })
@@ -203,13 +219,7 @@ impl AudioSegmenter {
         }
         self.written += segments.len();
         let is_empty = segments.is_empty();
-        let output = RenditionOutput {
-            rendition: self.name.clone(),
-            init: track.init.clone(),
-            codecs: track.codecs.clone(),
-            timescale: track.timescale,
-            segments,
-        };
+        let output = RenditionOutput::of(track, self.name.clone(), segments);
         Ok((!is_empty).then_some(output))
     }
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use tempfile::TempDir;
 
-use crate::plan::rendition_name::RenditionName;
+use crate::{package::fragment::FragmentedTrack, plan::rendition_name::RenditionName};
 
 /// The file name of every rendition's init segment.
 pub const INIT_FILE: &str = "init.mp4";
@@ -14,6 +14,12 @@ pub const INIT_FILE: &str = "init.mp4";
 /// Segment 7 is `seg-00007.m4s`.
 pub fn segment_file(number: u32) -> String {
     format!("seg-{number:05}.m4s")
+}
+
+/// The number of the media segment with this file name.
+pub fn segment_number(file: &str) -> Option<u32> {
+    let number = file.strip_prefix("seg-")?.strip_suffix(".m4s")?.parse().ok()?;
+    (number > 0 && segment_file(number) == file).then_some(number)
 }
 
 /// The result of one encoding. Dropping it deletes its files.
@@ -46,6 +52,13 @@ pub struct RenditionOutput {
     pub timescale: u32,
     /// The media segments in order.
     pub segments: Vec<Segment>,
+}
+
+impl RenditionOutput {
+    /// Segments that were cut from an encoder's file.
+    pub(crate) fn of(track: &FragmentedTrack, rendition: RenditionName, segments: Vec<Segment>) -> Self {
+        Self { rendition, init: track.init.clone(), codecs: track.codecs.clone(), timescale: track.timescale, segments }
+    }
 }
 
 /// One media segment in a file.

@@ -69,6 +69,26 @@ pub(crate) fn video_graph(
     graph
 }
 
+/// Like [`video_graph`], but faster, and it fills the whole window even if the source ends earlier.
+pub(crate) fn early_graph(
+    input: String,
+    video: &VideoStream,
+    rungs: &[Rung],
+    window: Window,
+    from_start: bool,
+    tone_mapping: bool,
+) -> String {
+    let mut graph = input;
+    graph.insert_str(0, "sws_flags=bilinear;");
+    let converts_colours = matches!(video.colour, Colour::Pq | Colour::Hlg) || !video.gamut.is_standard();
+    if let Some(Rung { width, height, .. }) = rungs.first().filter(|_| converts_colours) {
+        // At the full size, the conversion takes several times as long as all other work.
+        push(&mut graph, format_args!(",scale={width}:{height}"));
+    }
+    let held = VideoStream { held: Some(HeldFrame::Throughout), ..video.clone() };
+    video_graph(graph, &held, rungs, window, from_start, tone_mapping)
+}
+
 /// Returns the beginning of a graph: deinterlaced frames of one size, with time 0 at the first one.
 pub(crate) fn source_frames(info: &SourceInfo) -> String {
     let video = &info.video;

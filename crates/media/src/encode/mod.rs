@@ -8,6 +8,7 @@
 
 pub(crate) mod audio_track;
 pub(crate) mod bitstream_copy;
+pub(crate) mod chunk_attempts;
 pub(crate) mod encoded;
 pub(crate) mod filters;
 pub(crate) mod segmenter;

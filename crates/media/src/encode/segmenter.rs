@@ -65,13 +65,7 @@ fn cut(
         frame += length;
     }
     std::fs::remove_file(&path)?;
-    Ok(RenditionOutput {
-        rendition: rung.name.clone(),
-        init: track.init.clone(),
-        codecs: track.codecs.clone(),
-        timescale: track.timescale,
-        segments,
-    })
+    Ok(RenditionOutput::of(&track, rung.name.clone(), segments))
 }
 
 /// Writes one segment to its own file.

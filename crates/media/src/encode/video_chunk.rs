@@ -1,18 +1,15 @@
 //! Encodes one chunk: a single ffmpeg run decodes it once and encodes all rungs of one encoder, if they fit into the
 //! memory.
 
-use std::{
-    borrow::Cow,
-    io::{BufRead, BufReader},
-    path::Path,
-};
+use std::{borrow::Cow, path::Path};
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use super::{
+    chunk_attempts::{Attempt, attempts, first_frame},
     encoded::Encoded,
-    filters::{FRAME_LIST, Window, video_graph},
+    filters::{FRAME_LIST, Window, early_graph, video_graph},
     segmenter::cut_all,
     video_encoder::{EncodeTask, Encoder},
     video_input::VideoInput,
@@ -25,26 +22,9 @@ use crate::{
         messages::{REPORT_ALL_DAMAGE, blames_source, reports_damage, user_message},
         runner::{RunError, private_directory},
     },
-    plan::{
-        Plan,
-        grid::{Chunk, Grid},
-    },
+    plan::{Plan, grid::Grid},
     probe::source_info::Source,
 };
-
-/// How far before the chunk the last attempt with a seek begins. The one after it reads from the start.
-const LONG_PREROLL_SECONDS: f64 = 40.0;
-
-/// One attempt at reading a chunk.
-struct Attempt {
-    /// The seek position on the container's clock, or `None` to read from the start.
-    seek_seconds: Option<f64>,
-    /// Drop the frames before the first keyframe, if the source needs that.
-    begins_with_keyframe: bool,
-    /// True if the chunk only repeats the last frame. Its window then begins with that frame.
-    is_held: bool,
-    window: Window,
-}
 
 impl Pipeline {
     /// Encodes all video renditions of the ladder for one chunk, as files below a new private directory in `work_dir`.
@@ -158,13 +138,14 @@ impl Pipeline {
     ) -> Result<Encoded, PipelineError> {
         let chunk = task.chunk;
         let operation = format!("encode chunk {}", chunk.index);
-        let is_urgent = chunk.index == 0 && task.encoder == Encoder::X264;
+        // With early renditions, no viewer waits for the first chunk.
+        let is_urgent = chunk.index == 0 && task.encoder == Encoder::X264 && task.plan.early.is_none();
         let pipeline = if is_urgent { self.clone() } else { self.in_background() };
         // Playback would stop if these chunks waited for a large encoding.
         let is_needed_soon = chunk.index < Grid::BEGINNING_CHUNKS && task.encoder == Encoder::X264;
         let memory_mib = task.encoder.memory_mib(task.rungs);
         let _memory = self.encoding_memory.acquire(memory_mib, is_needed_soon, cancel).await?;
-        for attempt in attempts(task.plan, chunk) {
+        for attempt in attempts(task) {
             let outcome = pipeline.run_attempt(task, &attempt, source, directory.path(), progress, cancel).await;
             if let Err(RunError::Failed { stderr, .. }) = &outcome
                 && attempt.seek_seconds.is_some()
@@ -194,7 +175,7 @@ impl Pipeline {
         Err(PipelineError::transient(operation, "no attempt was made"))
     }
 
-    async fn run_attempt(
+    pub(crate) async fn run_attempt(
         &self,
         task: EncodeTask<'_>,
         attempt: &Attempt,
@@ -213,7 +194,8 @@ impl Pipeline {
         let seconds = info.video.frame_rate.seconds(end.saturating_sub(read_from));
         let VideoInput { input: mut arguments, graph, context } =
             self.video_input(source, &info, attempt.seek_seconds, attempt.is_held, directory, seconds).await?;
-        let graph = video_graph(
+        let build_graph = if task.encoder == Encoder::Early { early_graph } else { video_graph };
+        let graph = build_graph(
             graph,
             &info.video,
             task.rungs,
@@ -261,53 +243,6 @@ fn prepare<'a>(
 /// The file that ffmpeg writes one rung to, relative to its working directory.
 pub(crate) fn encoder_file(index: usize) -> String {
     format!("rung-{index}.mp4")
-}
-
-/// The attempts at reading a chunk, cheapest first: seek to its keyframe if the grid follows the source's keyframes,
-/// then to shortly before the chunk, then further back, then read from the start.
-fn attempts(plan: &Plan, chunk: &Chunk) -> Vec<Attempt> {
-    let video = &plan.info.video;
-    // Containers state their end inexactly, so the last chunk accepts up to one more group of pictures.
-    // This does not apply to generated waveforms: their end is exact, and ffmpeg 7 passes it to the filters in the
-    // wrong units.
-    let is_open = plan.grid.is_last(chunk.index) && !video.is_waveform && video.held.is_none();
-    let extra_frames = if is_open { u64::from(video.frame_rate.gop_frames()) } else { 0 };
-    let held_from = video.held_from().unwrap_or(u64::MAX);
-    let window = Window { start: chunk.start_frame, end: chunk.start_frame + chunk.frames() + extra_frames };
-    let regular = |seek_seconds| Attempt { seek_seconds, begins_with_keyframe: true, is_held: false, window };
-    let is_held = chunk.start_frame >= held_from;
-    let repeated_window = Window { start: 0, end: chunk.frames() };
-    let repeated =
-        |seek_seconds| Attempt { seek_seconds, begins_with_keyframe: true, is_held: true, window: repeated_window };
-    let start_seconds = video.frame_rate.seconds(chunk.start_frame.min(held_from));
-    // If the grid follows the source's keyframes, the chunk begins with one. Seeking half a frame past it makes sure to
-    // find it.
-    let at_keyframe = plan.has_passthrough.then(|| -0.5 / video.frame_rate.fps());
-    at_keyframe
-        .into_iter()
-        .chain([plan.info.demuxer.preroll_seconds(), LONG_PREROLL_SECONDS])
-        .filter(|preroll| *preroll < start_seconds)
-        .map(|preroll| (preroll, Some(video.start.seconds() + start_seconds - preroll)))
-        .chain([(0.0, None)])
-        .map(|(preroll, seek_seconds)| Attempt {
-            // Some encoders send only one keyframe, and then renew the picture in parts. That takes less than this
-            // preroll.
-            begins_with_keyframe: preroll < LONG_PREROLL_SECONDS,
-            ..if is_held { repeated(seek_seconds) } else { regular(seek_seconds) }
-        })
-        // If a seek does not find the last frame, reading the whole file does.
-        .chain(is_held.then(|| regular(None)))
-        .collect()
-}
-
-/// Parses the first line of the frame list, such as `frame:0    pts:123     pts_time:4.1`.
-fn first_frame(directory: &Path) -> Option<u64> {
-    let file = std::fs::File::open(directory.join(FRAME_LIST)).ok()?;
-    let mut line = String::new();
-    BufReader::new(file).read_line(&mut line).ok()?;
-    let pts = line.split_whitespace().find_map(|word| word.strip_prefix("pts:"))?;
-    // Frames before the start of the plan have negative numbers.
-    pts.parse::<i64>().ok().map(|frame| u64::try_from(frame).unwrap_or(0))
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a fraction for a progress bar")]

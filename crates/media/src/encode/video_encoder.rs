@@ -9,6 +9,8 @@ use crate::{
 
 /// x264's constant quality. The rung caps the bit rate.
 const X264_CRF: u32 = 23;
+/// The constant quality of the early video. Its fast preset needs more bits for the same number.
+const EARLY_CRF: u32 = 25;
 /// SVT-AV1's constant quality, on its own scale. This encoder stays near the rung's cap but may exceed it.
 const AV1_CRF: u32 = 35;
 /// SVT-AV1's balance of speed and size. This preset takes two to three times as long as x264 with `veryfast`.
@@ -28,6 +30,8 @@ pub(crate) enum Encoder {
     X264,
     /// Encodes the extra set in AV1.
     SvtAv1,
+    /// Encodes the early video in H.264.
+    Early,
 }
 
 impl Encoder {
@@ -36,6 +40,7 @@ impl Encoder {
         match self {
             Self::X264 => plan.encoded_rungs(),
             Self::SvtAv1 => &plan.extra,
+            Self::Early => plan.early.as_slice(),
         }
     }
 
@@ -43,7 +48,7 @@ impl Encoder {
     /// preset and include the decoder.
     pub(crate) fn memory_mib(self, rungs: &[Rung]) -> u32 {
         let bytes_per_pixel = match self {
-            Self::X264 => 160,
+            Self::X264 | Self::Early => 160,
             Self::SvtAv1 => 256,
         };
         let pixels: u64 = rungs.iter().map(|rung| u64::from(rung.width) * u64::from(rung.height)).sum();
@@ -105,11 +110,15 @@ impl Pipeline {
                 }
             }
             Encoder::SvtAv1 => self.svt_av1(arguments),
+            Encoder::Early => self.early_x264(arguments),
         }
+        let is_early = task.encoder == Encoder::Early;
+        // With a larger buffer, the first segment of each early piece would exceed the cap, and load slowly.
+        let buffer_seconds = if is_early { 1 } else { 2 };
         arguments
             .option("-maxrate", rung.maxrate_bps)
-            .option("-bufsize", u64::from(rung.maxrate_bps) * 2)
-            .option("-g", rate.gop_frames() * if task.plan.is_quiet { QUIET_GOPS } else { 1 });
+            .option("-bufsize", u64::from(rung.maxrate_bps) * buffer_seconds)
+            .option("-g", rate.gop_frames() * if task.plan.is_quiet || is_early { QUIET_GOPS } else { 1 });
         if let Some(times) = task.keyframe_times() {
             arguments.option("-force_key_frames", times);
         }
@@ -128,6 +137,15 @@ impl Pipeline {
             .option("-preset", preset)
             .option("-crf", X264_CRF)
             .option("-keyint_min", gop_frames)
+            .option("-threads", self.settings.threads);
+    }
+
+    /// Holds no frames back, and writes each segment as soon as it is complete.
+    fn early_x264(&self, arguments: &mut Arguments) {
+        arguments
+            .words("-c:v libx264 -profile:v high -preset superfast -sc_threshold 0 -bf 0 -flush_packets 1")
+            .words("-x264-params subme=0:partitions=none:weightp=0:sync-lookahead=0")
+            .option("-crf", EARLY_CRF)
             .option("-threads", self.settings.threads);
     }
 

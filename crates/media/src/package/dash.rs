@@ -15,6 +15,8 @@ use crate::live::LiveFormat;
 const EXTRA_SET_ID: usize = 50;
 /// How often players reload the manifest while segments are still being encoded.
 const UPDATE_SECONDS: f64 = 2.0;
+/// Names the seconds of the ladder that exist. The page reads it.
+const ENCODED_SCHEME: &str = "urn:tritontube:encoded-seconds";
 /// The bit rate declared for captions. The attribute is required, but captions are tiny compared with video.
 const TEXT_BANDWIDTH_BPS: u64 = 1000;
 
@@ -43,13 +45,15 @@ struct Mpd {
     location: Option<String>,
     #[serde(rename = "Period")]
     period: Period,
+    #[serde(rename = "SupplementalProperty", skip_serializing_if = "Option::is_none")]
+    encoded: Option<Property>,
+    /// The time of the server. Players of a dynamic manifest compute from it which segments exist.
     #[serde(rename = "UTCTiming", skip_serializing_if = "Option::is_none")]
-    clock: Option<Clock>,
+    clock: Option<Property>,
 }
 
-/// The time of the server. Players of a dynamic manifest compute from it which segments exist.
 #[derive(Serialize)]
-struct Clock {
+struct Property {
     #[serde(rename = "@schemeIdUri")]
     scheme: &'static str,
     #[serde(rename = "@value")]
@@ -244,8 +248,11 @@ impl Presentation {
                 base_url: format!("{}/", self.generation),
                 adaptation_sets: video.into_iter().chain(audio).chain(captions).chain(extra).collect(),
             },
+            encoded: self
+                .encoded
+                .map(|length| Property { scheme: ENCODED_SCHEME, value: format!("{:.3}", length.as_secs_f64()) }),
             // The manifest itself contains the time, so players need no further request.
-            clock: times.map(|(_, now)| Clock { scheme: "urn:mpeg:dash:utc:direct:2014", value: instant(now) }),
+            clock: times.map(|(_, now)| Property { scheme: "urn:mpeg:dash:utc:direct:2014", value: instant(now) }),
         }
     }
 }

@@ -10,7 +10,8 @@ const CLASSES: [&str; 3] = ["1080p", "720p", "480p"];
 /// Returns the AV1 renditions for a ladder. They have the same sizes as its rungs and at most two thirds of their bit
 /// rates.
 pub(crate) fn extra_set(ladder: &[Rung]) -> Vec<Rung> {
-    let in_av1 = |rung: &Rung| Rung { name: rung.name.in_av1(), maxrate_bps: rung.maxrate_bps / 3 * 2, ..*rung };
+    let in_av1 =
+        |rung: &Rung| Rung { name: rung.name.with_suffix("av1"), maxrate_bps: rung.maxrate_bps / 3 * 2, ..*rung };
     ladder.iter().filter(|rung| CLASSES.contains(&rung.name.as_str())).map(in_av1).collect()
 }
 

@@ -38,6 +38,9 @@ pub struct Plan {
     /// The additional AV1 renditions, largest first; empty unless they were requested.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub extra: Vec<Rung>,
+    /// The early video, if viewers get the early renditions while the others are encoded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub early: Option<Rung>,
     /// Segments and chunks, shared by all video renditions.
     pub grid: Grid,
     /// True if the first rung is a copy of the source's own bitstream. The grid then follows the source's keyframes.
@@ -90,6 +93,7 @@ impl Plan {
             info,
             rungs,
             extra: Vec::new(),
+            early: None,
             grid,
             has_passthrough: false,
             is_quiet: is_symbol,

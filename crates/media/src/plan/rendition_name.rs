@@ -27,9 +27,9 @@ impl RenditionName {
         Self(format!("audio-{position}"))
     }
 
-    /// The name of the AV1 rendition that corresponds to this one.
-    pub(crate) fn in_av1(&self) -> Self {
-        Self(format!("{self}-av1"))
+    /// The name of another rendition that corresponds to this one, such as `720p-av1`.
+    pub(crate) fn with_suffix(&self, suffix: &str) -> Self {
+        Self(format!("{self}-{suffix}"))
     }
 
     /// The name as text.

@@ -100,10 +100,12 @@ impl Demuxer {
     /// Containers with an index seek to the keyframe before that time. In the others, a seek can land anywhere and
     /// decoding starts at the next keyframe. So they need the length of a long group of pictures.
     pub(crate) fn preroll_seconds(self) -> f64 {
-        match self {
-            Self::MpegTs | Self::MpegPs | Self::Flv | Self::Ogg | Self::Asf | Self::Mxf => 12.0,
-            _ => 2.0,
-        }
+        if self.has_index() { 2.0 } else { 12.0 }
+    }
+
+    /// Returns true if a seek can be expected to find the keyframe before its target.
+    pub(crate) fn has_index(self) -> bool {
+        !matches!(self, Self::MpegTs | Self::MpegPs | Self::Flv | Self::Ogg | Self::Asf | Self::Mxf)
     }
 
     /// Returns true if frames in this video codec may change their size and shape, as in recordings by browsers: the

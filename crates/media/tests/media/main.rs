@@ -7,6 +7,7 @@ mod av1;
 mod bit_flips;
 mod chunk_boundaries;
 mod colours;
+mod early_renditions;
 mod endless_sources;
 mod file_contents;
 mod fixture;

@@ -123,7 +123,7 @@ impl TestBench {
 }
 
 /// Copies one output below `{root}/1/` and adds it to the tracks.
-fn publish_output(root: &Path, output: &RenditionOutput, tracks: &mut Vec<Track>) {
+pub(crate) fn publish_output(root: &Path, output: &RenditionOutput, tracks: &mut Vec<Track>) {
     let folder = root.join("1").join(output.rendition.as_str());
     std::fs::create_dir_all(&folder).unwrap();
     let init = folder.join(INIT_FILE);

@@ -1,0 +1,134 @@
+//! Encodes a piece of the early video, and hands over each segment as soon as it is complete.
+
+use std::{path::Path, time::Duration};
+
+use futures_util::future::BoxFuture;
+use tokio_util::sync::CancellationToken;
+
+use super::EarlyPiece;
+use crate::{
+    Pipeline,
+    encode::{
+        chunk_attempts::{Attempt, attempts, first_frame},
+        encoded::RenditionOutput,
+        segmenter::write_file,
+        video_chunk::encoder_file,
+        video_encoder::{EncodeTask, Encoder},
+    },
+    error::PipelineError,
+    ffmpeg::{
+        messages::blames_source,
+        runner::{RunError, private_directory},
+    },
+    package::fragment::{FragmentError, FragmentedTrack},
+    plan::{Plan, frame_rate::FrameRate, grid::Chunk},
+    probe::source_info::Source,
+};
+
+const OPERATION: &str = "encode the early video";
+/// How often the encoder's output is checked for complete segments. A viewer is waiting for them.
+const CHECK_INTERVAL: Duration = Duration::from_millis(25);
+
+impl Pipeline {
+    /// Encodes a piece of the early video. `on_segment` receives its segments in order, each one once. Their files exist during
+    /// that call.
+    ///
+    /// Every segment has its planned length, because players know it already. If the source ends earlier, its last frame stays.
+    ///
+    /// # Errors
+    /// The errors of `on_segment`, [`PipelineError::Cancelled`] after `cancel`, and [`PipelineError::Transient`] for every other
+    /// failure. The ladder decides if the source is at fault.
+    ///
+    /// # Cancel safety
+    /// Dropping the future kills ffmpeg and removes the files.
+    pub async fn encode_early_video<'a, E: From<PipelineError>>(
+        &self,
+        plan: &Plan,
+        piece: EarlyPiece,
+        source: &Source,
+        work_dir: &Path,
+        on_segment: impl Fn(RenditionOutput) -> BoxFuture<'a, Result<(), E>>,
+        cancel: &CancellationToken,
+    ) -> Result<(), E> {
+        let chunk = plan.early_chunk(piece).filter(|_| plan.early.is_some());
+        let chunk = chunk.ok_or_else(|| PipelineError::transient(OPERATION, "the plan has no such piece"))?;
+        let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::Early, rungs: Encoder::Early.rungs(plan) };
+        let _memory = self.encoding_memory.acquire(task.encoder.memory_mib(task.rungs), true, cancel).await?;
+        let mut rest = Rest { piece, chunk: chunk.clone(), rate: plan.info.video.frame_rate, written: 0 };
+        for attempt in attempts(task) {
+            let directory = private_directory(OPERATION, work_dir)?;
+            let mut run = Box::pin(self.run_attempt(task, &attempt, source, directory.path(), &|_| {}, cancel));
+            loop {
+                // Cancel safe: the run is only borrowed.
+                let outcome = tokio::time::timeout(CHECK_INTERVAL, &mut run).await.ok();
+                let has_ended = outcome.is_some();
+                match outcome {
+                    Some(Err(RunError::Failed { stderr, .. })) if blames_source(&stderr) => break,
+                    Some(Err(error)) => return Err(error.for_operation(OPERATION).into()),
+                    _ if has_landed_too_late(&attempt, directory.path()) => break,
+                    _ => {}
+                }
+                let outputs;
+                (rest, outputs) = rest.cut_in_background(directory.path()).await?;
+                if source.is_broken() {
+                    // ffmpeg takes a failed read for the end of the file, and repeats the last frame.
+                    return Err(RunError::SourceBroken.for_operation(OPERATION).into());
+                }
+                for output in outputs {
+                    on_segment(output).await?;
+                }
+                if rest.written == chunk.segments.len() {
+                    return Ok(());
+                }
+                if has_ended {
+                    break;
+                }
+            }
+        }
+        Err(PipelineError::transient(OPERATION, "no frames could be decoded there").into())
+    }
+}
+
+fn has_landed_too_late(attempt: &Attempt, directory: &Path) -> bool {
+    attempt.seek_seconds.is_some() && first_frame(directory).is_some_and(|first| first > attempt.window.start)
+}
+
+/// The segments of a piece that have not been handed over yet.
+struct Rest {
+    piece: EarlyPiece,
+    chunk: Chunk,
+    rate: FrameRate,
+    /// The number of segments before them.
+    written: usize,
+}
+
+impl Rest {
+    async fn cut_in_background(mut self, directory: &Path) -> Result<(Self, Vec<RenditionOutput>), PipelineError> {
+        let directory = directory.to_owned();
+        let cut = tokio::task::spawn_blocking(move || self.cut(&directory).map(|outputs| (self, outputs))).await;
+        let cut = cut.map_err(|error| PipelineError::transient(OPERATION, error))?;
+        cut.map_err(|error| PipelineError::transient(OPERATION, error))
+    }
+
+    /// Cuts the segments that have become complete. The file has only a few fragments, so it is read anew each time.
+    fn cut(&mut self, directory: &Path) -> Result<Vec<RenditionOutput>, FragmentError> {
+        let Some(mut track) = FragmentedTrack::open_growing(&directory.join(encoder_file(0)))? else {
+            return Ok(Vec::new());
+        };
+        let frame_ticks = self.rate.frame_ticks();
+        track.align_frames(frame_ticks)?;
+        let mut outputs = Vec::new();
+        let mut start = 0;
+        for (position, (number, &frames)) in self.piece.numbers().zip(&self.chunk.segments).enumerate() {
+            let end = start + frames as usize;
+            if position >= self.written && end <= track.samples.len() {
+                let start_ticks = (self.chunk.start_frame + start as u64) * u64::from(frame_ticks);
+                let segment = write_file(&mut track, directory, start..end, number, start_ticks, frame_ticks)?;
+                outputs.push(RenditionOutput::of(&track, self.piece.track.rendition(), vec![segment]));
+            }
+            start = end;
+        }
+        self.written += outputs.len();
+        Ok(outputs)
+    }
+}
