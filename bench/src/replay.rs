@@ -46,7 +46,7 @@ impl Costs {
             JobKind::Audio { .. } => self.audio_frame * count(plan.info.video.frames),
             JobKind::Poster => self.poster,
             JobKind::Finalize | JobKind::FinalizeExtra => self.finalize,
-            JobKind::Speech(_) | JobKind::Slides(_) => 0.0,
+            JobKind::Speech(_) | JobKind::Slides(_) | JobKind::Early(_) => 0.0,
         }
     }
 }

@@ -8,7 +8,7 @@ use http::{HeaderMap, Uri, header};
 use serde::Deserialize;
 use triton_accounts::grant;
 use triton_api::{
-    BlobKey, Generation, VideoId,
+    BlobKey, Generation, ProblemType, VideoId,
     rest::{
         schema::Binary,
         video::{PosterQuery, route},
@@ -18,14 +18,14 @@ use triton_http::{
     ApiError,
     request::extract::{Path, Query},
 };
-use triton_media::{Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
+use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
 use triton_metadata::{
     records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord},
     store::Publication,
 };
 
 use super::{
-    cross_origin,
+    cross_origin, early_media,
     immutable_content::{self, Content, ContentMeta},
     live_routes::live_media,
     relay::relay,
@@ -33,11 +33,21 @@ use super::{
 use crate::{
     access::{Freshness, Playable},
     app::App,
-    playback,
+    playback::{
+        self,
+        presentation::{WhileEarly, wait_for_beginning},
+    },
     videos::{find, lifecycle::backlog},
 };
 
+pub(super) const HLS_TYPE: &str = "application/vnd.apple.mpegurl";
+pub(super) const PLAYLIST_FILE: &str = "index.m3u8";
+/// The query with which the page asks for a manifest that has the early renditions and the planned ladder.
+const WITH_LADDER_QUERY: &str = "with-ladder";
+
 /// Get the MPEG-DASH manifest.
+///
+/// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
 #[utoipa::path(
     get, path = route::DASH, tag = "media", operation_id = "dashManifest", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String))
@@ -54,11 +64,14 @@ pub(super) async fn dash(
         let manifest = app.live.audience(playable.id()).await.dash_manifest(&app, broadcast).await;
         return text(&playable, &headers, "application/dash+xml", manifest);
     }
-    let (presentation, _) = presentation(&app, &playable).await?;
+    let choice = if uri.query() == Some(WITH_LADDER_QUERY) { WhileEarly::Both } else { WhileEarly::Early };
+    let (presentation, _) = presentation(&app, &playable, choice).await?;
     text(&playable, &headers, "application/dash+xml", presentation.dash_manifest())
 }
 
 /// Get the HLS master playlist.
+///
+/// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
 #[utoipa::path(
     get, path = route::HLS, tag = "media", operation_id = "hlsMaster", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The master playlist.", content_type = "application/vnd.apple.mpegurl", body = String))
@@ -70,9 +83,9 @@ pub(super) async fn hls(
 ) -> Result<Response, ApiError> {
     let presentation = match playable.playing_broadcast().and_then(|broadcast| broadcast.format.as_ref()) {
         Some(format) => format.presentation(BroadcastRecord::GENERATION),
-        None => presentation(&app, &playable).await?.0,
+        None => presentation(&app, &playable, WhileEarly::Early).await?.0,
     };
-    text(&playable, &headers, "application/vnd.apple.mpegurl", presentation.hls_master())
+    text(&playable, &headers, HLS_TYPE, presentation.hls_master())
 }
 
 /// Get the preview image.
@@ -147,6 +160,7 @@ pub(super) struct MediaFile {
 /// Get a file of a rendition.
 ///
 /// The file is a media playlist (`index.m3u8`), an init segment (`init.mp4`) or a media segment (`seg-00001.m4s`).
+/// A request for a segment of an early rendition waits up to two minutes while that is encoded.
 #[utoipa::path(
     get, path = route::MEDIA_FILE, tag = "media", operation_id = "mediaFile",
     params(
@@ -174,22 +188,41 @@ pub(super) async fn file(
     if let Some(broadcast) = playable.broadcast(generation) {
         return live_media::file(&app, &playable, broadcast, (&rendition, &file), &uri, &headers).await;
     }
-    if file == "index.m3u8" {
-        let is_event = uri.query() == Some(Presentation::EVENT_QUERY);
-        return media_playlist(&app, &playable, generation, &rendition, is_event, &headers).await;
+    if let Some(track) = EarlyTrack::of(&rendition) {
+        return Box::pin(early_media::file(&app, &playable, (generation, track, &file), &headers)).await;
     }
-    let key = VideoRecord::media_file(playable.id(), generation, &rendition, &file);
+    let path = MediaFile { generation, rendition, file };
+    let answer = final_file(&app, &playable, &path, &uri, &headers).await;
+    let is_missing = answer.as_ref().is_err_and(|error| error.kind() == ProblemType::NotFound);
+    if is_missing && Box::pin(wait_for_beginning(&app, playable.id(), &path.rendition)).await? {
+        return final_file(&app, &playable, &path, &uri, &headers).await;
+    }
+    answer
+}
+
+async fn final_file(
+    app: &App,
+    playable: &Playable,
+    MediaFile { generation, rendition, file }: &MediaFile,
+    uri: &Uri,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    if file == PLAYLIST_FILE {
+        let is_event = uri.query() == Some(Presentation::EVENT_QUERY);
+        return media_playlist(app, playable, *generation, rendition, is_event, headers).await;
+    }
+    let key = VideoRecord::media_file(playable.id(), *generation, rendition, file);
     // Slides can be hidden, so only their own routes serve them.
     let key = key.filter(|_| rendition != DeckRecord::FOLDER);
     let key = key.ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
-    let meta = segment_meta(&playable, &rendition);
+    let meta = segment_meta(playable, rendition);
     match playable.publication() {
-        Publication::Playing(playing) if playing == generation => {
-            serve_cached(&app, &playable, &key, meta, &headers).await
+        Publication::Playing(playing) if playing == *generation => {
+            serve_cached(app, playable, &key, meta, headers).await
         }
         _ if playable.hides_other_generations() => Err(ApiError::not_found("The video has changed. Load it again.")),
         // The player started before a newer generation was published, or before this process knew of the video.
-        _ => relay(&app, &key, meta, &headers).await,
+        _ => relay(app, &key, meta, headers).await,
     }
 }
 
@@ -241,13 +274,13 @@ async fn media_playlist(
     is_event: bool,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    let (presentation, published) = presentation(app, playable).await?;
+    let (presentation, published) = presentation(app, playable, WhileEarly::Ladder).await?;
     let name: Option<RenditionName> = rendition.parse().ok();
     let write = if is_event { Presentation::hls_event } else { Presentation::hls_media };
     let playlist = name.filter(|_| published.generation == generation).and_then(|name| write(&presentation, &name));
     let playlist =
         playlist.ok_or_else(|| ApiError::not_found("The video has no such rendition, or it was replaced."))?;
-    text(playable, headers, "application/vnd.apple.mpegurl", playlist)
+    text(playable, headers, HLS_TYPE, playlist)
 }
 
 async fn still_image(
@@ -281,13 +314,17 @@ pub(super) async fn serve_cached(
 }
 
 /// The current presentation of a video.
-pub(super) async fn presentation(app: &App, playable: &Playable) -> Result<(Presentation, Published), ApiError> {
+pub(super) async fn presentation(
+    app: &App,
+    playable: &Playable,
+    choice: WhileEarly,
+) -> Result<(Presentation, Published), ApiError> {
     let id = playable.id();
     let video = find(app, id).await?.value;
     backlog::hurry(app, &video);
     let captions = video.shown_captions().into_iter().map(|available| text_rendition(available.record)).collect();
     let published = video.published.clone().ok_or_else(not_playable)?;
-    let presentation = playback::presentation::read(app, id, &published).await?.ok_or_else(not_playable)?;
+    let presentation = playback::presentation::read(app, id, &published, choice).await?.ok_or_else(not_playable)?;
     Ok((presentation.with_captions(captions), published))
 }
 

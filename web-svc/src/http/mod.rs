@@ -4,6 +4,7 @@ mod attachment;
 mod captions;
 mod cross_origin;
 mod download_route;
+mod early_media;
 mod edits;
 mod etag;
 mod https;

@@ -92,16 +92,9 @@ pub(super) async fn audio_track(
     Ok(Some(JobResult::Encoding(encoding.into_inner())))
 }
 
-/// Records the segments encoded so far. Keeps the result of an earlier attempt if it has more segments, because players
-/// already know them.
+/// Records the segments encoded so far.
 async fn record_encoding(app: &App, leased: &Leased, encoding: Encoding) -> Result<(), WorkError> {
-    leased
-        .write(app, Change::new(), |job| {
-            if job.encoding().is_none_or(|recorded| recorded.segments() <= encoding.segments()) {
-                job.result = Some(JobResult::Encoding(encoding));
-            }
-        })
-        .await?;
+    leased.write(app, Change::new(), |job| job.record_encoding(encoding)).await?;
     publish::publish_beginning(app, leased).await;
     Ok(())
 }
@@ -124,7 +117,7 @@ async fn store(app: &App, leased: &Leased, encoded: &Encoded) -> Result<Option<J
 }
 
 /// Writes the finished segments of a rendition and returns its track with their sizes.
-async fn store_output(app: &App, leased: &Leased, output: &RenditionOutput) -> Result<Track, WorkError> {
+pub(super) async fn store_output(app: &App, leased: &Leased, output: &RenditionOutput) -> Result<Track, WorkError> {
     // Every part writes the init segment. The ring accepts identical content again and refuses different content, which
     // proves that the parts fit together.
     app.ring.put(&key_of(leased, output, INIT_FILE)?, output.init.clone()).await?;

@@ -10,7 +10,7 @@ use triton_metadata::{
 };
 
 use super::{
-    WorkError, encode_job,
+    WorkError, early_job, encode_job,
     job_failure::failed,
     lease::Leased,
     publish::{self, publish, publish_extra},
@@ -41,15 +41,15 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
         tracing::info!(kind, seconds, outcome = label, "job ended");
         match outcome {
             Ok(()) => {
-                if leased.job.kind.rules().is_needed {
+                if leased.job.kind.rules().is_needed || leased.job.priority == JobRecord::HEAD_PRIORITY {
                     publish::publish_beginning(&app, &leased).await;
                 }
                 false
             }
             Err(error) => {
                 record_failure(&app, &leased, &error).await;
-                // A job that yields must not keep videos from their slots.
-                error.blames_machines() && !leased.job.kind.rules().yields
+                // A job without a slot must not keep videos from theirs.
+                error.blames_machines() && !leased.job.kind.rules().yields && leased.job.kind.early_piece().is_none()
             }
         }
     }
@@ -85,6 +85,7 @@ async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
         JobKind::Chunk { index } => encode_job::video_chunk(app, leased, &plan, source, index).await,
         JobKind::Extra { index } => encode_job::extra_chunk(app, leased, &plan, source, index).await,
         JobKind::Audio { index } => encode_job::audio_track(app, leased, &plan, source, index).await,
+        JobKind::Early(piece) => Box::pin(early_job::make(app, leased, &plan, source, piece)).await,
         JobKind::Poster => stills_job::make(app, leased, &plan, source).await,
         JobKind::Finalize => return Box::pin(publish(app, leased, &plan)).await,
         JobKind::FinalizeExtra => return publish_extra(app, leased).await,

@@ -1,7 +1,9 @@
 //! The worker: fills its slots with jobs until the service stops.
 //!
-//! A video plays when its first chunk, a single short segment, exists and all audio tracks have begun. These jobs are
-//! urgent and have extra slots. While a worker encodes a first chunk, it starts only other urgent jobs.
+//! A video plays when its early renditions have begun. Their jobs have slots of their own, and some of these stay free for the
+//! pieces that players ask for. A video without them plays when its first chunk, a single short segment, exists and all audio
+//! tracks have begun. These jobs are urgent and have extra slots. While a worker encodes a first chunk, it starts only other
+//! urgent jobs.
 //!
 //! A worker cancels its jobs for speech and slides when it leases a job that a video needs, and begins none while such a job runs. The
 //! extra set comes after the ladders of all videos. A video is ready without it, and stays ready if it fails.
@@ -32,6 +34,9 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Extra slots for urgent jobs, so that a new video plays soon even on a busy machine. One of them also encodes the
 /// following chunks, so that playback does not stop after a few seconds.
 const URGENT_SLOTS: usize = 2;
+
+/// Early pieces that players have asked for may exceed the slots by this many, and the first pieces of new videos by one.
+const VIEWER_SLOTS: usize = 3;
 
 /// The number of audio tracks that are encoded without a slot, because each needs little processor time but can take
 /// minutes. One video has at most this many.
@@ -72,10 +77,11 @@ impl Worker {
             let occupied = running.occupied_slots();
             let announced = occupied + running.count(|job| job.rules().yields);
             self.app.membership.set_occupied_slots(u32::try_from(announced).unwrap_or(u32::MAX));
+            let has_room = occupied < all_slots(self.slots) || running.early_priority_end(self.slots).is_some();
             // Cancel safe: a join set, a broadcast receiver, a token and a sleep.
             tokio::select! {
                 Some(joined) = running.tasks.join_next_with_id() => running.ended(&self.app, joined),
-                () = wait_for_change(&mut changes, may_make_job_due), if occupied < all_slots(self.slots) => {}
+                () = wait_for_change(&mut changes, may_make_job_due), if has_room => {}
                 () = self.app.shutdown.cancelled() => {}
                 () = sleep(POLL_INTERVAL) => {}
             }
@@ -91,27 +97,37 @@ impl Worker {
             running.cancel_yielding();
         }
         let slots = self.slots.saturating_sub(broadcasts).max(self.slots.min(1));
-        while let Some(priority_end) = running.priority_end(slots) {
-            match lease_next(&self.app, priority_end, &self.abilities(running)).await {
-                Ok(Some(leased)) => {
-                    running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
-                }
-                Ok(None) => return,
-                Err(error) => {
-                    tracing::warn!(%error, "cannot lease a job");
-                    return;
-                }
+        while let Some(priority_end) = running.early_priority_end(slots)
+            && self.start_next(running, priority_end, vec![Ability::Early]).await
+        {}
+        while let Some(priority_end) = running.priority_end(slots)
+            && self.start_next(running, priority_end, self.abilities(running)).await
+        {}
+    }
+
+    /// Returns true if there was a job to start.
+    async fn start_next(&self, running: &mut Running, priority_end: i64, abilities: Vec<Ability>) -> bool {
+        match lease_next(&self.app, priority_end, &abilities).await {
+            Ok(Some(leased)) => {
+                running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
+                true
+            }
+            Ok(None) => false,
+            Err(error) => {
+                tracing::warn!(%error, "cannot lease a job");
+                false
             }
         }
     }
 
-    /// The abilities that this worker offers now. It begins no job that would have to yield at once.
+    /// The abilities that this worker offers now for its ordinary slots. It begins no job that would have to yield at once.
     fn abilities(&self, running: &Running) -> Vec<Ability> {
-        let is_idle = running.count(|job| job.rules().is_needed) == 0 && self.app.live.run_count() == 0;
+        let is_idle = running.count(displaces_yielding) == 0 && self.app.live.run_count() == 0;
         let has = |ability: &Ability| match ability {
             Ability::Av1 => self.app.pipeline.toolchain().has_av1(),
             Ability::Speech => self.app.speech.is_ready() && is_idle,
             Ability::Slides => self.app.tesseract.is_some() && is_idle,
+            Ability::Early => false,
         };
         Ability::ALL.into_iter().filter(has).collect()
     }
@@ -122,9 +138,13 @@ fn all_slots(slots: usize) -> usize {
     if slots == 0 { 0 } else { slots + URGENT_SLOTS }
 }
 
+fn displaces_yielding(job: JobKind) -> bool {
+    job.rules().is_needed || job.early_piece().is_some()
+}
+
 impl Running {
     fn start(&mut self, job: JobKind, cancel: CancellationToken, task: impl Future<Output = bool> + Send + 'static) {
-        if job.rules().is_needed {
+        if displaces_yielding(job) {
             self.cancel_yielding();
         }
         let task = self.tasks.spawn(task);
@@ -143,7 +163,23 @@ impl Running {
     /// The slots that a video cannot get.
     fn occupied_slots(&self) -> usize {
         let audio = self.count(|job| matches!(job, JobKind::Audio { .. }));
-        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT) - self.count(|job| job.rules().yields)
+        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT) - self.count(|job| job.rules().yields) - self.early_jobs()
+    }
+
+    fn early_jobs(&self) -> usize {
+        self.count(|job| job.early_piece().is_some())
+    }
+
+    /// The priority below which another early job may start, or `None` while there is no slot for any.
+    fn early_priority_end(&self, slots: usize) -> Option<i64> {
+        let early_jobs = self.early_jobs();
+        if slots == 0 || early_jobs >= slots + VIEWER_SLOTS {
+            None
+        } else if early_jobs > slots {
+            Some(JobRecord::VIEWER_PRIORITY + 1)
+        } else {
+            Some(JobRecord::HEAD_PRIORITY + 1)
+        }
     }
 
     /// The priority below which another job may start, or `None` while there is no slot for any.
@@ -191,6 +227,7 @@ fn may_make_job_due(key: &RecordKey) -> bool {
 #[cfg(test)]
 mod tests {
     use triton_api::{Generation, VideoId};
+    use triton_media::{EarlyPiece, EarlyTrack};
     use triton_metadata::records::Piece;
 
     use super::*;
@@ -235,6 +272,21 @@ mod tests {
         let (audio, chunk) = (JobKind::Audio { index: 0 }, JobKind::Chunk { index: 9 });
         assert_eq!(priority_end(&[[audio; 8].as_slice(), &[chunk]].concat()), Some(i64::MAX));
         assert_eq!(priority_end(&[audio; 12]), None);
+    }
+
+    #[tokio::test]
+    async fn early_jobs_have_their_own_slots_and_the_last_ones_are_for_viewers() {
+        let early = JobKind::Early(EarlyPiece { track: EarlyTrack::Video, first: 1, count: 1 });
+        let mut running = Running::default();
+        let mut ends = Vec::new();
+        for _ in 0..6 {
+            ends.push(running.early_priority_end(2));
+            running.start(early, CancellationToken::new(), std::future::pending());
+        }
+        let [with_heads, for_viewers] = [Some(JobRecord::HEAD_PRIORITY + 1), Some(JobRecord::HEAD_PRIORITY)];
+        assert_eq!(ends, [with_heads, with_heads, with_heads, for_viewers, for_viewers, None]);
+        assert_eq!(running.priority_end(2), Some(i64::MAX));
+        assert_eq!(Running::default().early_priority_end(0), None);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use triton_api::{Generation, UnknownFields, VideoId, rest::job::JobState, timeline::Timeline};
-use triton_media::{AudioRendition, AudioTrack, Growth, Plan, Presentation, RenditionName, VideoRendition};
+use triton_media::{AudioRendition, AudioTrack, EarlyTrack, Growth, Plan, Presentation, RenditionName, VideoRendition};
 use triton_metadata::{
     records::{Encoding, JobKind, JobRecord, Published, cut_chapters},
     store::StoreError,
@@ -18,6 +18,13 @@ pub(crate) struct GenerationOutput {
     jobs: Vec<JobRecord>,
 }
 
+/// The descriptions of a growing video that list all of it.
+#[derive(Debug)]
+pub(crate) struct EarlyPresentations {
+    pub(crate) alone: Presentation,
+    pub(crate) with_ladder: Presentation,
+}
+
 impl GenerationOutput {
     /// Reads a generation from the store; `None` if it does not exist or was deleted.
     pub(crate) async fn of(app: &App, id: VideoId, generation: Generation) -> Result<Option<Self>, StoreError> {
@@ -29,6 +36,15 @@ impl GenerationOutput {
 
     /// Returns true if enough has been encoded for playback to begin.
     pub(crate) fn can_begin(&self) -> bool {
+        let is_making = |track| self.head(track).is_some_and(|job| job.state != JobState::Done);
+        if self.early_codecs().is_some() {
+            return !is_making(EarlyTrack::Audio(0));
+        }
+        // Players keep the kind of manifest with which they began, so the ladder waits until the early video has given up.
+        !is_making(EarlyTrack::Video) && self.has_ladder_begun()
+    }
+
+    fn has_ladder_begun(&self) -> bool {
         let beginning = self.plan.chunk(0).map_or(0, |chunk| chunk.segments.len());
         has_beginning(self.jobs.iter().map(|job| {
             let can_play = || job.encoding().is_some_and(|encoding| encoding.segments() >= beginning);
@@ -53,13 +69,25 @@ impl GenerationOutput {
         Presentation::new(self.generation, growth, video, audio).expecting(&self.plan)
     }
 
+    /// Describes the early renditions alone, and together with the planned ladder. `ladder` is the part of it that exists.
+    pub(crate) fn early_presentations(&self, ladder: &Presentation) -> Option<EarlyPresentations> {
+        let alone = Presentation::early(self.generation, &self.plan, self.early_codecs()?)?;
+        let with_ladder = alone.clone().with_ladder(&self.plan, ladder);
+        Some(EarlyPresentations { alone, with_ladder })
+    }
+
     /// The published state while the video grows. Its duration is that of the finished video.
     pub(crate) fn growing(&self, since: Timestamp) -> Published {
-        let presentation = self.presentation(Growth::Growing { since, now: since });
+        let is_early = self.early_codecs().is_some();
+        let presentation = if is_early && !self.has_ladder_begun() {
+            Presentation::planned(self.generation, &self.plan)
+        } else {
+            self.presentation(Growth::Growing { since, now: since })
+        };
         let seconds = self.plan.info.video.frame_rate.seconds(self.plan.grid.frames());
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "hours in milliseconds")]
         let duration_ms = (seconds * 1000.0).round() as u64;
-        Published { duration_ms, growing_since: Some(since), ..self.published(&presentation) }
+        Published { duration_ms, growing_since: Some(since), is_early, ..self.published(&presentation) }
     }
 
     /// The published state once everything is made.
@@ -84,8 +112,21 @@ impl GenerationOutput {
             notices,
             download_bytes: None,
             growing_since: None,
+            is_early: false,
             rest: UnknownFields::new(),
         }
+    }
+
+    /// The job that makes the first segments of an early rendition.
+    fn head(&self, track: EarlyTrack) -> Option<&JobRecord> {
+        self.jobs
+            .iter()
+            .find(|job| job.kind.early_piece().is_some_and(|piece| (piece.track, piece.first) == (track, 1)))
+    }
+
+    /// The codec of the early video, once that has begun.
+    fn early_codecs(&self) -> Option<&str> {
+        Some(&self.head(EarlyTrack::Video)?.encoding()?.tracks.first()?.codecs)
     }
 
     /// The renditions of the plan with all segments made so far.

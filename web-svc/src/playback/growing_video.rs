@@ -6,10 +6,10 @@ use std::{sync::Arc, time::Duration};
 use jiff::Timestamp;
 use moka::future::Cache;
 use triton_api::{Generation, VideoId, clock};
-use triton_media::Presentation;
+use triton_media::{Growth, Presentation};
 use triton_metadata::store::StoreError;
 
-use super::generation_output::GenerationOutput;
+use super::generation_output::{EarlyPresentations, GenerationOutput};
 use crate::app::App;
 
 /// The maximum age of a description. Players reload after twice this time.
@@ -17,10 +17,19 @@ const AGE_MAX: Duration = Duration::from_secs(1);
 /// The maximum number of cached videos. Beyond it, the least used descriptions are built again on request.
 const VIDEOS_MAX: u64 = 64;
 
+/// The descriptions of a video that is being encoded.
+#[derive(Debug)]
+pub(crate) struct Growing {
+    /// The part of the ladder and the final audio that exists.
+    pub(crate) ladder: Presentation,
+    /// `None` without early renditions, and when only the publication of the ladder is missing.
+    pub(crate) early: Option<EarlyPresentations>,
+}
+
 /// Cached descriptions of growing videos. Cloning is cheap.
 #[derive(Clone)]
 pub struct GrowingVideos {
-    cache: Cache<(VideoId, Generation), Option<Arc<Presentation>>>,
+    cache: Cache<(VideoId, Generation), Option<Arc<Growing>>>,
 }
 
 impl Default for GrowingVideos {
@@ -30,18 +39,21 @@ impl Default for GrowingVideos {
 }
 
 impl GrowingVideos {
-    /// The playable part of a generation that has been playing since `since`; `None` if the generation no longer
+    /// Describes a generation that has been playing since `since`; `None` if the generation no longer
     /// exists.
-    pub(crate) async fn presentation(
+    pub(crate) async fn describe(
         &self,
         app: &App,
         id: VideoId,
         generation: Generation,
         since: Timestamp,
-    ) -> Result<Option<Arc<Presentation>>, Arc<StoreError>> {
+    ) -> Result<Option<Arc<Growing>>, Arc<StoreError>> {
         let build = async {
-            let output = GenerationOutput::of(app, id, generation).await?;
-            Ok(output.map(|output| Arc::new(output.presentation(output.growth(since, clock::now())))))
+            let Some(output) = GenerationOutput::of(app, id, generation).await? else { return Ok(None) };
+            let growth = output.growth(since, clock::now());
+            let ladder = output.presentation(growth);
+            let early = if growth == Growth::Complete { None } else { output.early_presentations(&ladder) };
+            Ok(Some(Arc::new(Growing { ladder, early })))
         };
         self.cache.try_get_with((id, generation), build).await
     }

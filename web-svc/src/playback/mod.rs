@@ -1,6 +1,7 @@
 //! Reads the media of a video for players, downloads and ffmpeg.
 
 pub(crate) mod download_file;
+pub(crate) mod early_segments;
 pub(crate) mod episode;
 pub(crate) mod generation_output;
 pub(crate) mod growing_video;

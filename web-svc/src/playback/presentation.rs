@@ -1,8 +1,9 @@
 //! Reads which renditions of a video play, and their segments.
 
-use std::ops::Range;
+use std::{ops::Range, time::Duration};
 
 use bytes::Bytes;
+use tokio::time::{Instant, sleep};
 use triton_api::{Generation, VideoId};
 use triton_http::ApiError;
 use triton_media::{Growth, INIT_FILE, Presentation, segment_file, speech::segments_of};
@@ -12,19 +13,62 @@ use triton_metadata::{
 };
 use triton_ring::RingError;
 
-use crate::app::App;
+use super::early_segments::WAIT_MAX;
+use crate::{app::App, videos::find};
 
 /// The largest segment of audio that is read.
 const AUDIO_SEGMENT_BYTES_MAX: u64 = 8 << 20;
+/// The pause between two looks at a rendition that has not begun.
+const BEGINNING_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The renditions to describe while a video has early ones.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WhileEarly {
+    /// The part of the final renditions that exists.
+    Ladder,
+    /// Only the early ones. Other players would change to the ladder, and stop where it ends.
+    Early,
+    /// The early ones and the planned ladder, for the page.
+    Both,
+}
 
 /// The presentation of the published generation, without captions. `None` if the generation was deleted just now.
-pub(crate) async fn read(app: &App, id: VideoId, published: &Published) -> Result<Option<Presentation>, ApiError> {
-    if let Some(since) = published.growing_since {
-        let grown = app.growing.presentation(app, id, published.generation, since).await;
-        let grown = grown.map_err(StoreError::into_api_error)?;
-        return Ok(grown.map(|presentation| Presentation::clone(&presentation)));
+pub(crate) async fn read(
+    app: &App,
+    id: VideoId,
+    published: &Published,
+    choice: WhileEarly,
+) -> Result<Option<Presentation>, ApiError> {
+    let Some(since) = published.growing_since else {
+        return Ok(Some(complete(&app.store, id, published.generation).await?));
+    };
+    let growing = app.growing.describe(app, id, published.generation, since).await;
+    let Some(growing) = growing.map_err(StoreError::into_api_error)? else { return Ok(None) };
+    let presentation = match (&growing.early, choice) {
+        (None, _) | (_, WhileEarly::Ladder) => &growing.ladder,
+        (Some(early), WhileEarly::Early) => &early.alone,
+        (Some(early), WhileEarly::Both) => &early.with_ladder,
+    };
+    Ok(Some(presentation.clone()))
+}
+
+/// Waits until a final rendition of a video with early ones has begun, for programs that ask for it as soon as the video is
+/// playable. Returns false if there was nothing to wait for.
+pub(crate) async fn wait_for_beginning(app: &App, id: VideoId, rendition: &str) -> Result<bool, ApiError> {
+    let is_missing = async || {
+        let published = find(app, id).await?.value.published.clone();
+        let is_listed = |one: &Published| one.renditions.iter().any(|listed| listed.name == rendition);
+        let Some(published) = published.filter(|one| one.is_early && is_listed(one)) else { return Ok(false) };
+        let ladder = read(app, id, &published, WhileEarly::Ladder).await?;
+        Ok::<_, ApiError>(ladder.is_some_and(|ladder| ladder.renditions().iter().all(|one| one.name != rendition)))
+    };
+    let deadline = Instant::now() + WAIT_MAX;
+    let mut has_waited = false;
+    while Instant::now() < deadline && !app.shutdown.is_cancelled() && is_missing().await? {
+        sleep(BEGINNING_INTERVAL).await;
+        has_waited = true;
     }
-    Ok(Some(complete(&app.store, id, published.generation).await?))
+    Ok(has_waited)
 }
 
 /// The presentation of a generation that has been published completely.

@@ -106,6 +106,7 @@ async fn round(
     tus::sweep(app, last_changes).await?;
     abandoned.delete(app).await?;
     deletion::delete_expired(app).await?;
+    deletion::end_early_renditions(app).await?;
     let now = clock::now();
     for (key, trash) in app.store.list::<TrashRecord>("trash/", ROUND_MAX).await? {
         if trash.value.not_before <= now && !app.shutdown.is_cancelled() {

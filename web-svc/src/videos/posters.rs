@@ -19,7 +19,7 @@ use super::{find, lifecycle, store_blob};
 use crate::{
     access::{Manage, Permit},
     app::App,
-    playback::presentation,
+    playback::presentation::{self, WhileEarly},
 };
 
 /// The longest time for making one poster, including the wait for others.
@@ -73,7 +73,8 @@ async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> 
                 let detail = format!("The video ends after {} milliseconds.", published.duration_ms);
                 return Err(ApiError::new(ProblemType::Unprocessable, detail));
             }
-            let presentation = presentation::read(app, id, published).await?.ok_or_else(not_ready)?;
+            let presentation =
+                presentation::read(app, id, published, WhileEarly::Ladder).await?.ok_or_else(not_ready)?;
             let place = presentation.frame_at(time_ms, size.0).ok_or_else(not_ready)?;
             let key = |file: &str| VideoRecord::media_file(id, published.generation, place.rendition.as_str(), file);
             let segment = segment_file(place.segment);

@@ -49,11 +49,13 @@ pub enum Feature {
     Outbox,
     /// Learning platforms, with their courses, people and sessions.
     Lti,
+    /// The early renditions, with their blobs and jobs.
+    EarlyRenditions,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 23] = [
+    pub const ALL: [Self; 24] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -77,6 +79,7 @@ impl Feature {
         Self::Comments,
         Self::Outbox,
         Self::Lti,
+        Self::EarlyRenditions,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -105,6 +108,7 @@ impl Feature {
             Self::Comments => "comments",
             Self::Outbox => "outbox",
             Self::Lti => "lti",
+            Self::EarlyRenditions => "early-renditions",
         }
     }
 
@@ -134,6 +138,7 @@ impl Feature {
             Self::Comments => "keep the comments of removed people and of deleted videos",
             Self::Outbox => "miss events, and deliver nothing as the leader",
             Self::Lti => "end the loans of instructors, and show internal videos to people from a learning platform",
+            Self::EarlyRenditions => "fail to play new videos, and let them wait for unknown jobs",
         }
     }
 
@@ -163,6 +168,7 @@ impl Feature {
             Self::Comments => "Allowing comments",
             Self::Outbox => "Sending mails and webhooks",
             Self::Lti => "Connecting a learning platform",
+            Self::EarlyRenditions => "Playing all of a video while it is encoded",
         }
     }
 }

@@ -118,7 +118,7 @@ impl References {
     pub(crate) fn is_orphan(&self, key: &BlobKey) -> bool {
         let Some((id, set)) = BlobSet::of(key) else { return false };
         // A recovery needs the uploaded files and the notes of a lost video, but not the tails of its upload.
-        if set.generation().is_none() && self.is_lost(id) {
+        if !matches!(set, BlobSet::Generation(_) | BlobSet::Early(_)) && self.is_lost(id) {
             return set != BlobSet::Slices && key.is_of_upload() && VideoRecord::part_number(key).is_none();
         }
         !self.contains(id, &set)

@@ -70,7 +70,7 @@ const PROCESS: Group = Group {
 
 const JOBS: Group = Group {
     title: "Jobs and background work",
-    note: "`kind` is `chunk`, `audio`, `poster`, `finalize` or `slides`, for AV1 `extra` or `finalize-extra`, and for automatic \
+    note: "`kind` is `chunk`, `audio`, `poster`, `finalize`, `early` or `slides`, for AV1 `extra` or `finalize-extra`, and for automatic \
            captions `speech`.",
     metrics: &[
         counter(

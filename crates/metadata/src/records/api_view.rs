@@ -10,6 +10,7 @@ use triton_api::{
         video::{Playback, Video, VideoState, route},
     },
 };
+use triton_media::{EarlyPiece, EarlyTrack};
 
 use super::{Ability, JobKind, JobRecord, Piece, VideoRecord};
 
@@ -165,6 +166,12 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
         JobKind::Chunk { index } => format!("video, chunk {} of {chunks}", index + 1),
         JobKind::Extra { index } => format!("video in AV1, chunk {} of {chunks}", index + 1),
         JobKind::Audio { index } => format!("audio, track {}", index + 1),
+        JobKind::Early(EarlyPiece { track: EarlyTrack::Video, first, .. }) => {
+            format!("early video, from segment {first}")
+        }
+        JobKind::Early(EarlyPiece { track: EarlyTrack::Audio(position), first, .. }) => {
+            format!("early audio, track {}, from segment {first}", position + 1)
+        }
         JobKind::Poster => "poster and captions".to_owned(),
         JobKind::Finalize => "storyboard and publication".to_owned(),
         JobKind::FinalizeExtra => "publication of AV1".to_owned(),
@@ -191,7 +198,7 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
         Some(Ability::Av1) => "a free transcode slot of a worker with libsvtav1, after all videos' H.264",
         Some(Ability::Speech) => "a worker with a speech model that has no video to encode",
         Some(Ability::Slides) => "a worker with tesseract that has nothing else to do",
-        None => "a free transcode slot",
+        Some(Ability::Early) | None => "a free transcode slot",
     };
     Some(slot.to_owned())
 }

@@ -2,11 +2,12 @@
 //!
 //! The query for runnable jobs, the progress of a video and the handling of failures follow from these rules. Older
 //! processes never lease an unknown kind, but they let publishing wait for it. So create jobs that a video does not
-//! need only when it is ready.
+//! need only when it is ready, or when all processes know them.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use triton_media::{EarlyPiece, EarlyTrack};
 
 /// The task of a job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -37,6 +38,8 @@ pub enum JobKind {
     Speech(Piece),
     /// Reads the slides in one piece of the video, and creates the job for the next one.
     Slides(Piece),
+    /// Makes segments of an early rendition. The first ones come with the plan, and players ask for the others.
+    Early(EarlyPiece),
 }
 
 /// The part of a video that one job transcribes or reads.
@@ -62,10 +65,12 @@ pub enum Ability {
     Speech,
     /// It has tesseract.
     Slides,
+    /// It has a free slot for early renditions.
+    Early,
 }
 
 impl Ability {
-    pub const ALL: [Self; 3] = [Self::Av1, Self::Speech, Self::Slides];
+    pub const ALL: [Self; 4] = [Self::Av1, Self::Speech, Self::Slides, Self::Early];
 }
 
 /// The conditions that a job waits for.
@@ -104,9 +109,10 @@ impl JobRules {
     pub const SPEECH: Self =
         Self { ability: Some(Ability::Speech), after: After::Ready(&[]), yields: true, ..Self::optional("speech") };
     pub const SLIDES: Self = Self { label: "slides", ability: Some(Ability::Slides), ..Self::SPEECH };
+    pub const EARLY: Self = Self { ability: Some(Ability::Early), ..Self::optional("early") };
 
     /// The rules of all kinds. Workers lease only these.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::CHUNK,
         Self::AUDIO,
         Self::POSTER,
@@ -115,6 +121,7 @@ impl JobRules {
         Self::FINALIZE_EXTRA,
         Self::SPEECH,
         Self::SLIDES,
+        Self::EARLY,
     ];
 
     const fn needed(label: &'static str) -> Self {
@@ -146,12 +153,32 @@ impl JobKind {
             Self::FinalizeExtra => JobRules::FINALIZE_EXTRA,
             Self::Speech(_) => JobRules::SPEECH,
             Self::Slides(_) => JobRules::SLIDES,
+            Self::Early(_) => JobRules::EARLY,
         }
     }
 
     /// The kind alone, as the API shows it.
     pub const fn label(self) -> &'static str {
         self.rules().label
+    }
+
+    /// The piece, if the job makes one of an early rendition.
+    pub fn early_piece(self) -> Option<EarlyPiece> {
+        if let Self::Early(piece) = self { Some(piece) } else { None }
+    }
+
+    /// The beginning of the names of all early jobs of a track.
+    pub(crate) fn early_prefix(track: EarlyTrack) -> String {
+        let label = JobRules::EARLY.label;
+        match track {
+            EarlyTrack::Video => format!("{label}-video-"),
+            EarlyTrack::Audio(position) => format!("{label}-audio-{position}-"),
+        }
+    }
+
+    /// The rest of the name of the early job that begins with this segment.
+    pub(crate) fn early_suffix(first: u32) -> String {
+        format!("{first:05}")
     }
 }
 
@@ -165,6 +192,7 @@ impl fmt::Display for JobKind {
             Self::Speech(Piece { run, index, .. }) | Self::Slides(Piece { run, index, .. }) => {
                 write!(f, "{label}-{run}-{index:05}")
             }
+            Self::Early(piece) => write!(f, "{}{}", Self::early_prefix(piece.track), Self::early_suffix(piece.first)),
             Self::Poster | Self::Finalize | Self::FinalizeExtra => f.write_str(label),
         }
     }

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{Generation, UnknownFields, VideoId, clock, keeps_unknown_fields, rest::job::JobState};
-use triton_media::{Grid, Plan};
+use triton_media::{EarlyPiece, EarlyTrack, Grid, Plan};
 
 use super::{Encoding, JobKind, JobResult, Stills};
 use crate::journal::RecordKey;
@@ -65,6 +65,12 @@ pub struct JobRecord {
 keeps_unknown_fields!(JobRecord);
 
 impl JobRecord {
+    /// The priority number of the early pieces that players ask for.
+    pub const VIEWER_PRIORITY: i64 = -2;
+
+    /// The priority number of the first early pieces, which make a video playable. All jobs that are not early come later.
+    pub const HEAD_PRIORITY: i64 = -1;
+
     /// Jobs with a lower priority number are urgent: the first chunk and the audio, which playback needs, and the job
     /// that completes the video.
     pub const URGENT_PRIORITY_END: i64 = 2;
@@ -97,6 +103,19 @@ impl JobRecord {
         match &self.result {
             Some(JobResult::Encoding(encoding)) => Some(encoding),
             _ => None,
+        }
+    }
+
+    /// Returns true if an encoding job has stored the segment with this number.
+    pub fn has_segment(&self, number: u32) -> bool {
+        let tracks = self.encoding().into_iter().flat_map(|encoding| &encoding.tracks);
+        tracks.flat_map(|track| &track.segments).any(|segment| segment.number == number)
+    }
+
+    /// Notes the segments stored so far. Keeps those of an earlier attempt if they are more, because players already know them.
+    pub fn record_encoding(&mut self, encoding: Encoding) {
+        if self.encoding().is_none_or(|recorded| recorded.segments() <= encoding.segments()) {
+            self.result = Some(JobResult::Encoding(encoding));
         }
     }
 
@@ -171,6 +190,11 @@ impl JobRecord {
         let frames = plan.info.video.frames;
         let audio = (0..).zip(&plan.audio).map(|(index, _)| job(JobKind::Audio { index }, 1, frames / 20 + 1));
         let stills = [job(JobKind::Poster, 2, frames / 20 + 1), job(JobKind::Finalize, 0, 0)];
-        chunks.chain(audio).chain(stills).chain(extra).collect()
+        let heads = [EarlyTrack::Video, EarlyTrack::Audio(0)]
+            .map(|track| EarlyPiece::starting_at(track, 1, plan.early_segments(track), &[]))
+            .into_iter()
+            .filter(|piece| piece.count > 0)
+            .map(|piece| job(JobKind::Early(piece), Self::HEAD_PRIORITY, 0));
+        chunks.chain(audio).chain(stills).chain(heads).chain(extra).collect()
     }
 }

@@ -46,7 +46,7 @@ pub use tags::{TagError, checked_tags, folded_tag};
 pub use title::{Title, TitleError, title_of_file};
 pub use track_record::{RENDITIONS_MAX, TrackKind, TrackRecord};
 pub use transcription_record::{Occasion, TranscriptionRecord};
-pub use trash_record::TrashRecord;
+pub use trash_record::{EarlyTrash, TrashRecord};
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video_media::{
     BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobKey, Generation, UnknownFields, VideoId};
-use triton_media::{Plan, download};
+use triton_media::{EarlyPiece, INIT_FILE, Plan, download, segment_file};
 
 use super::{BlobSet, BroadcastRecord, CaptionRecord, SourceNote, VideoRecord};
 
@@ -40,6 +40,9 @@ pub struct TrashRecord {
     /// The broadcast whose slices (generation 0) or live generation are deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub broadcast: Option<BroadcastRecord>,
+    /// The early renditions of a generation that may stay. The record then has the generation 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub early: Option<EarlyTrash>,
     /// True if the generation may have the files of an edited video.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_edited: bool,
@@ -48,6 +51,36 @@ pub struct TrashRecord {
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
+}
+
+/// The parts of early renditions that players have asked for. Most segments never exist, and would only leave tombstones.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EarlyTrash {
+    pub generation: Generation,
+    pub pieces: Vec<EarlyPiece>,
+}
+
+impl EarlyTrash {
+    /// Joins the pieces that follow each other, so that the record stays small.
+    pub fn new(generation: Generation, mut pieces: Vec<EarlyPiece>) -> Self {
+        pieces.sort_unstable();
+        pieces.dedup_by(|next, joined| {
+            let follows = next.track == joined.track && next.first == joined.numbers().end;
+            if follows {
+                joined.count += next.count;
+            }
+            follows
+        });
+        Self { generation, pieces }
+    }
+
+    fn keys(&self, video: VideoId) -> impl Iterator<Item = BlobKey> + '_ {
+        self.pieces.iter().flat_map(move |piece| {
+            let rendition = piece.track.rendition();
+            let files = piece.numbers().map(segment_file).chain([INIT_FILE.to_owned()]);
+            files.filter_map(move |file| VideoRecord::media_file(video, self.generation, rendition.as_str(), &file))
+        })
+    }
 }
 
 impl TrashRecord {
@@ -84,6 +117,7 @@ impl TrashRecord {
             note: None,
             slides: None,
             broadcast: None,
+            early: None,
             is_edited: false,
             not_before,
             rest: UnknownFields::new(),
@@ -99,6 +133,7 @@ impl TrashRecord {
             .chain((self.parts > 0).then_some(BlobSet::Original(self.video_id)))
             .chain(self.broadcast.as_ref().filter(|_| self.generation.get() == 0).map(|_| BlobSet::Slices))
             .chain(generation)
+            .chain(self.early.as_ref().map(|early| BlobSet::Early(early.generation)))
             .chain(poster)
             .chain(note)
             .chain(self.slides.clone().map(BlobSet::Slides))
@@ -126,6 +161,7 @@ impl TrashRecord {
         let slices = live(true).flat_map(|broadcast| broadcast.all_slices(self.video_id));
         let live = slices.chain(live(false).flat_map(|broadcast| broadcast.all_segments(self.video_id)));
         let named = self.sets().filter_map(|set| set.key(self.video_id));
-        parts.chain(stills).chain(segments).chain(embedded).chain(live).chain(named)
+        let early = self.early.iter().flat_map(|early| early.keys(self.video_id));
+        parts.chain(stills).chain(segments).chain(embedded).chain(live).chain(early).chain(named)
     }
 }

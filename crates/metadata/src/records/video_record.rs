@@ -246,6 +246,9 @@ pub struct Published {
     /// The time since which it plays, while later parts are still being encoded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub growing_since: Option<Timestamp>,
+    /// True if new players get the early renditions meanwhile.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_early: bool,
     /// Fields of newer versions.
     #[serde(skip)]
     pub rest: UnknownFields,

@@ -107,15 +107,17 @@ impl Store {
 
     /// Jobs that are no longer needed, at most `limit`: finished jobs of ready videos that were created before
     /// `before`, if the generation has no unfinished ones apart from speech and slides; and all jobs of deleted videos.
+    /// Early jobs list their blobs, so they stay until those go to the trash.
     pub async fn idle_jobs(&self, before: Timestamp, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
         let query = sqlx::query(
             "SELECT j.record_key FROM jobs j LEFT JOIN videos v ON v.id = j.video_id
              WHERE (v.id IS NULL AND NOT EXISTS (SELECT 1 FROM records r WHERE r.key = 'video/' || j.video_id))
-                OR (v.state = 'ready' AND j.state = 'done' AND j.created_ms < ? AND (j.video_id, j.generation) NOT IN (
+                OR (v.state = 'ready' AND j.state = 'done' AND j.kind <> ? AND j.created_ms < ? AND (j.video_id, j.generation) NOT IN (
                     SELECT video_id, generation FROM jobs WHERE state IN ('waiting', 'running', ?) AND kind NOT IN (?, ?)))
              LIMIT ?",
         );
         let query = query
+            .bind(JobRules::EARLY.label)
             .bind(before.as_millisecond())
             .bind(UNKNOWN_FORMAT)
             .bind(JobRules::SPEECH.label)

@@ -4,6 +4,7 @@ pub mod caption_index;
 pub mod catalog_copies;
 mod comments;
 mod disk_fault;
+mod early_queries;
 mod job_queries;
 mod library;
 mod message_queries;

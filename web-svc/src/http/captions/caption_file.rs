@@ -14,6 +14,7 @@ use crate::{
     access::{Freshness, Playable},
     app::App,
     http::immutable_content::ContentMeta,
+    playback::presentation::WhileEarly,
     videos::{captions::STORED_BYTES_MAX, find},
 };
 
@@ -72,7 +73,7 @@ pub(in crate::http) async fn file(
             serve_cached(&app, &playable, &blob().await?, meta, &headers).await
         }
         "m3u8" => {
-            let (presentation, published) = presentation(&app, &playable).await?;
+            let (presentation, published) = presentation(&app, &playable, WhileEarly::Early).await?;
             let playlist = presentation.hls_captions(&language, published.duration_ms).ok_or_else(absent)?;
             text(&playable, &headers, "application/vnd.apple.mpegurl", playlist)
         }

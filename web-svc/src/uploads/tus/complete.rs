@@ -54,7 +54,7 @@ async fn queue_if_complete_now(app: App, id: VideoId) -> Result<(), TusError> {
         let claim = Claim::take(&app, id, Some(upload.offset_bytes), None).await?;
         end_if_refused(&app, id, append(claim, ClientAddress::UNKNOWN, stream::empty()).await).await?;
     }
-    with_touches(&app, id, try_queue(&app, id)).await
+    Box::pin(with_touches(&app, id, try_queue(&app, id))).await
 }
 
 async fn try_queue(app: &App, id: VideoId) -> Result<(), TusError> {

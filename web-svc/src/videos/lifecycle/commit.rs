@@ -7,7 +7,7 @@ use tokio::sync::SemaphorePermit;
 use triton_api::{Generation, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{BlobSet, BroadcastRecord, Event, Media, Original, Refusal, TrashRecord, VideoRecord},
+    records::{BlobSet, BroadcastRecord, EarlyTrash, Event, Media, Original, Refusal, TrashRecord, VideoRecord},
     store::{StoreError, Stored},
 };
 use triton_ring::RingError;
@@ -174,6 +174,14 @@ pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> R
                 RecordKey::file_trash(id, &name),
                 TrashRecord { note: Some(name), not_before: clock::now(), ..empty() },
             ),
+            BlobSet::Early(generation) => {
+                let pieces = app.store.early_pieces(id, generation).await.map_err(JournalError::Unavailable)?;
+                if pieces.is_empty() {
+                    continue;
+                }
+                let early = Some(EarlyTrash::new(generation, pieces));
+                (RecordKey::file_trash(id, &format!("early-{generation}")), TrashRecord { early, ..empty() })
+            }
             BlobSet::Generation(generation) => {
                 let Some(plan) = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)? else {
                     continue;

@@ -7,7 +7,7 @@ use triton_api::{ProblemType, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Expect, RecordKey, Revision, decide},
-    records::{Event, VideoRecord},
+    records::{Event, Media, VideoRecord},
     store::{StoreError, Stored},
 };
 
@@ -78,6 +78,23 @@ pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
         };
         if let Err(error) = delete_permanently(app, &Permit::of_janitor(id), check).await {
             tracing::warn!(video.id = %id, ?error, "cannot remove a deleted video; the next round tries again");
+        }
+    }
+    Ok(())
+}
+
+/// Ends the early renditions that open players have had long enough, and deletes their jobs. A shorter time for keeping jobs
+/// also applies to them.
+pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
+    let before = clock::now() - Media::EARLY_KEPT_FOR.min(app.keep_jobs_for);
+    for (id, generation) in app.store.expired_early(before, EXPIRED_ROUND_MAX).await? {
+        let end = async {
+            apply_to::<ApiError>(app, id, Event::EarlyExpired(before)).await?;
+            // A crash may have left them after the commit.
+            delete_jobs(app, id, generation).await.map_err(ApiError::from)
+        };
+        if let Err(error) = end.await {
+            tracing::warn!(video.id = %id, ?error, "cannot end the early renditions; the next round tries again");
         }
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
-use triton_api::{Generation, ProblemType, VideoId};
+use triton_api::{Generation, ProblemType, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
@@ -49,7 +49,7 @@ pub(crate) async fn begin<E: CommitError>(
 ) -> Result<VideoRecord, E> {
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id) };
-    write_jobs(app, id, next, plan).await?;
+    write_jobs(app, id, next, &with_early_if_shown(app, before, plan)).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
         let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));
         std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
@@ -62,6 +62,15 @@ pub(crate) async fn begin<E: CommitError>(
         return Err(conflict().into());
     }
     queued
+}
+
+/// Adds the early renditions if viewers get the next generation while it is encoded.
+fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
+    let next = before.next_generation();
+    let mut planned = before.clone();
+    let is_shown = planned.apply(Event::Planned(next)).is_ok() && planned.may_grow(next);
+    let plan = Plan { early: None, ..plan.clone() };
+    if is_shown && app.membership.require(Feature::EarlyRenditions).is_ok() { plan.with_early() } else { plan }
 }
 
 /// Existing records are kept. If two processes with different settings do this at once, the first plan counts.

@@ -2,6 +2,7 @@
 
 mod audio_files;
 mod av1_renditions;
+mod early_renditions;
 mod file_details;
 mod lifecycle;
 mod originals;

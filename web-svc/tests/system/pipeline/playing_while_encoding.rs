@@ -1,4 +1,4 @@
-//! Playback while a video is still being transcoded.
+//! Playback of the ladder while it is still being transcoded.
 
 use triton_api::rest::video::{FailureCause, Video, VideoState};
 use triton_metadata::records::VideoRecord;
@@ -9,11 +9,14 @@ use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::hls_viewer::Viewer};
 /// Long enough for several chunks.
 const SECONDS: u32 = 50;
 const SEGMENT_SECONDS: u32 = 4;
+/// Sizes of a clip that gets early renditions, and of one that is too small for them.
+const WITH_EARLY: &str = "640x360";
+const WITHOUT_EARLY: &str = "426x240";
 
 /// Uploads a video, and returns it as soon as it is playable. Most of it is not encoded yet.
-async fn upload_until_playable() -> (WebService, Video) {
+async fn upload_until_playable(size: &str) -> (WebService, Video) {
     let dir = tempfile::tempdir().unwrap();
-    let clip = clips::clip(dir.path(), "long.mp4", SECONDS, "640x360");
+    let clip = clips::clip(dir.path(), "long.mp4", SECONDS, size);
     let web = WebService::start(&["--transcode-slots", "1"]).await;
     let id = web.upload(&clip).await.id;
     let now = async || web.client().video(id).await.unwrap();
@@ -37,7 +40,7 @@ fn segments(playlist: &str) -> usize {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn video_plays_after_its_first_chunk_and_listed_segments_never_change() {
-    let (web, started) = upload_until_playable().await;
+    let (web, started) = upload_until_playable(WITHOUT_EARLY).await;
     assert!(started.progress < 0.9, "{started:?}");
     // The final duration, all renditions and the audio are already listed.
     assert!((49_900..50_200).contains(&started.duration_ms.unwrap()), "{started:?}");
@@ -97,7 +100,7 @@ async fn long_video_plays_before_all_of_its_audio_is_encoded() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn video_deleted_during_transcoding_leaves_nothing() {
-    let (web, started) = upload_until_playable().await;
+    let (web, started) = upload_until_playable(WITH_EARLY).await;
     web.client().delete_permanently(started.id).await.unwrap();
     let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
     assert_eq!(manifest.status(), 404);
@@ -106,7 +109,7 @@ async fn video_deleted_during_transcoding_leaves_nothing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn failed_transcoding_removes_published_segments() {
-    let (web, started) = upload_until_playable().await;
+    let (web, started) = upload_until_playable(WITH_EARLY).await;
     // Deletes the original, so that later chunks fail.
     let epoch = web.node().layout().await.unwrap().unwrap().current.epoch;
     for part in 0..2 {

@@ -30,7 +30,7 @@ impl VideoRecord {
                     self.transcription.as_ref().is_some_and(|one| one.state == TranscriptionState::Running);
                 set.is_irreplaceable() || !is_growing || self.captions.iter().all(|shown| shown.file != *name)
             }
-            BlobSet::Note(_) | BlobSet::Slices => false,
+            BlobSet::Note(_) | BlobSet::Slices | BlobSet::Early(_) => false,
             // A restore finishes a pending edit first, which ends these slides.
             BlobSet::Slides(_) => {
                 with_renditions
@@ -51,7 +51,7 @@ impl VideoRecord {
             BlobSet::Original(id) => {
                 self.file(*id).filter(|file| file.len_bytes > 0).map(|file| original(self, file)).into_iter().collect()
             }
-            BlobSet::Slices => Vec::new(),
+            BlobSet::Slices | BlobSet::Early(_) => Vec::new(),
             BlobSet::Caption(name) => named(format!("captions/{name}")),
             BlobSet::Poster(name) => named(format!("posters/{name}.jpg")),
             BlobSet::Note(name) => named(format!("notes/{name}")),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use triton_api::{BlobKey, Generation, VideoId, rest::video::VideoState};
+use triton_media::EarlyTrack;
 
 use crate::records::{
     BroadcastRecord, CaptionRecord, CutsRecord, DeckRecord, Media, Original, Published, SlidesRecord, VideoRecord,
@@ -24,7 +25,9 @@ pub enum BlobSet {
     Note(String),
     /// The text or the pictures of the slides, with this name.
     Slides(String),
-    /// Everything that the jobs of a generation store.
+    /// The early renditions of a generation.
+    Early(Generation),
+    /// Everything else that the jobs of a generation store.
     Generation(Generation),
 }
 
@@ -40,6 +43,7 @@ impl BlobSet {
             (0, Some((DeckRecord::FOLDER, name))) => Self::Slides(name.to_owned()),
             (0, _) if BroadcastRecord::slice_number(key).is_some() => Self::Slices,
             (0, _) => key.is_of_upload().then_some(Self::Original(id))?,
+            (number, Some((folder, _))) if EarlyTrack::of(folder).is_some() => Self::Early(Generation::new(number)),
             (number, _) => Self::Generation(Generation::new(number)),
         };
         Some((id, set))
@@ -52,7 +56,7 @@ impl BlobSet {
             Self::Poster(name) => ("posters", name),
             Self::Note(name) => ("notes", name),
             Self::Slides(name) => (DeckRecord::FOLDER, name),
-            Self::Original(_) | Self::Slices | Self::Generation(_) => return None,
+            Self::Original(_) | Self::Slices | Self::Early(_) | Self::Generation(_) => return None,
         };
         VideoRecord::media_file(video, Generation::new(0), folder, name)
     }
@@ -68,7 +72,7 @@ impl BlobSet {
             Self::Original(_) | Self::Slices => true,
             Self::Caption(name) => !CaptionRecord::is_automatic_file(name),
             Self::Poster(name) => frame_ms(name).is_none(),
-            Self::Note(_) | Self::Slides(_) | Self::Generation(_) => false,
+            Self::Note(_) | Self::Slides(_) | Self::Early(_) | Self::Generation(_) => false,
         }
     }
 }
@@ -85,6 +89,7 @@ impl Media {
         all.extend(captions.map(|caption| BlobSet::Caption(caption.file.clone())));
         all.extend(self.arriving().map(|_| BlobSet::Slices));
         all.extend(self.shown_broadcast().map(|_| BlobSet::Generation(BroadcastRecord::GENERATION)));
+        all.extend(self.early_generation().and(in_work).map(BlobSet::Early));
         all.extend(posters.cloned().map(BlobSet::Poster));
         all.extend(self.note.clone().map(BlobSet::Note));
         all.extend(self.slides.iter().flat_map(SlidesRecord::blobs));
@@ -127,6 +132,7 @@ impl Media {
         if !exists(&BlobSet::Generation(BroadcastRecord::GENERATION)) {
             self.drop_live_generation();
         }
+        self.early_superseded_at.take_if(|_| !exists(&BlobSet::Early(self.generation)));
         let has_caption = |caption: &CaptionRecord| exists(&BlobSet::Caption(caption.file.clone()));
         let is_lost = |published: &mut Published| !exists(&BlobSet::Generation(published.generation));
         self.replacement.take_if(|file| !exists(&BlobSet::Original(file.id(self.id))));

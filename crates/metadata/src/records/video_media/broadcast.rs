@@ -314,6 +314,7 @@ fn live_generation(format: &LiveFormat, since: Timestamp) -> Published {
         notices: Vec::new(),
         download_bytes: None,
         growing_since: Some(since),
+        is_early: false,
         rest: UnknownFields::new(),
     }
 }

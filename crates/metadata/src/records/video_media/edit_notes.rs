@@ -61,7 +61,7 @@ impl Media {
 
     /// Takes everything from a note. The own generations stay if they have its file and its cuts.
     pub(super) fn take_edits(&mut self, mut note: Self) {
-        note.retain_blobs(|set| !matches!(set, BlobSet::Generation(_) | BlobSet::Note(_)));
+        note.retain_blobs(|set| !matches!(set, BlobSet::Generation(_) | BlobSet::Early(_) | BlobSet::Note(_)));
         if (note.file_id(), note.timeline()) == (self.file_id(), self.timeline()) {
             note.published = self.published.take();
             if let Some((noted, own)) = note.cuts.as_mut().zip(self.cuts.take()) {

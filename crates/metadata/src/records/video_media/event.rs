@@ -34,6 +34,8 @@ pub enum Event<'a> {
     Encoded(Published, Vec<TimeRange>, Vec<MovedCaptions>),
     /// The extra set is complete, so the generation has these renditions.
     Extended(Generation, Vec<Rendition>),
+    /// Open players no longer get the early renditions of a generation that was complete before this time.
+    EarlyExpired(Timestamp),
     Failed(Generation, FailureCause, String),
     /// A failed video joins the backlog.
     Retried,
@@ -148,6 +150,7 @@ impl Media {
                     published.renditions = renditions;
                 }
             }
+            Event::EarlyExpired(before) => self.expire_early(before),
             Event::Failed(generation, cause, reason) => self.fail(generation, cause, reason)?,
             Event::Retried => {
                 require(self.state == VideoState::Failed, LATE)?;

@@ -15,6 +15,7 @@ mod blobs;
 mod broadcast;
 mod cut_chapters;
 mod cuts_record;
+mod early;
 mod edit_notes;
 mod end_reason;
 mod event;
@@ -87,6 +88,9 @@ pub struct Media {
     /// The generation that plays.
     #[serde(default)]
     pub published: Option<Published>,
+    /// The time at which the generation became complete, while open players still get its early renditions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    early_superseded_at: Option<Timestamp>,
     /// Uploaded and automatic captions, which are independent of the generation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<CaptionRecord>,

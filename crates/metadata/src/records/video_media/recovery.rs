@@ -130,6 +130,8 @@ impl Media {
             BlobSet::Original(id) => all.get(id).is_some_and(|files| files.has_file(*id)),
             // After later work, parts of a generation can be gone without a trace.
             BlobSet::Generation(_) => is_settled && found.live.contains_key(set),
+            // Only their jobs know which segments exist.
+            BlobSet::Early(_) => false,
             BlobSet::Slides(_) | BlobSet::Slices => found.live.contains_key(set),
             BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) => !found.deleted.contains(set),
         };
@@ -238,6 +240,7 @@ impl Media {
                 | BlobSet::Slices
                 | BlobSet::Note(_)
                 | BlobSet::Slides(_)
+                | BlobSet::Early(_)
                 | BlobSet::Generation(_) => {}
             }
         }

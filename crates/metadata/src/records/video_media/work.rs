@@ -45,6 +45,7 @@ impl Media {
             generation: Generation::new(0),
             last_generation: None,
             published: None,
+            early_superseded_at: None,
             captions: Vec::new(),
             transcription: None,
             slides: None,
@@ -86,6 +87,7 @@ impl Media {
         match job.kind {
             JobKind::Speech(piece) => self.is_transcribing(job.generation, piece.run),
             JobKind::Slides(piece) => self.is_reading_slides(job.generation, piece.run),
+            JobKind::Early(_) => self.early_generation() == Some(job.generation),
             _ => job.generation == self.generation && self.state != VideoState::Failed,
         }
     }
@@ -95,7 +97,9 @@ impl Media {
         let has_left_run =
             before.open_transcription().is_some_and(|one| !self.is_transcribing(self.generation, one.run));
         let has_left_slides = before.slides_job().is_some_and(|job| !self.needs(&job));
-        has_left_run || has_left_slides || self.generation != before.generation || self.state == VideoState::Failed
+        let has_left_early = before.early_generation().is_some() && self.early_generation().is_none();
+        let has_left_generation = self.generation != before.generation || self.state == VideoState::Failed;
+        has_left_run || has_left_slides || has_left_early || has_left_generation
     }
 
     /// The first jobs of a transcription and a reading of slides that have begun since `before`. Commit them with the record.
@@ -171,8 +175,9 @@ impl Media {
             self.continue_work(now);
             return Ok(());
         }
-        self.published = Some(published);
+        let has_played_early = self.published.replace(published).is_some_and(|former| former.is_early);
         self.enter(VideoState::Ready, self.generation);
+        self.early_superseded_at = has_played_early.then_some(now);
         self.renew_slides(now);
         self.begin_transcription(now);
         Ok(())
@@ -219,6 +224,7 @@ impl Media {
     pub(super) fn enter(&mut self, state: VideoState, generation: Generation) {
         let plays_on = self.plays_broadcast();
         self.published.take_if(|published| published.growing_since.is_some() && !plays_on);
+        self.early_superseded_at = None;
         (self.state, self.generation, self.reason, self.cause) = (state, generation, None, None);
     }
 }

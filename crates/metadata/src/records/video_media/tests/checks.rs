@@ -45,6 +45,7 @@ impl World {
             BlobSet::Poster(name) => video.shown_poster() == Some(name),
             BlobSet::Note(_) | BlobSet::Slices => false,
             BlobSet::Slides(_) => video.shown_slides().is_some_and(|deck| [deck.text(), deck.pictures()].contains(set)),
+            BlobSet::Early(generation) => video.early_generation() == Some(*generation),
             BlobSet::Generation(generation) => {
                 let plays = video.published.as_ref().is_some_and(|published| published.generation == *generation);
                 let is_live = video.shown_broadcast().is_some() && *generation == BroadcastRecord::GENERATION;

@@ -138,6 +138,7 @@ impl World {
             let (key, len_bytes) = match set {
                 BlobSet::Original(file) => (VideoRecord::original_part(*file, 0), self.truth.files[file].bytes),
                 BlobSet::Slices => (format!("v/{id}/0/live-1-000000").parse().unwrap(), 1),
+                BlobSet::Early(generation) => (format!("v/{id}/{generation}/early/init.mp4").parse().unwrap(), 1),
                 BlobSet::Generation(generation) => (VideoRecord::still_file(id, *generation, "poster.jpg"), 1),
                 BlobSet::Caption(_) | BlobSet::Poster(_) | BlobSet::Note(_) | BlobSet::Slides(_) => {
                     (set.key(id).unwrap(), 1)

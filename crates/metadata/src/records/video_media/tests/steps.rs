@@ -53,7 +53,8 @@ impl World {
                     self.deliver(late);
                 }
             }
-            82..87 => self.empty_trash(),
+            82..86 => self.empty_trash(),
+            86..87 => self.report(Outcome::Plain(Event::EarlyExpired(clock::now()))),
             87..89 => self.collect_orphans(),
             89..92 => self.copy = Some(self.save()),
             92..95 => self.recover(),
@@ -182,7 +183,12 @@ impl World {
             (VideoState::Processing, Some((file, set))) => {
                 self.read(&BlobSet::Original(file));
                 self.store(BlobSet::Generation(generation), word(file, set));
-                let beginning = Published { growing_since: Some(clock::now()), ..published(generation, WHOLE) };
+                let is_early = self.video.early_generation() == Some(generation);
+                if is_early {
+                    self.store(BlobSet::Early(generation), word(file, WHOLE));
+                }
+                let growing_since = Some(clock::now());
+                let beginning = Published { growing_since, is_early, ..published(generation, WHOLE) };
                 self.report(Outcome::Plain(Event::Grown(beginning.clone())));
                 self.outcomes.push(Outcome::Plain(Event::Extended(generation, beginning.renditions)));
                 Outcome::Encoded(generation, set)

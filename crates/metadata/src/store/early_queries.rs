@@ -1,0 +1,72 @@
+//! Queries over the jobs that make early renditions. These jobs are also the list of their blobs.
+
+use std::ops::Range;
+
+use jiff::Timestamp;
+use sqlx::Row;
+use triton_api::{Generation, VideoId};
+use triton_media::{EarlyPiece, EarlyTrack};
+
+use super::{During, Store, StoreError};
+use crate::{
+    journal::RecordKey,
+    records::{JobKind, JobRecord, JobRules},
+};
+
+impl Store {
+    /// The jobs for pieces of a track that begin with one of these segments, and perhaps some later ones.
+    pub async fn early_jobs_from(
+        &self,
+        video: VideoId,
+        generation: Generation,
+        track: EarlyTrack,
+        firsts: Range<u32>,
+    ) -> Result<Vec<JobRecord>, StoreError> {
+        let prefix = RecordKey::job(video, generation, &JobKind::early_prefix(track));
+        let first = JobKind::early_suffix(firsts.start);
+        let jobs = self.list_from::<JobRecord>(prefix.as_str(), &first, firsts.end - firsts.start).await?;
+        Ok(jobs.into_iter().map(|(_, job)| job.value).collect())
+    }
+
+    /// All pieces that have been asked for, in the order of their tracks and segments.
+    pub async fn early_pieces(&self, video: VideoId, generation: Generation) -> Result<Vec<EarlyPiece>, StoreError> {
+        let jobs = self.jobs_of(video, generation).await?;
+        Ok(jobs.iter().filter_map(|(_, job)| job.value.kind.early_piece()).collect())
+    }
+
+    /// The number of unfinished jobs for pieces of a track.
+    pub async fn open_early_jobs(
+        &self,
+        video: VideoId,
+        generation: Generation,
+        track: EarlyTrack,
+    ) -> Result<u64, StoreError> {
+        let query = sqlx::query(
+            "SELECT COUNT(*) FROM jobs
+             WHERE video_id = ? AND generation = ? AND kind = ? AND state <> 'done' AND instr(record_key, ?) = 1",
+        );
+        let prefix = RecordKey::job(video, generation, &JobKind::early_prefix(track));
+        let query = query.bind(video.to_string()).bind(i64::from(generation.get())).bind(JobRules::EARLY.label);
+        let row = query.bind(prefix.to_string()).fetch_one(&self.readers).await.during("counting early jobs")?;
+        Ok(row.get::<i64, _>(0).unsigned_abs())
+    }
+
+    /// Ready videos with early jobs, whose early renditions have ended or were superseded before `before`. At most `limit`.
+    pub async fn expired_early(&self, before: Timestamp, limit: u32) -> Result<Vec<(VideoId, Generation)>, StoreError> {
+        let query = sqlx::query(
+            "SELECT j.video_id, j.generation
+             FROM (SELECT DISTINCT video_id, generation FROM jobs WHERE kind = ?1 AND created_ms < ?2) j
+             JOIN videos v ON v.id = j.video_id JOIN records r ON r.key = 'video/' || j.video_id
+             WHERE v.state = 'ready'
+               AND COALESCE(unixepoch(json_extract(r.value, '$.early_superseded_at')), 0) < ?2 / 1000
+             LIMIT ?3",
+        );
+        let query = query.bind(JobRules::EARLY.label).bind(before.as_millisecond()).bind(limit);
+        let rows = query.fetch_all(&self.readers).await.during("looking for expired early renditions")?;
+        let parse = |row: &sqlx::sqlite::SqliteRow| {
+            let generation = u32::try_from(row.get::<i64, _>(1)).ok()?;
+            Some((row.get::<&str, _>(0).parse().ok()?, Generation::new(generation)))
+        };
+        Ok(rows.iter().filter_map(parse).collect())
+    }
+}

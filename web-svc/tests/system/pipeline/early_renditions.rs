@@ -1,0 +1,173 @@
+//! All of a video plays while its ladder is encoded. The tests hold the ladder back, so none of them races it.
+
+use std::path::{Path, PathBuf};
+
+use futures_util::future::join_all;
+use triton_api::{
+    VideoId,
+    rest::editing::{NewCuts, TimeRange},
+};
+use triton_testkit::{PausableProgram, WebService, clips, eventually};
+
+use crate::{
+    READY_DEADLINE, SETTLE_DEADLINE,
+    support::fixture::{clicks, frame_numbers, make, numbered},
+    system::several_services::installation::Installation,
+};
+
+/// Two minutes are long enough for early renditions, however small the frames are.
+const FRAMES: u32 = 121 * 25;
+
+fn clip(dir: &Path) -> PathBuf {
+    let path = dir.join("long.mkv");
+    let inputs = [numbered("25", FRAMES, "64:36"), clicks(121.0)].concat();
+    make(&path, &inputs, "-c:v libx264 -preset ultrafast -g 50 -c:a aac -metadata location=+48.1372+011.5756/");
+    path
+}
+
+/// A service with a playable video whose ladder has not begun.
+struct Held {
+    web: WebService,
+    ladder: PausableProgram,
+    id: VideoId,
+}
+
+impl Held {
+    async fn start(args: &[&str]) -> Self {
+        let (dir, ladder) = (tempfile::tempdir().unwrap(), PausableProgram::ladder());
+        ladder.pause();
+        let args = [&["--sandbox", "off"], args].concat();
+        let web = WebService::start_with(&args, |program| program.env("PATH", &ladder.path)).await;
+        let id = web.upload(&clip(dir.path())).await.id;
+        until_playable(&web, id).await;
+        Self { web, ladder, id }
+    }
+
+    async fn get(&self, file: &str) -> reqwest::Response {
+        reqwest::get(format!("{}/media/{}/{file}", self.web.origin, self.id)).await.unwrap()
+    }
+
+    async fn finish(&self) {
+        self.ladder.resume();
+        self.web.ready(self.id, READY_DEADLINE).await;
+    }
+
+    fn early_blobs(&self) -> usize {
+        let is_early = |path: &PathBuf| path.to_string_lossy().contains("early");
+        let mut folders = vec![self.web.data_dir()];
+        let mut count = 0;
+        while let Some(folder) = folders.pop() {
+            for path in std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
+                count += usize::from(is_early(&path));
+                folders.push(path);
+            }
+        }
+        count
+    }
+}
+
+async fn until_playable(web: &WebService, id: VideoId) {
+    eventually(READY_DEADLINE, async || web.client().video(id).await.is_ok_and(|video| video.playable)).await;
+}
+
+/// The subjects of the jobs for the early video.
+async fn pieces(web: &WebService) -> Vec<String> {
+    let jobs = web.client().jobs(None).await.unwrap().items;
+    jobs.into_iter().map(|job| job.subject).filter(|subject| subject.starts_with("early video")).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn ffmpeg_gets_every_frame_before_the_ladder_has_begun() {
+    let held = Held::start(&[]).await;
+    assert_eq!(pieces(&held.web).await, ["early video, from segment 1"], "nobody has watched");
+    let media = format!("{}/media/{}", held.web.origin, held.id);
+    assert_eq!(frame_numbers(&format!("{media}/master.m3u8")), (0..FRAMES).collect::<Vec<_>>());
+    assert_eq!(clips::complaints(&format!("{media}/manifest.mpd")), "");
+    for file in ["early/init.mp4", "early/seg-00001.m4s", "audio-0-early/init.mp4"] {
+        let bytes = held.get(&format!("1/{file}")).await.bytes().await.unwrap();
+        assert!(!String::from_utf8_lossy(&bytes).contains("48.137"), "{file} tells the place");
+    }
+    for missing in ["1/early/seg-00063.m4s", "1/early/seg-1.m4s", "1/audio-1-early/init.mp4", "2/early/init.mp4"] {
+        assert_eq!(held.get(missing).await.status(), 404, "{missing}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn listed_renditions_answer_as_soon_as_the_ladder_begins() {
+    let held = Held::start(&[]).await;
+    let name = held.web.client().video(held.id).await.unwrap().renditions.remove(0).name;
+    let [playlist, segment] = ["index.m3u8", "seg-00001.m4s"].map(|file| format!("1/{name}/{file}"));
+    let resume = async {
+        // The requests have to arrive first.
+        tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+        held.ladder.resume();
+    };
+    let (playlist, segment, ()) = tokio::join!(held.get(&playlist), held.get(&segment), resume);
+    assert_eq!([playlist.status(), segment.status()], [200, 200]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn open_player_continues_after_the_video_is_ready_until_it_is_cut() {
+    let held = Held::start(&[]).await;
+    held.finish().await;
+    assert!(!held.get("master.m3u8").await.text().await.unwrap().contains("early"));
+    for file in ["early/index.m3u8", "early/seg-00040.m4s", "audio-0-early/seg-00020.m4s"] {
+        assert_eq!(held.get(&format!("1/{file}")).await.status(), 200, "{file}");
+    }
+    assert!(held.early_blobs() > 0);
+    let keep = vec![TimeRange { start_ms: 0, end_ms: 4000 }];
+    held.web.client().cut(held.id, &NewCuts { keep }).await.unwrap();
+    held.web.ready(held.id, READY_DEADLINE).await;
+    for file in ["early/index.m3u8", "early/seg-00040.m4s", "early/seg-00050.m4s", "audio-0-early/seg-00020.m4s"] {
+        assert_eq!(held.get(&format!("1/{file}")).await.status(), 404, "{file}");
+    }
+    eventually(SETTLE_DEADLINE, async || held.early_blobs() == 0).await;
+    assert_eq!(pieces(&held.web).await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn early_renditions_of_a_ready_video_expire() {
+    let held = Held::start(&["--pack-after-minutes", "0"]).await;
+    assert_eq!(held.get("1/early/seg-00040.m4s").await.status(), 200);
+    assert!(held.early_blobs() > 0);
+    held.finish().await;
+    eventually(SETTLE_DEADLINE, async || held.early_blobs() == 0 && pieces(&held.web).await.is_empty()).await;
+    assert_eq!(held.get("1/early/seg-00050.m4s").await.status(), 404);
+    assert_eq!(held.get("1/audio-0-early/seg-00020.m4s").await.status(), 200, "the page keeps this address");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deleted_video_causes_no_work_and_leaves_nothing() {
+    let held = Held::start(&[]).await;
+    assert_eq!(held.get("1/early/seg-00040.m4s").await.status(), 200);
+    held.web.client().delete(held.id).await.unwrap();
+    for file in ["1/early/seg-00040.m4s", "1/early/seg-00020.m4s"] {
+        assert_eq!(held.get(file).await.status(), 404, "{file}");
+    }
+    assert_eq!(pieces(&held.web).await.len(), 2);
+    held.web.client().delete_permanently(held.id).await.unwrap();
+    eventually(SETTLE_DEADLINE, async || held.web.node().info().await.unwrap().blobs == 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn viewers_of_two_web_services_cause_the_work_of_one_and_outlive_a_worker() {
+    let installation = Installation::start(1, &["--transcode-slots", "0"]).await;
+    let (etcd, ladder) = (installation.etcd.url(), PausableProgram::ladder());
+    ladder.pause();
+    let start_worker =
+        || WebService::worker_with(&etcd, &["--sandbox", "off"], |program| program.env("PATH", &ladder.path));
+    let mut worker = start_worker().await;
+    let id = installation.webs[0].upload(&clip(installation.dir())).await.id;
+    for web in &installation.webs {
+        until_playable(web, id).await;
+    }
+    worker.process.kill();
+    let watch = async |viewer: usize| {
+        let url = format!("{}/media/{id}/1/early/seg-00040.m4s", installation.webs[viewer % 2].origin);
+        reqwest::get(url).await.unwrap().error_for_status().unwrap().bytes().await.unwrap()
+    };
+    let (segments, _other) = tokio::join!(join_all((0..25).map(watch)), start_worker());
+    assert!(segments.iter().all(|segment| !segment.is_empty() && *segment == segments[0]));
+    assert_eq!(pieces(&installation.webs[0]).await, ["early video, from segment 1", "early video, from segment 40"]);
+    ladder.resume();
+}
