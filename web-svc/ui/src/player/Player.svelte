@@ -4,6 +4,7 @@
   import { captionName } from '../api/caption-names';
   import { thumbnailUrl, type Playback, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
+  import { formatLeft } from '../lib/format';
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { getLocale } from '../paraglide/runtime';
@@ -43,6 +44,9 @@
 
   /** How long the word for a key press stays over the picture. */
   const FLASH_MS = 900;
+  const SENTENCE_MS = 4_000;
+  /** The time to wait is an estimate, and screen readers announce each change. */
+  const WAIT_STEP_S = 10;
   const JUMP_S = 10;
   /**
    * Media Chrome hides everything over the picture after a while, except elements with this attribute. Svelte's types know it
@@ -76,6 +80,7 @@
   const total_s = $derived(video.duration_ms == null || video.live ? player.duration_s : video.duration_ms / 1000);
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
   const waitingFor = $derived.by(() => {
+    if (loader.wait_s !== null) return m.player_waits({ left: formatLeft(Math.ceil(loader.wait_s / WAIT_STEP_S) * WAIT_STEP_S * 1000) });
     if (!isLive) return loader.isAhead ? m.player_ahead() : null;
     const { interruption } = loader.edge;
     return interruption && (interruption === 'signal' ? m.live_interrupted() : m.live_reconnecting());
@@ -138,10 +143,15 @@
     return captionChoice.shown ? captionName(captionChoice.shown) : m.player_captions_off();
   }
 
-  function show(text: string | null): void {
+  function chooseQuality(trackId: number | null): void {
+    loader.choose(trackId);
+    if (trackId !== null && loader.isAheadOfLadder) show(m.player_quality_later(), SENTENCE_MS);
+  }
+
+  function show(text: string | null, duration_ms: number = FLASH_MS): void {
     clearTimeout(flashTimer);
     flash = text ?? '';
-    flashTimer = setTimeout(() => (flash = ''), FLASH_MS);
+    flashTimer = setTimeout(() => (flash = ''), duration_ms);
   }
 
   /** A button that keeps the focus after a click would take the next Space, which should pause the video. */
@@ -219,7 +229,7 @@
     audioTracks={loader.audioTracks}
     {inTheatre}
     onAction={act}
-    onQuality={(trackId) => loader.choose(trackId)}
+    onQuality={chooseQuality}
     onAudio={(index) => loader.chooseAudio(index)}
     {onChapters}
   />

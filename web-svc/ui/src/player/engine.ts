@@ -6,7 +6,8 @@ import { launchHeaders, needsToken } from '../lib/launch';
 import { configureAdaptation } from './adaptation/configure';
 import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
-import { qualitiesOf, type Quality } from './controls/quality';
+import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
+import { EarlyPlayback } from './early/early-playback';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { START_LEAD_S } from './live/delay';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
@@ -20,6 +21,8 @@ export interface EngineEvents {
   onSilenced(): void;
   /** The length of a broadcast so far. It is infinite after the end. */
   onListed(listed_s: number): void;
+  /** Playback waits this long for a server that encodes too slowly. Null when it continues. */
+  onWait(left_s: number | null): void;
 }
 
 export interface Failure {
@@ -115,7 +118,9 @@ export class Engine {
   readonly #events: EngineEvents;
   /** The part of the video that exists so far. */
   #made_s = Infinity;
+  #early: EarlyPlayback | null = null;
   #endAirPlay: (() => void) | null = null;
+  readonly #closed = new AbortController();
 
   constructor(media: HTMLVideoElement, prepared: PreparedPlayer | null, events: EngineEvents) {
     this.player = prepared?.player ?? newPlayer();
@@ -126,7 +131,12 @@ export class Engine {
 
   /** True if the next part of the video does not exist yet. Players stop a little before the end of their buffer. */
   get isAtEdge(): boolean {
-    return this.#media.currentTime > this.#made_s - EDGE_S;
+    return this.isAheadOfLadder || this.#media.currentTime > this.#made_s - EDGE_S;
+  }
+
+  /** True if only the early quality exists at the current position. */
+  get isAheadOfLadder(): boolean {
+    return this.#early?.isAheadOfLadder ?? false;
   }
 
   /** Loads a video, and plays it as soon as there is a picture if `play` is true. */
@@ -141,7 +151,9 @@ export class Engine {
       },
     });
     if (source.live) configureLive(player, this.#events.onListed);
-    const report = (): void => this.#events.onTracks(qualitiesNow(player), player.getAudioTracks());
+    else if (!source.complete) this.#early = new EarlyPlayback(player, this.#media, source.dash, this.#events.onWait);
+    const report = (): void => this.#events.onTracks(this.#qualities(player), player.getAudioTracks());
+    this.#media.addEventListener('resize', report, { signal: this.#closed.signal });
     for (const name of ['trackschanged', 'adaptation', 'variantchanged']) player.addEventListener(name, report);
     try {
       await player.attach(this.#media);
@@ -172,16 +184,25 @@ export class Engine {
   }
 
   async close(): Promise<void> {
+    this.#closed.abort();
+    this.#early?.close();
     this.#endAirPlay?.();
     await this.player?.destroy();
     this.#media.removeAttribute('src');
   }
 
+  /** Shaka does not know where the early video stands in for its choice, so the picture tells the active quality then. */
+  #qualities(player: shaka.Player): Quality[] {
+    const qualities = qualitiesNow(player);
+    return this.#early?.hasEarly ? withActiveSize(qualities, this.#media.videoWidth, this.#media.videoHeight) : qualities;
+  }
+
   async #begin(player: shaka.Player, source: Source, play: boolean): Promise<void> {
     const beginning = this.#beginningOf(source);
     if (play) void this.#play();
+    const type = source.live ? LIVE_TYPE : this.#early?.type;
     try {
-      await player.load(beginning ?? source.dash, startOf(source), source.live ? LIVE_TYPE : undefined);
+      await player.load(this.#early?.address ?? beginning ?? source.dash, startOf(source), type);
     } catch (error) {
       if (!beginning || isInterrupted(error)) throw error;
       // It may have failed long before somebody opened the video.

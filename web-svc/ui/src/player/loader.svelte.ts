@@ -35,6 +35,8 @@ export class Loader {
   hasOwnTracks: boolean = $state(false);
   /** Playback waits for a part of the video that is still being made. */
   isAhead: boolean = $state(false);
+  /** Playback pauses this long, because the server cannot encode as fast as it plays. */
+  wait_s: number | null = $state(null);
   readonly edge: LiveEdge = new LiveEdge();
 
   readonly #options: Options;
@@ -81,6 +83,7 @@ export class Loader {
         onFailure: (failure) => void (this.#engine === engine && this.#fail(failure, media)),
         onSilenced: () => (this.silenced = true),
         onListed: (listed_s) => this.edge.update(listed_s),
+        onWait: (left_s) => (this.wait_s = left_s),
       });
       this.#engine = engine;
       this.hasOwnTracks = engine.player !== null;
@@ -122,6 +125,11 @@ export class Loader {
     const known = this.#editions?.loaded;
     this.#editions = { loaded: known?.duration_ms ? known : latest, latest };
     if (known && differs(known, latest) && !this.#renewing) this.#reload();
+  }
+
+  /** True if only the early quality exists at the current position. */
+  get isAheadOfLadder(): boolean {
+    return this.#engine?.isAheadOfLadder ?? false;
   }
 
   /** Null gives the choice back to the player. */

@@ -6,12 +6,12 @@ import path from 'node:path';
 /** The filter graph of a chunk names its first frame. The script waits until the file `limit` has a higher number, or is gone. */
 const wrapper = (limit) => `#!/bin/sh
 PATH='${process.env.PATH}'
-first=$(echo "$*" | sed -n 's/.*,trim=start_pts=\\([0-9]*\\):end_pts.* -crf .*/\\1/p')
+first=$(echo "$*" | sed -n 's/.*,trim=start_pts=\\([0-9]*\\):end_pts.* -keyint_min .*/\\1/p')
 while [ -n "$first" ] && limit=$(cat '${limit}' 2>/dev/null) && [ "$first" -ge "$limit" ]; do sleep 0.1; done
 exec ffmpeg "$@"
 `;
 
-/** Starts the web service of an installation. It encodes no video until the test allows that. */
+/** Starts the web service of an installation. It encodes no chunk of a ladder until the test allows that. */
 export async function startWithHeldEncoder(installation) {
   const folder = path.join(installation.dir, 'bin');
   const limit = path.join(folder, 'limit');

@@ -37,6 +37,11 @@ export function qualitiesOf(tracks: VariantLike[]): Quality[] {
   return [...best.values()].sort((a, b) => b.height - a.height || b.bandwidth_bps - a.bandwidth_bps);
 }
 
+/** Marks the quality that has the size of the picture as the active one, if there is any. */
+export function withActiveSize(qualities: Quality[], width: number, height: number): Quality[] {
+  return qualities.map((quality) => ({ ...quality, active: quality.height === Math.min(width, height) }));
+}
+
 /** A portrait clip of 608x1080 is "608p": the short side is what people compare. */
 function shortSide(track: VariantLike): number {
   const height = track.height ?? 0;

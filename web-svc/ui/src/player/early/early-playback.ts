@@ -1,0 +1,158 @@
+/** Plays all of a video that is being encoded: follows the growth of its ladder, and pauses if the server cannot keep up. */
+
+import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { launchHeaders, needsToken } from '../../lib/launch';
+import { EncoderPace } from './encoder-pace';
+import { EARLY_ID, MixedLadder } from './mixed-ladder';
+
+const POLL_MS = 2_000;
+const TICK_MS = 500;
+/** Everything in the buffer costs the server work, and keeps the better qualities from the viewer. */
+const BUFFER_S = 20;
+/** A little longer than the server holds a request. */
+const PATIENCE_MS = 130_000;
+/** Jumps that follow each other this quickly come from a drag or a held key. Only the last one is worth encoding. */
+const SCRUBBING_MS = 400;
+
+export class EarlyPlayback {
+  /** Pass these to `load`. */
+  readonly address: string;
+  readonly type: string;
+
+  readonly #player: shaka.Player;
+  readonly #media: HTMLVideoElement;
+  readonly #onWait: (left_s: number | null) => void;
+  readonly #ladder = new MixedLadder();
+  readonly #pace = new EncoderPace();
+  readonly #ended = new AbortController();
+  /** The settings for a video that is complete. */
+  readonly #usual: shaka.extern.StreamingConfiguration;
+  #isHolding = false;
+  #sought_ms = -Infinity;
+  #scrubbed_ms = -Infinity;
+
+  /** `onWait` gets the time until playback continues, or null when it does. */
+  constructor(player: shaka.Player, media: HTMLVideoElement, dash: string, onWait: (left_s: number | null) => void) {
+    this.address = `${dash}?with-ladder`;
+    this.type = this.#ladder.register();
+    this.#player = player;
+    this.#media = media;
+    this.#onWait = onWait;
+    this.#usual = player.getConfiguration().streaming;
+    // A second request would make the server begin two runs of the encoder, in any order.
+    const retryParameters = { timeout: PATIENCE_MS, connectionTimeout: PATIENCE_MS };
+    player.configure('streaming', { bufferingGoal: BUFFER_S, segmentPrefetchLimit: 0, inaccurateManifestTolerance: 0, retryParameters });
+    player.getNetworkingEngine()?.registerRequestFilter(() => this.#waitForScrubbing());
+    player.getNetworkingEngine()?.registerResponseFilter((type, response, context) => this.#onResponse(type, response, context));
+    const { signal } = this.#ended;
+    media.addEventListener('seeking', () => this.#onSeeking(), { signal });
+    media.addEventListener('waiting', () => this.#holdIfStarving(), { signal });
+    media.addEventListener('play', () => this.#release(), { signal });
+    void this.#follow();
+  }
+
+  /** False if the server offers only the encoded beginning, or the complete video. */
+  get hasEarly(): boolean {
+    return this.#ladder.hasEarly;
+  }
+
+  /** True if the other qualities do not exist at the current position yet. */
+  get isAheadOfLadder(): boolean {
+    return this.hasEarly && this.#media.currentTime >= this.#ladder.encoded_s;
+  }
+
+  close(): void {
+    this.#ended.abort();
+    this.#release();
+  }
+
+  #onResponse(type: shaka.net.NetworkingEngine.RequestType, response: shaka.extern.Response, context?: shaka.extern.RequestContext): void {
+    if (type === shaka.net.NetworkingEngine.RequestType.MANIFEST) {
+      this.#ladder.encoded_s = encodedIn_s(shaka.util.StringUtils.fromUTF8(response.data));
+    }
+    const segment = context?.segment;
+    if (!segment || !response.originalUri.includes(`/${EARLY_ID}/seg-`)) return;
+    const held_ms = Number(/encode;dur=(\d+)/.exec(response.headers['server-timing'] ?? '')?.[1] ?? 0);
+    // The browser's cache repeats the header.
+    const held_s = Math.min(held_ms, response.timeMs ?? held_ms) / 1000;
+    this.#pace.add({ start_s: segment.getStartTime(), end_s: segment.getEndTime(), at_s: performance.now() / 1000, held_s });
+    this.#holdIfStarving();
+  }
+
+  /** Shaka takes the manifest for a complete one, and does not read it again. */
+  async #follow(): Promise<void> {
+    const { signal } = this.#ended;
+    while (this.#ladder.encoded_s < Infinity) {
+      await pause(POLL_MS);
+      if (signal.aborted) return;
+      if (!this.hasEarly) continue;
+      // The next round tries again. If the video is gone, the player learns it from its segments.
+      const headers = needsToken(this.address) ? launchHeaders() : {};
+      const manifest = await fetch(this.address, { headers, signal })
+        .then((response) => (response.ok ? response.text() : null))
+        .catch(() => null);
+      if (manifest) this.#ladder.encoded_s = encodedIn_s(manifest);
+    }
+    if (signal.aborted) return;
+    const { bufferingGoal, segmentPrefetchLimit, retryParameters } = this.#usual;
+    this.#player.configure('streaming', { bufferingGoal, segmentPrefetchLimit, retryParameters });
+  }
+
+  #onSeeking(): void {
+    const now_ms = performance.now();
+    if (now_ms - this.#sought_ms < SCRUBBING_MS) this.#scrubbed_ms = now_ms;
+    this.#sought_ms = now_ms;
+  }
+
+  async #waitForScrubbing(): Promise<void> {
+    while (this.isAheadOfLadder && performance.now() - this.#scrubbed_ms < SCRUBBING_MS) await pause(SCRUBBING_MS / 4);
+  }
+
+  #holdIfStarving(): void {
+    const media = this.#media;
+    const isStarving = !media.paused && !media.seeking && media.readyState < media.HAVE_FUTURE_DATA;
+    if (isStarving && !this.#isHolding) void this.#hold();
+  }
+
+  /** Pauses until the buffer lasts. A press on Play ends this, too. */
+  async #hold(): Promise<void> {
+    const media = this.#media;
+    const currentWait = (): ReturnType<EncoderPace['waitIn']> => {
+      const situation = { buffered_s: bufferedAhead_s(media), remaining_s: media.duration - media.currentTime, rate: media.playbackRate };
+      return this.isAheadOfLadder ? this.#pace.waitIn(situation) : null;
+    };
+    let wait = currentWait();
+    if (!wait) return;
+    this.#isHolding = true;
+    media.pause();
+    while (wait && this.#isHolding) {
+      this.#player.configure('streaming.bufferingGoal', Math.max(BUFFER_S, wait.goal_s + 1));
+      this.#onWait(wait.left_s);
+      await pause(TICK_MS);
+      wait = currentWait();
+    }
+    // If the browser refuses, the viewer has the button.
+    if (this.#isHolding) await media.play().catch(() => this.#release());
+  }
+
+  #release(): void {
+    this.#isHolding = false;
+    this.#onWait(null);
+  }
+}
+
+/** Returns the length of the ladder that exists. A manifest without early renditions lists only existing segments. */
+function encodedIn_s(manifest: string): number {
+  return Number(/"urn:tritontube:encoded-seconds" value="([\d.]+)"/.exec(manifest)?.[1] ?? Infinity);
+}
+
+function bufferedAhead_s({ buffered, currentTime }: HTMLVideoElement): number {
+  for (let index = 0; index < buffered.length; index++) {
+    if (buffered.start(index) <= currentTime && currentTime <= buffered.end(index)) return buffered.end(index) - currentTime;
+  }
+  return 0;
+}
+
+function pause(duration_ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, duration_ms));
+}
