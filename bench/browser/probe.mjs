@@ -21,6 +21,7 @@ export function installProbe() {
   async function nextMovement() {
     await until(() => video()?.readyState >= HTMLMediaElement.HAVE_CURRENT_DATA && !video().seeking);
     const position_s = video().currentTime;
+    if (video().paused) void video().play();
     await until(() => video().currentTime > position_s && !video().seeking);
     return performance.now();
   }

@@ -37,6 +37,7 @@ let relay = null;
 try {
   const page = await browser.newPage({ viewport: options.viewport, screen: SCREEN });
   await page.addInitScript(installProbe);
+  await blockSavingOfPosition(page);
   const address = options.standby ? await awaitAddress() : options.address;
   if (trace) relay = await startRelay(address, followTrace(page));
   await PLAYERS[options.player](page, relay?.url ?? address);
@@ -44,6 +45,13 @@ try {
 } finally {
   relay?.close();
   await browser.close();
+}
+
+/** Otherwise, the next visit of our page would continue where this one ends. */
+async function blockSavingOfPosition(page) {
+  const devTools = await page.context().newCDPSession(page);
+  await devTools.send('Network.enable', { maxTotalBufferSize: 0 });
+  await devTools.send('Network.setBlockedURLs', { urls: ['*/api/v1/videos/*/position'] });
 }
 
 async function awaitAddress() {
@@ -65,6 +73,7 @@ function followTrace(page) {
 }
 
 async function watch(page) {
+  // Playwright's calls count as a user's gesture, so our page starts the video by itself, as after a click.
   const started_ms = await page.evaluate(() => window.probe.started);
   const samples = await page.evaluate((duration_ms) => window.probe.sampleFor(duration_ms), options.seconds * 1000);
   const jumps_s = [];
