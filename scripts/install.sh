@@ -8,6 +8,7 @@
 #   install.sh bench    also for the benchmarks
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
 #   install.sh bench-live    only the browser, the player and the other servers, for the benchmark of live streams
+#   install.sh bench-player  only the browser and the other players, for the benchmark of the player
 #   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -263,10 +264,14 @@ if [ "${1:-}" = bench-speech ]; then
   exit
 fi
 if [ "${1:-}" = bench-live ]; then
-  need chromium chromium
   need_file /usr/lib/nginx/modules/ngx_rtmp_module.so libnginx-mod-rtmp
   install_packages
   install_mediamtx
+  exec scripts/install.sh bench-player
+fi
+if [ "${1:-}" = bench-player ]; then
+  need chromium chromium
+  install_packages
   if [ checkers/package-lock.json -nt checkers/node_modules/.package-lock.json ]; then npm --prefix checkers ci; fi
   exit
 fi

@@ -45,6 +45,7 @@ use Bound::{AtLeast, AtMost, Unbounded};
 pub(crate) const TOPICS: &[Topic] = &[
     TRANSCODING,
     WORKERS,
+    PLAYER,
     LIVE,
     LECTURES,
     SLIDES,
@@ -93,6 +94,25 @@ const WORKERS: Topic = Topic {
     goals: &[
         ratio("followed", "speed of the transcode with 30 event streams / without any", AtLeast(0.9)),
         ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
+    ],
+    remarks: &[],
+};
+
+const PLAYER: Topic = Topic {
+    title: "The player",
+    method: "Our watch page, hls.js and dash.js play three minutes of generated 720p30 in Chromium, each with an empty \
+             cache and through a relay that shapes its line. The other players have their default settings. The mobile \
+             lines are eight generated 3G traces, which begin well and then drop. Each is watched for 90 s. The slow \
+             line has 1.5 Mb/s, and the fast one 20 Mb/s. Both have a round trip of 40 ms.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("player-waiting", "waiting on mobile lines / the other player that waits less", AtMost(0.8)),
+        ratio("player-height", "mean height of the picture on them / the same player", AtLeast(1.0)),
+        ratio("player-steady", "height after 10 s on the slow line / the higher of the others", AtLeast(1.0)),
+        ratio("player-start", "time from the manifest to the picture, fast line / the faster other", AtMost(1.0)),
+        ratio("player-jump", "the same for two jumps", AtMost(1.0)),
+        figure("player-page", "time from the navigation to the picture, fast line", Unbounded, "s"),
+        figure("player-requests", "requests of that visit before the first segment", Unbounded, "requests"),
     ],
     remarks: &[],
 };

@@ -13,6 +13,7 @@ mod process_usage;
 mod replay;
 mod result_tables;
 mod spread;
+mod viewer;
 mod wrk;
 
 use std::path::PathBuf;

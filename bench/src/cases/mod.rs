@@ -10,6 +10,7 @@ mod layout_time;
 mod lecture;
 mod live;
 mod node_get;
+mod player;
 mod population;
 mod question_speed;
 mod range_cost;
@@ -108,6 +109,11 @@ pub(crate) const CASES: &[Case] = &[
         name: "lecture",
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
+    },
+    Case {
+        name: "player",
+        what: "playback on slow lines, beside hls.js and dash.js",
+        run: player::beside_other_players,
     },
     Case { name: "live-latency", what: "a broadcast in Chromium, beside MediaMTX and nginx-rtmp", run: live::latency },
     Case { name: "live-viewers", what: "commits of a broadcast without and with 500 viewers", run: live::viewers },
