@@ -43,6 +43,7 @@ use Bound::{AtLeast, AtMost, Unbounded};
 
 /// All topics in the order of the report.
 pub(crate) const TOPICS: &[Topic] = &[
+    EARLY,
     TRANSCODING,
     WORKERS,
     PLAYER,
@@ -71,6 +72,22 @@ pub(crate) const TOPICS: &[Topic] = &[
     REBALANCING,
     BACKUP,
 ];
+
+const EARLY: Topic = Topic {
+    title: "Watching while a video is encoded",
+    method: "The sources are five generated minutes of 1080p30 with noise: H.264 at 16 and at 4 Mb/s, and HEVC at 8 Mb/s. \
+             Each is uploaded twice. Chromium runs on the same machine, once on loopback and once on a line of 5 Mb/s. It \
+             opens the watch page with an empty cache as soon as the video is playable, watches for a minute, and then \
+             jumps to four places.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("early-playable", "time from the end of the upload until the video is playable", Unbounded, "s"),
+        figure("early-picture", "the same until the picture moves in the browser", Unbounded, "s"),
+        figure("early-waiting", "waiting in the minute after that, worst of the six", AtMost(1.0), "s"),
+        figure("early-jump", "time from a jump until the picture moves, worst of all", AtMost(4.0), "s"),
+    ],
+    remarks: &[],
+};
 
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",

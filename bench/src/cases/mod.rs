@@ -2,6 +2,7 @@
 
 mod backup_speed;
 mod durable_put;
+mod early_play;
 mod first_launches;
 mod followed_video;
 mod ladder_cost;
@@ -42,6 +43,7 @@ pub(crate) const REPORTED: &[&str] = &[
     "put-200k",
     "backup-encrypted",
     "first-play",
+    "early-play",
     "live-latency",
     "live-viewers",
     "live-length",
@@ -99,6 +101,11 @@ pub(crate) const CASES: &[Case] = &[
         name: "first-play",
         what: "a minute of 1080p until it plays and until it is ready",
         run: transcode::one_minute,
+    },
+    Case {
+        name: "early-play",
+        what: "five minutes of 1080p in Chromium while they are encoded",
+        run: early_play::five_minutes,
     },
     Case {
         name: "ladder-cpu",
