@@ -11,7 +11,7 @@ use triton_api::rest::{statistics, video::route};
 
 /// The response headers that players on other sites may read. A growing video uses `Date` as its clock.
 const EXPOSED: HeaderValue =
-    HeaderValue::from_static("accept-ranges, content-length, content-range, date, etag, x-request-id");
+    HeaderValue::from_static("accept-ranges, content-length, content-range, date, etag, server-timing, x-request-id");
 /// The request headers that are allowed if the preflight request names none.
 const ALLOWED: HeaderValue =
     HeaderValue::from_static("accept-encoding, content-type, if-match, if-none-match, if-range, range");

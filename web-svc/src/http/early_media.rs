@@ -29,7 +29,9 @@ pub(super) async fn file(
     (generation, track, file): (Generation, EarlyTrack, &str),
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    if playable.publication() != Publication::Playing(generation) {
+    // Another web service may have published the video a moment ago.
+    let may_be_new = playable.publication() == Publication::Unpublished && !playable.hides_other_generations();
+    if playable.publication() != Publication::Playing(generation) && !may_be_new {
         return Err(ApiError::not_found("The video has changed. Load it again."));
     }
     if file == PLAYLIST_FILE {

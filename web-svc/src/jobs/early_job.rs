@@ -18,10 +18,9 @@ pub(super) async fn make(
     source: &Source,
     piece: EarlyPiece,
 ) -> Result<Option<JobResult>, WorkError> {
-    let pipeline = match leased.job.priority {
-        JobRecord::HEAD_PRIORITY => app.pipeline.clone(),
-        _ => app.pipeline.for_viewer(!piece.is_long()),
-    };
+    // Several runs with a viewer's priority would together take the processors from a broadcast.
+    let is_hurried = leased.job.priority == JobRecord::VIEWER_PRIORITY && app.live.run_count() == 0;
+    let pipeline = if is_hurried { app.pipeline.for_viewer(!piece.is_long()) } else { app.pipeline.clone() };
     let encoding = Mutex::new(Encoding::default());
     if piece.track == EarlyTrack::Video {
         let on_segment = |output| store(app, leased, piece, &encoding, output).boxed();

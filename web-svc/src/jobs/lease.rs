@@ -3,7 +3,7 @@
 //! Every write to a leased job requires the revision of the worker's own last write. A worker that was away for longer
 //! than its lease can therefore commit nothing after another worker has leased the job.
 
-use std::{sync::Arc, time::Duration};
+use std::{ops::Range, sync::Arc, time::Duration};
 
 use jiff::{SignedDuration, Timestamp};
 use tokio::sync::{Mutex, watch};
@@ -40,14 +40,14 @@ pub(super) struct Leased {
     pub(super) cancel: CancellationToken,
 }
 
-/// Leases the most urgent job that is due, has a priority number below `priority_end` and needs no other ability.
+/// Leases the most urgent job that is due, has one of these priority numbers and needs no other ability.
 pub(super) async fn lease_next(
     app: &App,
-    priority_end: i64,
+    priorities: Range<i64>,
     abilities: &[Ability],
 ) -> Result<Option<Arc<Leased>>, WorkError> {
     let (now, worker) = (clock::now(), &*app.process_id);
-    for (key, stored) in app.store.runnable_jobs(now, priority_end, abilities, CANDIDATES).await? {
+    for (key, stored) in app.store.runnable_jobs(now, priorities, abilities, CANDIDATES).await? {
         let mut job = stored.value;
         job.leases += 1;
         job.state = JobState::Running;

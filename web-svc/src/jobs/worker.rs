@@ -1,7 +1,7 @@
 //! The worker: fills its slots with jobs until the service stops.
 //!
-//! A video plays when its early renditions have begun. Their jobs have slots of their own, and some of these stay free for the
-//! pieces that players ask for. A video without them plays when its first chunk, a single short segment, exists and all audio
+//! A video plays when its early renditions have begun. Their jobs have slots of their own.
+//! A video without them plays when its first chunk, a single short segment, exists and all audio
 //! tracks have begun. These jobs are urgent and have extra slots. While a worker encodes a first chunk, it starts only other
 //! urgent jobs.
 //!
@@ -10,7 +10,7 @@
 //!
 //! Each broadcast takes a slot and ends the jobs that yield. One slot always stays, so that uploads do not wait for hours.
 
-use std::{collections::HashMap, time::Duration};
+use std::{collections::HashMap, ops::Range, time::Duration};
 
 use tokio::{
     task::{Id, JoinError, JoinSet},
@@ -35,7 +35,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// following chunks, so that playback does not stop after a few seconds.
 const URGENT_SLOTS: usize = 2;
 
-/// Early pieces that players have asked for may exceed the slots by this many, and the first pieces of new videos by one.
+/// The early pieces that players have asked for may exceed the slots by this many: a jump needs video and audio while the
+/// pieces of the former place still run.
 const VIEWER_SLOTS: usize = 3;
 
 /// The number of audio tracks that are encoded without a slot, because each needs little processor time but can take
@@ -77,7 +78,7 @@ impl Worker {
             let occupied = running.occupied_slots();
             let announced = occupied + running.count(|job| job.rules().yields);
             self.app.membership.set_occupied_slots(u32::try_from(announced).unwrap_or(u32::MAX));
-            let has_room = occupied < all_slots(self.slots) || running.early_priority_end(self.slots).is_some();
+            let has_room = occupied < all_slots(self.slots) || !running.early_priorities(self.slots).is_empty();
             // Cancel safe: a join set, a broadcast receiver, a token and a sleep.
             tokio::select! {
                 Some(joined) = running.tasks.join_next_with_id() => running.ended(&self.app, joined),
@@ -97,17 +98,17 @@ impl Worker {
             running.cancel_yielding();
         }
         let slots = self.slots.saturating_sub(broadcasts).max(self.slots.min(1));
-        while let Some(priority_end) = running.early_priority_end(slots)
-            && self.start_next(running, priority_end, vec![Ability::Early]).await
+        while !running.early_priorities(slots).is_empty()
+            && self.start_next(running, running.early_priorities(slots)).await
         {}
         while let Some(priority_end) = running.priority_end(slots)
-            && self.start_next(running, priority_end, self.abilities(running)).await
+            && self.start_next(running, JobRecord::HEAD_PRIORITY + 1..priority_end).await
         {}
     }
 
     /// Returns true if there was a job to start.
-    async fn start_next(&self, running: &mut Running, priority_end: i64, abilities: Vec<Ability>) -> bool {
-        match lease_next(&self.app, priority_end, &abilities).await {
+    async fn start_next(&self, running: &mut Running, priorities: Range<i64>) -> bool {
+        match lease_next(&self.app, priorities, &self.abilities(running)).await {
             Ok(Some(leased)) => {
                 running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
                 true
@@ -120,14 +121,13 @@ impl Worker {
         }
     }
 
-    /// The abilities that this worker offers now for its ordinary slots. It begins no job that would have to yield at once.
+    /// The abilities that this worker offers now. It begins no job that would have to yield at once.
     fn abilities(&self, running: &Running) -> Vec<Ability> {
-        let is_idle = running.count(displaces_yielding) == 0 && self.app.live.run_count() == 0;
+        let is_idle = running.count(|job| job.rules().is_needed) == 0 && self.app.live.run_count() == 0;
         let has = |ability: &Ability| match ability {
             Ability::Av1 => self.app.pipeline.toolchain().has_av1(),
             Ability::Speech => self.app.speech.is_ready() && is_idle,
             Ability::Slides => self.app.tesseract.is_some() && is_idle,
-            Ability::Early => false,
         };
         Ability::ALL.into_iter().filter(has).collect()
     }
@@ -138,13 +138,9 @@ fn all_slots(slots: usize) -> usize {
     if slots == 0 { 0 } else { slots + URGENT_SLOTS }
 }
 
-fn displaces_yielding(job: JobKind) -> bool {
-    job.rules().is_needed || job.early_piece().is_some()
-}
-
 impl Running {
     fn start(&mut self, job: JobKind, cancel: CancellationToken, task: impl Future<Output = bool> + Send + 'static) {
-        if displaces_yielding(job) {
+        if job.rules().is_needed {
             self.cancel_yielding();
         }
         let task = self.tasks.spawn(task);
@@ -163,23 +159,19 @@ impl Running {
     /// The slots that a video cannot get.
     fn occupied_slots(&self) -> usize {
         let audio = self.count(|job| matches!(job, JobKind::Audio { .. }));
-        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT) - self.count(|job| job.rules().yields) - self.early_jobs()
+        let early = self.count(|job| job.early_piece().is_some());
+        self.tasks.len() - audio.min(AUDIO_WITHOUT_SLOT) - self.count(|job| job.rules().yields) - early
     }
 
-    fn early_jobs(&self) -> usize {
-        self.count(|job| job.early_piece().is_some())
-    }
-
-    /// The priority below which another early job may start, or `None` while there is no slot for any.
-    fn early_priority_end(&self, slots: usize) -> Option<i64> {
-        let early_jobs = self.early_jobs();
-        if slots == 0 || early_jobs >= slots + VIEWER_SLOTS {
-            None
-        } else if early_jobs > slots {
-            Some(JobRecord::VIEWER_PRIORITY + 1)
-        } else {
-            Some(JobRecord::HEAD_PRIORITY + 1)
-        }
+    /// The priorities of the early jobs that may start. Heads and the pieces for players each have slots of their own.
+    fn early_priorities(&self, slots: usize) -> Range<i64> {
+        let heads = self.count(|job| job.early_piece().is_some_and(|piece| piece.first == 1));
+        let others = self.count(|job| job.early_piece().is_some_and(|piece| piece.first > 1));
+        let fits_viewer = slots > 0 && others < slots + VIEWER_SLOTS;
+        // The video and the audio of a head begin together.
+        let fits_head = slots > 0 && heads <= slots;
+        let start = if fits_viewer { JobRecord::VIEWER_PRIORITY } else { JobRecord::HEAD_PRIORITY };
+        start..JobRecord::HEAD_PRIORITY + i64::from(fits_head)
     }
 
     /// The priority below which another job may start, or `None` while there is no slot for any.
@@ -275,18 +267,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn early_jobs_have_their_own_slots_and_the_last_ones_are_for_viewers() {
-        let early = JobKind::Early(EarlyPiece { track: EarlyTrack::Video, first: 1, count: 1 });
-        let mut running = Running::default();
-        let mut ends = Vec::new();
-        for _ in 0..6 {
-            ends.push(running.early_priority_end(2));
-            running.start(early, CancellationToken::new(), std::future::pending());
-        }
-        let [with_heads, for_viewers] = [Some(JobRecord::HEAD_PRIORITY + 1), Some(JobRecord::HEAD_PRIORITY)];
-        assert_eq!(ends, [with_heads, with_heads, with_heads, for_viewers, for_viewers, None]);
-        assert_eq!(running.priority_end(2), Some(i64::MAX));
-        assert_eq!(Running::default().early_priority_end(0), None);
+    async fn viewers_and_new_videos_cannot_take_the_slots_of_each_other_or_of_ladders() {
+        let may_start = |first, jobs| {
+            let early = JobKind::Early(EarlyPiece { track: EarlyTrack::Video, first, count: 1 });
+            let mut running = Running::default();
+            for _ in 0..jobs {
+                running.start(early, CancellationToken::new(), std::future::pending());
+            }
+            assert_eq!(running.priority_end(2), Some(i64::MAX));
+            [JobRecord::VIEWER_PRIORITY, JobRecord::HEAD_PRIORITY].map(|one| running.early_priorities(2).contains(&one))
+        };
+        assert_eq!([may_start(9, 4), may_start(9, 5)], [[true, true], [false, true]]);
+        assert_eq!([may_start(1, 2), may_start(1, 3)], [[true, true], [true, false]]);
+        assert!(Running::default().early_priorities(0).is_empty());
     }
 
     #[test]

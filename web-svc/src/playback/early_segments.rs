@@ -34,7 +34,7 @@ pub(crate) struct Wanted {
 /// Returns the rendition that has the segment: the early one, or for audio perhaps the final one.
 ///
 /// # Errors
-/// 404 if the segment does not exist and cannot be made, and 503 if it is still missing after [`WAIT_MAX`].
+/// 404 if the video has no such segment, and 503 if its job has given up or takes longer than [`WAIT_MAX`].
 ///
 /// # Cancel safety
 /// A job that has been ordered stays.
@@ -56,9 +56,11 @@ pub(crate) async fn rendition_with(app: &App, wanted: Wanted) -> Result<Renditio
         }
     };
     let outcome = app.shutdown.run_until_cancelled(timeout(WAIT_MAX, wait)).await;
-    outcome.and_then(Result::ok).unwrap_or_else(|| {
-        Err(ApiError::new(ProblemType::Unavailable, "This part of the video is not encoded yet. Try again in a while."))
-    })
+    outcome.and_then(Result::ok).unwrap_or_else(|| Err(not_encoded()))
+}
+
+fn not_encoded() -> ApiError {
+    ApiError::new(ProblemType::Unavailable, "This part of the video is not encoded yet. Try again in a while.")
 }
 
 /// Like [`rendition_with`], but returns `None` instead of waiting.
@@ -79,9 +81,8 @@ async fn look(app: &App, wanted: Wanted) -> Result<Option<RenditionName>, ApiErr
     }
     match job {
         _ if !is_open => Err(ApiError::not_found("The video has changed. Load it again.")),
-        Some(job) if job.state == JobState::Done && track == EarlyTrack::Video => {
-            Err(ApiError::not_found("This part of the video cannot be played yet."))
-        }
+        // The job has given up. Only the ladder can still bring this part.
+        Some(job) if job.state == JobState::Done && track == EarlyTrack::Video => Err(not_encoded()),
         Some(_) => Ok(None),
         None => order(app, wanted, video.revision, &jobs).await.map(|()| None),
     }

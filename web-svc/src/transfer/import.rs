@@ -17,7 +17,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{CollectionRecord, Deflated, HistoryRecord, VideoRecord},
+    records::{CollectionRecord, Deflated, HistoryRecord, JobRecord, VideoRecord},
     store::{Store, StoreError, check_record},
 };
 
@@ -140,8 +140,16 @@ fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
     }
 }
 
+fn is_early_job(record: &MetadataRecord) -> bool {
+    let is_early = |job: JobRecord| job.kind.early_piece().is_some();
+    RecordKind::of(&record.key) == RecordKind::Job && serde_json::from_str(record.value.get()).is_ok_and(is_early)
+}
+
 /// The newest feature that a record needs.
 pub(super) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_early_job(record) {
+        return Some(Feature::EarlyRenditions);
+    }
     if is_of_platforms(record) {
         return Some(Feature::Lti);
     }

@@ -18,7 +18,7 @@ use triton_api::{
         upload::CONCAT_UPLOADS_MAX,
     },
 };
-use triton_media::Plan;
+use triton_media::{EarlyPiece, Plan};
 use triton_metadata::{
     journal::RecordKey,
     records::{
@@ -74,6 +74,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Job => read(json, |job: JobRecord| {
             let JobRecord { video_id, generation, kind, .. } = job;
             check_key(key, &RecordKey::job(video_id, generation, &kind.to_string()))?;
+            at_most(kind.early_piece().map_or(0, |piece| piece.count), EarlyPiece::COUNT_MAX)?;
             check_generation(generation)
         }),
         Kind::Plan => read(json, |Deflated::<Plan>(plan)| check_plan(&plan)),
@@ -232,5 +233,7 @@ fn check_trash(trash: &TrashRecord) -> Result<(), &'static str> {
     at_most(trash.parts, PARTS_MAX)?;
     trash.broadcast.iter().try_for_each(check_broadcast)?;
     let segments = (u64::from(trash.segments) + 1).saturating_mul(trash.renditions.len() as u64);
+    let early = trash.early.iter().flat_map(|early| &early.pieces).map(|piece| u64::from(piece.count) + 1);
+    at_most(early.sum::<u64>(), BLOBS_MAX)?;
     at_most(segments, BLOBS_MAX)
 }

@@ -35,7 +35,7 @@ async fn listed(store: &Store) -> Vec<VideoId> {
 }
 
 async fn runnable(store: &Store) -> Vec<String> {
-    let jobs = store.runnable_jobs(Timestamp::now(), i64::MAX, &[], 10).await.unwrap();
+    let jobs = store.runnable_jobs(Timestamp::now(), i64::MIN..i64::MAX, &[], 10).await.unwrap();
     jobs.into_iter().map(|(_, job)| job.value.kind.to_string()).collect()
 }
 

@@ -12,7 +12,7 @@ use triton_api::{
 };
 use triton_media::{EarlyPiece, EarlyTrack};
 
-use super::{Ability, JobKind, JobRecord, Piece, VideoRecord};
+use super::{Ability, JobKind, JobRecord, JobRules, Piece, VideoRecord};
 
 /// Converts a video to its API type; `progress` is that of its current generation. The addresses of media begin with
 /// `prefix`. The fields that depend on the caller are empty.
@@ -198,7 +198,8 @@ fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
         Some(Ability::Av1) => "a free transcode slot of a worker with libsvtav1, after all videos' H.264",
         Some(Ability::Speech) => "a worker with a speech model that has no video to encode",
         Some(Ability::Slides) => "a worker with tesseract that has nothing else to do",
-        Some(Ability::Early) | None => "a free transcode slot",
+        None if rules == JobRules::EARLY => "a free slot for early renditions",
+        None => "a free transcode slot",
     };
     Some(slot.to_owned())
 }

@@ -65,12 +65,10 @@ pub enum Ability {
     Speech,
     /// It has tesseract.
     Slides,
-    /// It has a free slot for early renditions.
-    Early,
 }
 
 impl Ability {
-    pub const ALL: [Self; 4] = [Self::Av1, Self::Speech, Self::Slides, Self::Early];
+    pub const ALL: [Self; 3] = [Self::Av1, Self::Speech, Self::Slides];
 }
 
 /// The conditions that a job waits for.
@@ -109,7 +107,7 @@ impl JobRules {
     pub const SPEECH: Self =
         Self { ability: Some(Ability::Speech), after: After::Ready(&[]), yields: true, ..Self::optional("speech") };
     pub const SLIDES: Self = Self { label: "slides", ability: Some(Ability::Slides), ..Self::SPEECH };
-    pub const EARLY: Self = Self { ability: Some(Ability::Early), ..Self::optional("early") };
+    pub const EARLY: Self = Self::optional("early");
 
     /// The rules of all kinds. Workers lease only these.
     pub const ALL: [Self; 9] = [

@@ -1,6 +1,6 @@
 //! Queries over jobs.
 
-use std::sync::LazyLock;
+use std::{ops::Range, sync::LazyLock};
 
 use jiff::Timestamp;
 use sqlx::Row;
@@ -25,7 +25,7 @@ static RUNNABLE: LazyLock<String> = LazyLock::new(|| {
     format!(
         "SELECT r.key, r.revision, r.value FROM jobs j JOIN records r ON r.key = j.record_key
          JOIN videos v ON v.id = j.video_id AND v.generation = j.generation
-         WHERE j.state = 'waiting' AND j.priority < ?2 AND j.not_before_ms <= ?1
+         WHERE j.state = 'waiting' AND j.priority >= ?5 AND j.priority < ?2 AND j.not_before_ms <= ?1
            AND j.kind IN (SELECT value FROM json_each(?4)) AND CASE j.kind {cases} END
          ORDER BY j.priority, j.created_ms, j.id LIMIT ?3"
     )
@@ -55,19 +55,20 @@ fn condition(rules: JobRules) -> String {
 }
 
 impl Store {
-    /// The jobs with a priority below `priority_end` that a worker with these abilities may lease at `now`, the most urgent
+    /// The jobs with one of these priorities that a worker with these abilities may lease at `now`, the most urgent
     /// first.
     pub async fn runnable_jobs(
         &self,
         now: Timestamp,
-        priority_end: i64,
+        priorities: Range<i64>,
         abilities: &[Ability],
         limit: u32,
     ) -> Result<Vec<JobRow>, StoreError> {
         let can_run = |rules: &JobRules| rules.ability.is_none_or(|ability| abilities.contains(&ability));
         let kinds: serde_json::Value = JobRules::ALL.into_iter().filter(can_run).map(|rules| rules.label).collect();
-        let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(priority_end).bind(limit);
-        Ok(rows(&query.bind(kinds.to_string()).fetch_all(&self.readers).await.during("looking for work")?))
+        let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(priorities.end).bind(limit);
+        let query = query.bind(kinds.to_string()).bind(priorities.start);
+        Ok(rows(&query.fetch_all(&self.readers).await.during("looking for work")?))
     }
 
     /// Returns true if a job with this label waits or runs.

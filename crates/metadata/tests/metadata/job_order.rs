@@ -60,7 +60,7 @@ impl Queue {
 
     /// Completes the next job. `finalize` makes the video ready.
     async fn run_next(&self) -> (VideoId, JobKind) {
-        let runnable = self.store.runnable_jobs(Timestamp::now(), i64::MAX, &Ability::ALL, 1).await.unwrap();
+        let runnable = self.store.runnable_jobs(Timestamp::now(), i64::MIN..i64::MAX, &Ability::ALL, 1).await.unwrap();
         let (key, stored) = runnable.into_iter().next().unwrap();
         let mut job = stored.value;
         job.state = JobState::Done;
@@ -106,7 +106,7 @@ async fn worker_whose_clock_is_behind_starts_new_jobs() {
     let queue = Queue::new().await;
     queue.upload(60).await;
     let behind = Timestamp::now() - SignedDuration::from_mins(5);
-    assert_eq!(queue.store.runnable_jobs(behind, i64::MAX, &Ability::ALL, 1).await.unwrap().len(), 1);
+    assert_eq!(queue.store.runnable_jobs(behind, i64::MIN..i64::MAX, &Ability::ALL, 1).await.unwrap().len(), 1);
 }
 
 #[tokio::test]
@@ -149,7 +149,8 @@ async fn worker_without_av1_skips_the_extra_set_and_keeps_its_inputs() {
     let with_av1 = queue.upload_as(&plan(60).with_extra()).await;
     while queue.run_next().await.1 != JobKind::Finalize {}
     let now = Timestamp::now();
-    let for_worker = async |abilities| queue.store.runnable_jobs(now, i64::MAX, abilities, 100).await.unwrap().len();
+    let for_worker =
+        async |abilities| queue.store.runnable_jobs(now, i64::MIN..i64::MAX, abilities, 100).await.unwrap().len();
     assert_eq!(
         (for_worker(&[Ability::Speech]).await, for_worker(&[Ability::Av1]).await),
         (0, plan(60).grid.chunks.len())

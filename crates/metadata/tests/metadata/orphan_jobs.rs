@@ -59,7 +59,7 @@ async fn only_jobs_of_the_current_generation_are_leased_and_jobs_without_a_video
         change = change.put(key, Expect::Absent, job).unwrap();
     }
     journal.commit(change).await.unwrap();
-    let runnable = store.runnable_jobs(Timestamp::now(), i64::MAX, &[], 8).await.unwrap();
+    let runnable = store.runnable_jobs(Timestamp::now(), i64::MIN..i64::MAX, &[], 8).await.unwrap();
     let leased: Vec<_> = runnable.iter().map(|(_, job)| (job.value.video_id, job.value.generation.get())).collect();
     assert_eq!(leased, [(current.id, 2)]);
     let idle = store.idle_jobs(Timestamp::now() - SignedDuration::from_hours(1), 100).await.unwrap();

@@ -79,7 +79,7 @@ impl Backlog {
 
     async fn begin_next(&mut self) -> Result<(), ApiError> {
         let store = &self.app.store;
-        if !store.runnable_jobs(clock::now(), JobRecord::OPTIONAL_PRIORITY, &[], 1).await?.is_empty() {
+        if !store.runnable_jobs(clock::now(), i64::MIN..JobRecord::OPTIONAL_PRIORITY, &[], 1).await?.is_empty() {
             return Ok(());
         }
         let limit = u32::try_from(self.postponed.len() + 1).unwrap_or(u32::MAX);
