@@ -7,9 +7,12 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const TICK_MS = 4;
+/** Each burst costs the page processor time, so shorter ticks would distort the result on a busy machine. */
+const TICK_MS = 15;
 /** Unused capacity expires after this time, so a late timer causes no large burst. */
 const BURST_MS = 100;
+/** A connection sends at most this much in a tick, which limits it to about 100 Mb/s. */
+const QUEUE_BYTES = 256 * 1024;
 /** Connections take turns with packets of this size. */
 const PACKET_BYTES = 1460;
 
@@ -40,7 +43,7 @@ export async function startRelay(url, stepNow) {
 
 /** The only queue of a link is the bounded read buffer of `upstream`. It is dropped when the client aborts a download. */
 function connect(client, target, stepNow) {
-  const upstream = net.connect({ host: target.hostname, port: Number(target.port || 80), noDelay: true });
+  const upstream = net.connect({ host: target.hostname, port: Number(target.port || 80), noDelay: true, highWaterMark: QUEUE_BYTES });
   let forwarded = Promise.resolve();
   // The handshake takes a round trip of its own.
   const opened_ms = performance.now() + stepNow().latency_ms;

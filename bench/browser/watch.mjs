@@ -37,7 +37,7 @@ let relay = null;
 try {
   const page = await browser.newPage({ viewport: options.viewport, screen: SCREEN });
   await page.addInitScript(installProbe);
-  await blockSavingOfPosition(page);
+  await page.addInitScript(dropSavedPositions);
   const address = options.standby ? await awaitAddress() : options.address;
   if (trace) relay = await startRelay(address, followTrace(page));
   await PLAYERS[options.player](page, relay?.url ?? address);
@@ -47,11 +47,13 @@ try {
   await browser.close();
 }
 
-/** Otherwise, the next visit of our page would continue where this one ends. */
-async function blockSavingOfPosition(page) {
-  const devTools = await page.context().newCDPSession(page);
-  await devTools.send('Network.enable', { maxTotalBufferSize: 0 });
-  await devTools.send('Network.setBlockedURLs', { urls: ['*/api/v1/videos/*/position'] });
+/** Runs in the page. Otherwise, the next visit would continue where this one ends. A route would slow down every request. */
+function dropSavedPositions() {
+  const send = window.fetch;
+  window.fetch = (request, init) => {
+    const isPosition = String(request.url ?? request).endsWith('/position');
+    return isPosition ? Promise.resolve(new Response(null, { status: 204 })) : send(request, init);
+  };
 }
 
 async function awaitAddress() {
