@@ -1,9 +1,29 @@
 /** Sets how the player chooses its quality, and how much it loads ahead. */
 
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { connection, measureDownloads } from './line';
+import { QualityManager } from './manager';
+import { VideoSegments } from './video-segments';
+
+/** Long enough for a tunnel. */
+const AHEAD_S = 90;
+/** People who leave a video have paid for its buffer in vain. */
+const SAVING_AHEAD_S = 12;
 
 export function configureAdaptation(player: shaka.Player): void {
-  player.configure('streaming', { bufferingGoal: 30, bufferBehind: 60 });
-  // On slow machines, shaka would block a quality for 30 s. It then is not in the menu, and seeking could stop the video for good.
-  player.configure('abr.droppedFrames', false);
+  measureDownloads();
+  const segments = new VideoSegments(player.getNetworkingEngine());
+  player.configure({
+    abrFactory: () => new QualityManager(player, segments),
+    streaming: {
+      bufferingGoal: connection().saveData ? SAVING_AHEAD_S : AHEAD_S,
+      bufferBehind: 60,
+      // A track that is ahead of the other one pauses for this time, and the line may be idle meanwhile.
+      updateIntervalSeconds: 0.2,
+      // Our manifests are exact. With a tolerance, half of all jumps would first load the segment before their target.
+      inaccurateManifestTolerance: 0,
+      // A slow download would begin again after 30 s. The limits for silence still apply.
+      retryParameters: { timeout: 0 },
+    },
+  });
 }

@@ -1,0 +1,205 @@
+/** Takes the place of shaka's ABR manager, which knows neither the buffer nor the progress of a download. */
+
+import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { chooseRung, rungInstead, type Rung, type Situation } from './choice';
+import { connection, lineRate_bps, progressOf } from './line';
+import { usefulSizes, type Size } from './useful-sizes';
+import type { VideoSegments } from './video-segments';
+
+const SEGMENT_S = 4;
+const LIVE_SEGMENT_S = 1;
+const CHECK_MS = 250;
+const LATE_CHECK_MS = 1.5 * CHECK_MS;
+/** When a better quality becomes allowed, it replaces the buffer after this time. The segment that plays must stay whole. */
+const KEPT_BUFFER_S = 1.5 * SEGMENT_S;
+/** The first frame may come a little after the position. */
+const GAP_S = 0.2;
+const ANY_SIZE = { width: Infinity, height: Infinity };
+
+interface Option extends Rung, Size {
+  variant: shaka.extern.Variant;
+}
+
+export class QualityManager implements shaka.extern.AbrManager {
+  readonly #player: shaka.Player;
+  readonly #segments: VideoSegments;
+  #variants: shaka.extern.Variant[] = [];
+  #restrictions: shaka.extern.Restrictions | null = null;
+  #switchTo: shaka.extern.AbrManager.SwitchCallback | null = null;
+  #media: HTMLMediaElement | null = null;
+  #speed = 1;
+  /** Ends the listeners and the timer. Null while the choice is not ours. */
+  #enabled: AbortController | null = null;
+  /** The bandwidth of the best quality that we could choose so far. It is 0 while somebody has picked one. */
+  #ceiling_bps = Infinity;
+  #hasBegun = false;
+  #checked_ms = 0;
+
+  constructor(player: shaka.Player, segments: VideoSegments) {
+    this.#player = player;
+    this.#segments = segments;
+  }
+
+  init(switchTo: shaka.extern.AbrManager.SwitchCallback): void {
+    this.#switchTo = switchTo;
+  }
+
+  configure({ restrictions }: shaka.extern.AbrConfiguration): void {
+    this.#restrictions = restrictions;
+  }
+
+  setVariants(variants: shaka.extern.Variant[]): boolean {
+    const isSame = variants.length === this.#variants.length && variants.every((variant) => this.#variants.includes(variant));
+    this.#variants = [...variants].sort((a, b) => a.bandwidth - b.bandwidth);
+    return !isSame;
+  }
+
+  setMediaElement(media: HTMLMediaElement | null): void {
+    this.#media = media;
+  }
+
+  playbackRateChanged(speed: number): void {
+    this.#speed = Math.abs(speed) || 1;
+  }
+
+  getBandwidthEstimate(): number {
+    return lineRate_bps();
+  }
+
+  chooseVariant(): shaka.extern.Variant {
+    const chosen = chooseRung(this.#options(), this.#present(), this.#situation());
+    if (!chosen) throw new Error('shaka has offered no variant');
+    return chosen.variant;
+  }
+
+  /** Shaka also calls this after each change of its configuration. */
+  enable(): void {
+    if (!this.#enabled) this.#listen();
+    this.#followRestrictions();
+  }
+
+  disable(): void {
+    this.#enabled?.abort();
+    this.#enabled = null;
+    this.#ceiling_bps = 0;
+  }
+
+  stop(): void {
+    this.disable();
+    this.#variants = [];
+    this.#ceiling_bps = Infinity;
+    this.#hasBegun = false;
+    this.#media = null;
+  }
+
+  release(): void {
+    this.stop();
+  }
+
+  trySuggestStreams(): void {
+    if (this.#enabled) this.#switchTo?.(this.chooseVariant());
+  }
+
+  segmentDownloaded(): void {
+    // line.ts measures the downloads.
+  }
+
+  setCmsdManager(): void {
+    // The server sends no CMSD.
+  }
+
+  /** Each switch aborts the running download of the video, so the choice is made between two segments. */
+  #listen(): void {
+    this.#enabled = new AbortController();
+    const { signal } = this.#enabled;
+    const onAppended = (event: Event): void => {
+      if (!('contentType' in event) || event.contentType !== 'video') return;
+      this.#hasBegun = true;
+      this.trySuggestStreams();
+    };
+    const onSeeking = (): void => {
+      // The jump to the start position must keep the segment that is being loaded for it.
+      if (this.#hasBegun && this.#buffered_s() === 0) this.trySuggestStreams();
+    };
+    const timer = setInterval(() => this.#checkDownload(), CHECK_MS);
+    this.#media?.addEventListener('seeking', onSeeking, { signal });
+    this.#player.addEventListener('segmentappended', onAppended);
+    signal.addEventListener('abort', () => {
+      clearInterval(timer);
+      this.#player.removeEventListener('segmentappended', onAppended);
+    });
+  }
+
+  #checkDownload(): void {
+    const previous_ms = this.#checked_ms;
+    this.#checked_ms = performance.now();
+    // A late timer shows that the page was busy, and has not yet seen all bytes that have arrived.
+    if (this.#checked_ms - previous_ms > LATE_CHECK_MS) return;
+    const progress = this.#segments.request && progressOf(this.#segments.request);
+    if (!progress) return;
+    const present = this.#present();
+    if (!present) return;
+    const instead = rungInstead(this.#options(), present, progress, this.#situation());
+    if (instead !== present) this.#switchTo?.(instead.variant);
+  }
+
+  #followRestrictions(): void {
+    const options = this.#options();
+    const present = this.#present();
+    const best = options.at(-1);
+    if (!present || !best) return;
+
+    const isWidened = best.variant.bandwidth > this.#ceiling_bps;
+    this.#ceiling_bps = best.variant.bandwidth;
+    if (isWidened && this.#replaceBuffer(options, present)) return;
+    if (!options.some(({ variant }) => variant === present.variant)) this.trySuggestStreams();
+  }
+
+  /** Otherwise, people would see the better quality only after the whole buffer. Returns false if the line is too slow. */
+  #replaceBuffer(options: Option[], present: Option): boolean {
+    const situation = this.#situation();
+    const chosen = chooseRung(options, present, { ...situation, buffered_s: Math.min(situation.buffered_s, KEPT_BUFFER_S) });
+    if (!chosen || chosen.video_bps <= present.video_bps) return false;
+    this.#switchTo?.(chosen.variant, situation.buffered_s > KEPT_BUFFER_S, KEPT_BUFFER_S);
+    return true;
+  }
+
+  /** The allowed qualities, lowest first. As in shaka, the lowest one plays if none meets the restrictions. */
+  #options(): Option[] {
+    const restrictions = this.#restrictions;
+    const allowed = this.#variants.filter(
+      (variant) => !restrictions || shaka.util.StreamUtils.meetsRestrictions(variant, restrictions, ANY_SIZE),
+    );
+    const options = (allowed.length > 0 ? allowed : this.#variants.slice(0, 1)).map((variant) => this.#optionOf(variant));
+    const pixels = { width: screen.width * devicePixelRatio, height: screen.height * devicePixelRatio };
+    return usefulSizes(options, pixels, connection().saveData ?? false);
+  }
+
+  #present(): Option | undefined {
+    const active = this.#player.getVariantTracks().find((track) => track.active);
+    const variant = this.#variants.find(({ id }) => id === active?.id);
+    return variant && this.#optionOf(variant);
+  }
+
+  #optionOf(variant: shaka.extern.Variant): Option {
+    const { video, audio } = variant;
+    return {
+      variant,
+      video_bps: (video?.bandwidth ?? 0) * this.#segments.shareOfPeak,
+      audio_bps: audio?.bandwidth ?? 0,
+      width: video?.width ?? 0,
+      height: video?.height ?? 0,
+    };
+  }
+
+  #situation(): Situation {
+    const segment_s = this.#player.isLive() ? LIVE_SEGMENT_S : SEGMENT_S;
+    return { line_bps: lineRate_bps() / this.#speed, buffered_s: this.#buffered_s(), segment_s };
+  }
+
+  #buffered_s(): number {
+    const time_s = this.#media?.currentTime ?? 0;
+    const range = this.#player.getBufferedInfo().video.find(({ start, end }) => start <= time_s + GAP_S && time_s < end);
+    return range ? range.end - time_s : 0;
+  }
+}

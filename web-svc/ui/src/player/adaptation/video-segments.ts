@@ -1,0 +1,31 @@
+/** Observes the video segments that one player loads. */
+
+import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { FadingRatio } from './throughput';
+
+const HALF_LIFE_S = 12;
+/** A still scene says little about the next one. */
+const SHARE_MIN = 0.5;
+
+export class VideoSegments {
+  /** The latest request, which may have ended. */
+  request: shaka.extern.Request | null = null;
+  readonly #shareOfPeak = new FadingRatio(HALF_LIFE_S);
+
+  constructor(network: shaka.net.NetworkingEngine | null) {
+    network?.registerRequestFilter((_type, request, context) => {
+      if (context?.segment && context.stream?.type === 'video') this.request = request;
+    });
+    network?.registerResponseFilter((_type, response, context) => {
+      const { segment, stream } = context ?? {};
+      if (!segment || stream?.type !== 'video' || !stream.bandwidth) return;
+      const duration_s = segment.getEndTime() - segment.getStartTime();
+      this.#shareOfPeak.add((response.data.byteLength * 8) / stream.bandwidth, duration_s);
+    });
+  }
+
+  /** The manifest names only the peak bit rate of each quality. Recent segments had this share of it. */
+  get shareOfPeak(): number {
+    return Math.max(SHARE_MIN, this.#shareOfPeak.value ?? 1);
+  }
+}
