@@ -73,6 +73,9 @@ async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> 
                 let detail = format!("The video ends after {} milliseconds.", published.duration_ms);
                 return Err(ApiError::new(ProblemType::Unprocessable, detail));
             }
+            if let Some(best) = published.renditions.first() {
+                presentation::wait_for_beginning(app, id, &best.name).await?;
+            }
             let presentation =
                 presentation::read(app, id, published, WhileEarly::Ladder).await?.ok_or_else(not_ready)?;
             let place = presentation.frame_at(time_ms, size.0).ok_or_else(not_ready)?;

@@ -12,11 +12,18 @@ mod video_piece;
 
 pub use piece::{EarlyPiece, EarlyTrack};
 
-use crate::plan::{Plan, grid::Chunk, ladder::Rung, ladder::ladder};
+use crate::{
+    Sight,
+    plan::{
+        Plan,
+        grid::Chunk,
+        ladder::{Rung, ladder},
+    },
+};
 
 /// The early video has at least this many lines, unless the source has fewer.
 const LINES_MIN: u32 = 480;
-/// The same for a quiet source, whose text has to stay readable.
+/// The same for slides and screens, whose text has to stay readable.
 const QUIET_LINES_MIN: u32 = 1080;
 /// Players cannot choose a smaller rendition, so this one has to fit a modest line.
 const MAXRATE_BPS_MAX: u32 = 3_000_000;
@@ -41,7 +48,8 @@ impl Plan {
 
     fn early_rung(&self) -> Option<Rung> {
         let video = &self.info.video;
-        let lines_min = if self.is_quiet { QUIET_LINES_MIN } else { LINES_MIN };
+        let has_text = self.is_quiet || self.info.middle == Sight::Slide;
+        let lines_min = if has_text { QUIET_LINES_MIN } else { LINES_MIN };
         let rungs = ladder(video.width, video.height, video.frame_rate);
         let rung = rungs.iter().rfind(|rung| rung.width.min(rung.height) >= lines_min).or(rungs.first())?;
         let maxrate_bps = rung.maxrate_bps.min(MAXRATE_BPS_MAX);

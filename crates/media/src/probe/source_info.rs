@@ -204,7 +204,7 @@ pub struct VideoStream {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_captions: bool,
     /// True if the file has no video track. `index` is then an audio track, and the video is generated: a moving
-    /// waveform, or a symbol if the frame is held. Older workers draw a waveform for both, with the same init segment.
+    /// waveform, or a symbol if the frame is held. Older workers draw some waveform instead of the symbol, which still plays.
     #[serde(rename = "drawn", default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waveform: bool,
     /// True if all frames before the first keyframe must be dropped, because the decoder returns them although they

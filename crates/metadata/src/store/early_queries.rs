@@ -51,14 +51,13 @@ impl Store {
         Ok(row.get::<i64, _>(0).unsigned_abs())
     }
 
-    /// Ready videos with early jobs, whose early renditions have ended or were superseded before `before`. At most `limit`.
+    /// Videos with early jobs whose early renditions were superseded before `before`, or have ended. At most `limit`.
     pub async fn expired_early(&self, before: Timestamp, limit: u32) -> Result<Vec<(VideoId, Generation)>, StoreError> {
         let query = sqlx::query(
             "SELECT j.video_id, j.generation
              FROM (SELECT DISTINCT video_id, generation FROM jobs WHERE kind = ?1 AND created_ms < ?2) j
              JOIN videos v ON v.id = j.video_id JOIN records r ON r.key = 'video/' || j.video_id
-             WHERE v.state = 'ready'
-               AND COALESCE(unixepoch(json_extract(r.value, '$.early_superseded_at')), 0) < ?2 / 1000
+             WHERE COALESCE(unixepoch(json_extract(r.value, '$.early_superseded_at')) < ?2 / 1000, v.state = 'ready')
              LIMIT ?3",
         );
         let query = query.bind(JobRules::EARLY.label).bind(before.as_millisecond()).bind(limit);

@@ -83,10 +83,9 @@ pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Ends the early renditions that open players have had long enough, and deletes their jobs. A shorter time for keeping jobs
-/// also applies to them.
+/// Ends the early renditions that open players have had long enough, and deletes their jobs.
 pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
-    let before = clock::now() - Media::EARLY_KEPT_FOR.min(app.keep_jobs_for);
+    let before = clock::now() - Media::EARLY_KEPT_FOR;
     for (id, generation) in app.store.expired_early(before, EXPIRED_ROUND_MAX).await? {
         let end = async {
             apply_to::<ApiError>(app, id, Event::EarlyExpired(before)).await?;

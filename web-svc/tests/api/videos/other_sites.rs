@@ -45,7 +45,10 @@ async fn video_has_a_link_preview_plays_on_other_sites_and_downloads_with_its_na
         assert_eq!(status, if is_missing { 404 } else { 200 }, "{path}");
         assert_eq!(headers["access-control-allow-origin"], "*", "{path}");
         let exposed = headers["access-control-expose-headers"].to_str().unwrap();
-        assert!(exposed.contains("content-range") && exposed.contains("etag"), "{path}: {exposed}");
+        assert!(
+            ["content-range", "etag", "server-timing"].iter().all(|name| exposed.contains(name)),
+            "{path}: {exposed}"
+        );
         let preflight = [
             OTHER_SITE,
             ("access-control-request-method", "GET"),

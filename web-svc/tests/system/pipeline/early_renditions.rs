@@ -7,11 +7,14 @@ use triton_api::{
     VideoId,
     rest::editing::{NewCuts, TimeRange},
 };
-use triton_testkit::{PausableProgram, WebService, clips, eventually};
+use triton_testkit::{PausableProgram, Site, WebService, clips, eventually};
 
 use crate::{
     READY_DEADLINE, SETTLE_DEADLINE,
-    support::fixture::{clicks, frame_numbers, make, numbered},
+    support::{
+        fixture::{clicks, frame_numbers, make, numbered},
+        test_app::{TestApp, pass_hours},
+    },
     system::several_services::installation::Installation,
 };
 
@@ -33,11 +36,10 @@ struct Held {
 }
 
 impl Held {
-    async fn start(args: &[&str]) -> Self {
+    async fn start() -> Self {
         let (dir, ladder) = (tempfile::tempdir().unwrap(), PausableProgram::ladder());
         ladder.pause();
-        let args = [&["--sandbox", "off"], args].concat();
-        let web = WebService::start_with(&args, |program| program.env("PATH", &ladder.path)).await;
+        let web = WebService::start_with(&["--sandbox", "off"], |program| program.env("PATH", &ladder.path)).await;
         let id = web.upload(&clip(dir.path())).await.id;
         until_playable(&web, id).await;
         Self { web, ladder, id }
@@ -51,19 +53,15 @@ impl Held {
         self.ladder.resume();
         self.web.ready(self.id, READY_DEADLINE).await;
     }
+}
 
-    fn early_blobs(&self) -> usize {
-        let is_early = |path: &PathBuf| path.to_string_lossy().contains("early");
-        let mut folders = vec![self.web.data_dir()];
-        let mut count = 0;
-        while let Some(folder) = folders.pop() {
-            for path in std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
-                count += usize::from(is_early(&path));
-                folders.push(path);
-            }
-        }
-        count
+/// The number of blobs that exist among those of the heads and of the piece at segment 40.
+async fn early_blobs(site: &Site, id: VideoId) -> usize {
+    let mut count = 0;
+    for file in ["early/init.mp4", "early/seg-00001.m4s", "early/seg-00040.m4s", "audio-0-early/seg-00001.m4s"] {
+        count += usize::from(site.node().head(&format!("v/{id}/1/{file}").parse().unwrap()).await.is_ok());
     }
+    count
 }
 
 async fn until_playable(web: &WebService, id: VideoId) {
@@ -71,14 +69,14 @@ async fn until_playable(web: &WebService, id: VideoId) {
 }
 
 /// The subjects of the jobs for the early video.
-async fn pieces(web: &WebService) -> Vec<String> {
+async fn pieces(web: &Site) -> Vec<String> {
     let jobs = web.client().jobs(None).await.unwrap().items;
     jobs.into_iter().map(|job| job.subject).filter(|subject| subject.starts_with("early video")).collect()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ffmpeg_gets_every_frame_before_the_ladder_has_begun() {
-    let held = Held::start(&[]).await;
+    let held = Held::start().await;
     assert_eq!(pieces(&held.web).await, ["early video, from segment 1"], "nobody has watched");
     let media = format!("{}/media/{}", held.web.origin, held.id);
     assert_eq!(frame_numbers(&format!("{media}/master.m3u8")), (0..FRAMES).collect::<Vec<_>>());
@@ -94,7 +92,7 @@ async fn ffmpeg_gets_every_frame_before_the_ladder_has_begun() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn listed_renditions_answer_as_soon_as_the_ladder_begins() {
-    let held = Held::start(&[]).await;
+    let held = Held::start().await;
     let name = held.web.client().video(held.id).await.unwrap().renditions.remove(0).name;
     let [playlist, segment] = ["index.m3u8", "seg-00001.m4s"].map(|file| format!("1/{name}/{file}"));
     let resume = async {
@@ -108,37 +106,41 @@ async fn listed_renditions_answer_as_soon_as_the_ladder_begins() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn open_player_continues_after_the_video_is_ready_until_it_is_cut() {
-    let held = Held::start(&[]).await;
+    let held = Held::start().await;
     held.finish().await;
     assert!(!held.get("master.m3u8").await.text().await.unwrap().contains("early"));
     for file in ["early/index.m3u8", "early/seg-00040.m4s", "audio-0-early/seg-00020.m4s"] {
         assert_eq!(held.get(&format!("1/{file}")).await.status(), 200, "{file}");
     }
-    assert!(held.early_blobs() > 0);
+    assert_eq!(early_blobs(&held.web, held.id).await, 4);
     let keep = vec![TimeRange { start_ms: 0, end_ms: 4000 }];
     held.web.client().cut(held.id, &NewCuts { keep }).await.unwrap();
     held.web.ready(held.id, READY_DEADLINE).await;
     for file in ["early/index.m3u8", "early/seg-00040.m4s", "early/seg-00050.m4s", "audio-0-early/seg-00020.m4s"] {
         assert_eq!(held.get(&format!("1/{file}")).await.status(), 404, "{file}");
     }
-    eventually(SETTLE_DEADLINE, async || held.early_blobs() == 0).await;
+    eventually(SETTLE_DEADLINE, async || early_blobs(&held.web, held.id).await == 0).await;
     assert_eq!(pieces(&held.web).await, [""; 0]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn early_renditions_of_a_ready_video_expire() {
-    let held = Held::start(&["--pack-after-minutes", "0"]).await;
-    assert_eq!(held.get("1/early/seg-00040.m4s").await.status(), 200);
-    assert!(held.early_blobs() > 0);
-    held.finish().await;
-    eventually(SETTLE_DEADLINE, async || held.early_blobs() == 0 && pieces(&held.web).await.is_empty()).await;
-    assert_eq!(held.get("1/early/seg-00050.m4s").await.status(), 404);
-    assert_eq!(held.get("1/audio-0-early/seg-00020.m4s").await.status(), 200, "the page keeps this address");
+async fn early_renditions_of_a_ready_video_expire_after_twelve_hours() {
+    let (web, dir) = (TestApp::start(&[]).await, tempfile::tempdir().unwrap());
+    let id = web.upload(&clip(dir.path())).await.id;
+    web.ready(id, READY_DEADLINE).await;
+    let status = async |file| reqwest::get(format!("{}/media/{id}/1/{file}", web.origin)).await.unwrap().status();
+    pass_hours(11);
+    assert_eq!(status("early/seg-00040.m4s").await, 200);
+    assert_eq!(early_blobs(&web, id).await, 4);
+    pass_hours(2);
+    eventually(SETTLE_DEADLINE, async || early_blobs(&web, id).await == 0 && pieces(&web).await.is_empty()).await;
+    assert_eq!(status("early/seg-00050.m4s").await, 404);
+    assert_eq!(status("audio-0-early/seg-00020.m4s").await, 200, "the page keeps this address");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn deleted_video_causes_no_work_and_leaves_nothing() {
-    let held = Held::start(&[]).await;
+    let held = Held::start().await;
     assert_eq!(held.get("1/early/seg-00040.m4s").await.status(), 200);
     held.web.client().delete(held.id).await.unwrap();
     for file in ["1/early/seg-00040.m4s", "1/early/seg-00020.m4s"] {
@@ -158,9 +160,8 @@ async fn viewers_of_two_web_services_cause_the_work_of_one_and_outlive_a_worker(
         || WebService::worker_with(&etcd, &["--sandbox", "off"], |program| program.env("PATH", &ladder.path));
     let mut worker = start_worker().await;
     let id = installation.webs[0].upload(&clip(installation.dir())).await.id;
-    for web in &installation.webs {
-        until_playable(web, id).await;
-    }
+    until_playable(&installation.webs[0], id).await;
+    installation.wait_for_video(1, id).await;
     worker.process.kill();
     let watch = async |viewer: usize| {
         let url = format!("{}/media/{id}/1/early/seg-00040.m4s", installation.webs[viewer % 2].origin);

@@ -18,8 +18,9 @@ use crate::{
 };
 
 const KILLS: u64 = 10;
-/// The normal slot, two for the beginning of a video, and its audio track. One more job may have just ended.
-const JOBS_AT_ONCE_MAX: usize = 5;
+/// The normal slot, two for the beginning of a video, its audio track, and its two heads. One more job may have just
+/// ended.
+const JOBS_AT_ONCE_MAX: usize = 7;
 /// Determines the times of the kills.
 const SEED: u64 = 5;
 /// The latest kill after a worker has leased a job: about the time for one chunk on a fast machine.
