@@ -27,7 +27,10 @@ export class EarlyPlayback {
   readonly #ended = new AbortController();
   /** The settings for a video that is complete. */
   readonly #usual: shaka.extern.StreamingConfiguration;
-  #isHolding = false;
+  /** Ends the wait for the server, while there is one. */
+  #holding: AbortController | null = null;
+  /** True if the viewer has pressed Play during a wait, and so accepts stops until the next jump. */
+  #acceptsStops = false;
   #sought_ms = -Infinity;
   #scrubbed_ms = -Infinity;
 
@@ -40,14 +43,16 @@ export class EarlyPlayback {
     this.#onWait = onWait;
     this.#usual = player.getConfiguration().streaming;
     // A second request would make the server begin two runs of the encoder, in any order.
-    const retryParameters = { timeout: PATIENCE_MS, connectionTimeout: PATIENCE_MS };
-    player.configure('streaming', { bufferingGoal: BUFFER_S, segmentPrefetchLimit: 0, inaccurateManifestTolerance: 0, retryParameters });
+    const retryParameters = { connectionTimeout: PATIENCE_MS };
+    player.configure('streaming', { bufferingGoal: BUFFER_S, segmentPrefetchLimit: 0, retryParameters });
     player.getNetworkingEngine()?.registerRequestFilter(() => this.#waitForScrubbing());
     player.getNetworkingEngine()?.registerResponseFilter((type, response, context) => this.#onResponse(type, response, context));
     const { signal } = this.#ended;
     media.addEventListener('seeking', () => this.#onSeeking(), { signal });
     media.addEventListener('waiting', () => this.#holdIfStarving(), { signal });
-    media.addEventListener('play', () => this.#release(), { signal });
+    media.addEventListener('play', () => this.#onPlay(), { signal });
+    // If an early segment cannot be made, the real one has to take its place.
+    player.addEventListener('downloadfailed', () => (this.#ladder.arrived_s = 0));
     void this.#follow();
   }
 
@@ -72,6 +77,7 @@ export class EarlyPlayback {
     }
     const segment = context?.segment;
     if (!segment || !response.originalUri.includes(`/${EARLY_ID}/seg-`)) return;
+    this.#ladder.arrived_s = segment.getEndTime();
     const held_ms = Number(/encode;dur=(\d+)/.exec(response.headers['server-timing'] ?? '')?.[1] ?? 0);
     // The browser's cache repeats the header.
     const held_s = Math.min(held_ms, response.timeMs ?? held_ms) / 1000;
@@ -91,7 +97,8 @@ export class EarlyPlayback {
       const manifest = await fetch(this.address, { headers, signal })
         .then((response) => (response.ok ? response.text() : null))
         .catch(() => null);
-      if (manifest) this.#ladder.encoded_s = encodedIn_s(manifest);
+      // Another web service may know less.
+      if (manifest) this.#ladder.encoded_s = Math.max(this.#ladder.encoded_s, encodedIn_s(manifest));
     }
     if (signal.aborted) return;
     const { bufferingGoal, segmentPrefetchLimit, retryParameters } = this.#usual;
@@ -102,6 +109,14 @@ export class EarlyPlayback {
     const now_ms = performance.now();
     if (now_ms - this.#sought_ms < SCRUBBING_MS) this.#scrubbed_ms = now_ms;
     this.#sought_ms = now_ms;
+    this.#ladder.arrived_s = 0;
+    this.#acceptsStops = false;
+  }
+
+  #onPlay(): void {
+    if (!this.#holding) return;
+    this.#acceptsStops = true;
+    this.#release();
   }
 
   async #waitForScrubbing(): Promise<void> {
@@ -111,10 +126,10 @@ export class EarlyPlayback {
   #holdIfStarving(): void {
     const media = this.#media;
     const isStarving = !media.paused && !media.seeking && media.readyState < media.HAVE_FUTURE_DATA;
-    if (isStarving && !this.#isHolding) void this.#hold();
+    if (isStarving && !this.#holding && !this.#acceptsStops) void this.#hold();
   }
 
-  /** Pauses until the buffer lasts. A press on Play ends this, too. */
+  /** Pauses until the buffer lasts. */
   async #hold(): Promise<void> {
     const media = this.#media;
     const currentWait = (): ReturnType<EncoderPace['waitIn']> => {
@@ -123,20 +138,25 @@ export class EarlyPlayback {
     };
     let wait = currentWait();
     if (!wait) return;
-    this.#isHolding = true;
+    this.#holding = new AbortController();
+    const { signal } = this.#holding;
     media.pause();
-    while (wait && this.#isHolding) {
+    while (wait) {
+      // The larger buffer stays afterwards, so that the server keeps encoding while the viewer watches.
       this.#player.configure('streaming.bufferingGoal', Math.max(BUFFER_S, wait.goal_s + 1));
       this.#onWait(wait.left_s);
       await pause(TICK_MS);
+      if (signal.aborted) return;
       wait = currentWait();
     }
+    this.#release();
     // If the browser refuses, the viewer has the button.
-    if (this.#isHolding) await media.play().catch(() => this.#release());
+    await media.play().catch(() => undefined);
   }
 
   #release(): void {
-    this.#isHolding = false;
+    this.#holding?.abort();
+    this.#holding = null;
     this.#onWait(null);
   }
 }

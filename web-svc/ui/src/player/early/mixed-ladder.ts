@@ -18,8 +18,8 @@ export class MixedLadder {
   encoded_s = 0;
   /** False if the manifest has no early video. */
   hasEarly = false;
-  /** The segment whose early parts are being loaded. The real one would overlap them. */
-  #begun = -1;
+  /** The end of the early segment that has arrived last, or 0. The rest of that segment of the ladder has to be early, too. */
+  arrived_s = 0;
 
   /** Returns the type to pass to `load`. It selects a parser for this object, and never leaves the page. */
   register(): string {
@@ -41,7 +41,7 @@ export class MixedLadder {
     for (const stream of new Set(manifest.variants.flatMap(({ video }) => video ?? []))) {
       const references = await referencesOf(stream);
       const index = new shaka.media.SegmentIndex(references);
-      index.get = (position: number): Reference | null => this.#choose(position, references[position], parts);
+      index.get = (position: number): Reference | null => this.#choose(references[position], parts);
       stream.segmentIndex = index;
       stream.createSegmentIndex = () => Promise.resolve();
       stream.closeSegmentIndex = undefined;
@@ -49,11 +49,11 @@ export class MixedLadder {
     return manifest;
   }
 
-  #choose(position: number, real: Reference | undefined, parts: Reference[]): Reference | null {
+  #choose(real: Reference | undefined, parts: Reference[]): Reference | null {
     if (!real) return null;
-    if (real.getEndTime() <= this.encoded_s + ROUNDING_S && position !== this.#begun) return real;
-    this.#begun = position;
-    return composedOf(real, parts);
+    const isEncoded = real.getEndTime() <= this.encoded_s + ROUNDING_S;
+    const hasBegunEarly = real.getStartTime() + ROUNDING_S < this.arrived_s && this.arrived_s < real.getEndTime() - ROUNDING_S;
+    return isEncoded && !hasBegunEarly ? real : composedOf(real, parts);
   }
 }
 
