@@ -39,7 +39,7 @@
 </script>
 
 <li class="card" data-video={video.id} onpointerenter={() => (hovered = true)} onpointerleave={() => (hovered = false)}>
-  <a class="card-link" href={watchPath(video.id, 0, undefined, collection?.id)}>
+  <a class="card-link" href={watchPath(video.id, undefined, undefined, collection?.id)}>
     <span class="picture">
       <Thumbnail {video} {position_ms} {urgent} />
       {#if hovered && video.playback?.storyboard}<StoryboardPreview storyboard={video.playback.storyboard} />{/if}

@@ -7,7 +7,7 @@
 
   interface Props {
     id: string;
-    start_s: number;
+    start_s?: number;
     autoplay: boolean;
   }
   const { id, start_s, autoplay }: Props = $props();

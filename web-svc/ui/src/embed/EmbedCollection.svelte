@@ -19,7 +19,7 @@
   // A frame shows one collection as long as it exists.
   const playlist = untrack(() => new Playlist(token ? { token } : { id }));
   const video = $derived(playlist.current);
-  const page = $derived(token ? guestCollectionPath(token, video?.id) : watchPath(video?.id ?? '', 0, undefined, id));
+  const page = $derived(token ? guestCollectionPath(token, video?.id) : watchPath(video?.id ?? '', undefined, undefined, id));
   const message = $derived.by(() => {
     if (playlist.ended || playlist.locked) return m.guest_embed_collection_missing();
     if (playlist.error) return `${playlist.error.what}. ${playlist.error.todo}`;

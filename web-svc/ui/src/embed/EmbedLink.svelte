@@ -8,7 +8,7 @@
 
   interface Props {
     token: string;
-    start_s: number;
+    start_s?: number;
     autoplay: boolean;
   }
   const { token, start_s, autoplay }: Props = $props();

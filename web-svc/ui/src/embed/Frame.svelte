@@ -14,7 +14,7 @@
     message: string | null;
     /** The page of the video, which opens in a new tab. */
     page: string;
-    start_s: number;
+    start_s?: number;
     autoplay: boolean;
     onMissing(): Promise<boolean>;
     onEnded?(): void;

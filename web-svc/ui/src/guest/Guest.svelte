@@ -19,7 +19,7 @@
 
   interface Props {
     token: string;
-    start_s: number;
+    start_s?: number;
   }
   const { token, start_s }: Props = $props();
 

@@ -18,14 +18,14 @@ export type Route =
   | { page: 'live'; id: string }
   | { page: 'guest-stream'; token: string }
   | { page: 'hand-in'; token: string }
-  | { page: 'watch'; id: string; start_s: number; q?: string; collection?: string; comment?: string }
+  | { page: 'watch'; id: string; start_s?: number; q?: string; collection?: string; comment?: string }
   | { page: 'questions' }
   | { page: 'edit'; id: string }
   | { page: 'cut'; id: string }
   | { page: 'statistics'; id: string; of: 'video' | 'collection' }
-  | { page: 'guest'; token: string; start_s: number }
-  | { page: 'embed'; id: string; start_s: number; autoplay: boolean }
-  | { page: 'embed-link'; token: string; start_s: number; autoplay: boolean }
+  | { page: 'guest'; token: string; start_s?: number }
+  | { page: 'embed'; id: string; start_s?: number; autoplay: boolean }
+  | { page: 'embed-link'; token: string; start_s?: number; autoplay: boolean }
   | { page: 'guest-collection'; token: string; video?: string }
   | { page: 'embed-collection'; id: string; autoplay: boolean }
   | { page: 'embed-collection-link'; token: string; autoplay: boolean }
@@ -224,14 +224,15 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
   }
 }
 
-/** Reads `83`, `83.5s`, `1m23s`, `1h2m3s`, `1:23` or `1:02:03`; anything else is the beginning. */
-export function parseStart(text: string | null): number {
+/** Reads `83`, `83.5s`, `1m23s`, `1h2m3s`, `1:23` or `1:02:03`; anything else is no time. */
+export function parseStart(text: string | null): number | undefined {
   // An end may follow after a comma, and punctuation from the sentence around the link.
   const time = (text ?? '').trim().replace(/^npt:/, '').replace(/,.*|[.;:!?)\]>]+$/, '');
   const withUnits = /^(?:(\d{1,4})h)?(?:(\d{1,6})m)?(?:(\d{1,8}(?:\.\d+)?)s?)?$/;
   const asOnAClock = /^(?:(\d{1,4}):)?(\d{1,6}):(\d{1,2}(?:\.\d+)?)$/;
   const parts = withUnits.exec(time) ?? asOnAClock.exec(time);
-  const [h = 0, m = 0, s = 0] = (parts ?? []).slice(1).map((part) => Number(part ?? 0));
+  if (!time || !parts) return undefined;
+  const [h = 0, m = 0, s = 0] = parts.slice(1).map((part) => Number(part ?? 0));
   return h * 3600 + m * 60 + s;
 }
 
@@ -252,9 +253,12 @@ export function searchPath(q: string, filters: SearchFilters = {}): string {
   return withQuery('/search', { q: q || undefined, ...filters });
 }
 
-/** The page of a video, which starts to play at `start_s`. With `q`, it marks these words in the transcript. The next videos come from `collection`. */
-export function watchPath(id: string, start_s = 0, q?: string, collection?: string): string {
-  return withQuery(`/v/${encodeURIComponent(id)}`, { t: start_s > 0 ? String(Math.floor(start_s)) : undefined, q, c: collection });
+/**
+ * The page of a video, which starts to play at `start_s`, or else at the saved position. With `q`, it marks these words in the
+ * transcript. The next videos come from `collection`.
+ */
+export function watchPath(id: string, start_s?: number, q?: string, collection?: string): string {
+  return withQuery(`/v/${encodeURIComponent(id)}`, { t: start_s === undefined ? undefined : String(Math.floor(start_s)), q, c: collection });
 }
 
 /** The page of a video, which shows the thread of this comment. */

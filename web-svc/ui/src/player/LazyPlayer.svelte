@@ -9,7 +9,7 @@
   interface Props {
     video: Video;
     playback: Playback;
-    start_s: number;
+    start_s?: number;
     /** Plays at once: without sound where browsers allow nothing else. */
     autoplay?: boolean;
     /** On other websites: the player fills the frame and links to the video's own page. */
@@ -31,7 +31,7 @@
   const {
     video,
     playback,
-    start_s,
+    start_s = 0,
     autoplay = false,
     embeddedFrom = null,
     player = new PlayerState(),

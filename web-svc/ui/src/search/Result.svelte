@@ -28,7 +28,7 @@
 
   const SENTENCES_MAX = 100;
   const video = $derived(found.video);
-  const path = $derived(watchPath(video.id, 0, undefined, collection));
+  const path = $derived(watchPath(video.id, undefined, undefined, collection));
   const title = $derived(video.title || m.shell_untitled());
   const loading = new Attempt();
   let all: FoundVideo | null = $state.raw(null);

@@ -8,7 +8,7 @@
   interface Props {
     title: string;
     /** The path of the page that people share. */
-    pathAt(start_s: number): string;
+    pathAt(start_s?: number): string;
     duration_ms?: number | null;
     /** Undefined if there is no player. */
     position_s?: number;
@@ -24,7 +24,7 @@
   const start_ms = $derived(parseDuration(start));
   /** A link without the time would look like a success. */
   const problem = $derived(startsLater ? explainStart(start_ms) : null);
-  const link = $derived(location.origin + pathAt(startsLater ? (start_ms ?? 0) / 1000 : 0));
+  const link = $derived(location.origin + pathAt(startsLater ? (start_ms ?? 0) / 1000 : undefined));
   /** Phones hand the link directly to another app. */
   const canSend = 'share' in navigator && matchMedia('(pointer: coarse)').matches;
 

@@ -37,7 +37,7 @@ export async function shareVideo(id: string, options: ShareOptions = {}): Promis
 }
 
 /** Copies the link of a video and says who can open it, because people send it next. `share` opens the share dialog. */
-export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => void, start_s = 0): Promise<void> {
+export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => void, start_s?: number): Promise<void> {
   const button = document.activeElement;
   const isCopied = await copyText(new URL(watchPath(video.id, start_s), location.origin).href);
   if (!isCopied) return toaster.show(m.home_link_not_copied());

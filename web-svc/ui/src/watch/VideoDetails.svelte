@@ -53,7 +53,7 @@
     {
       label: second > 0 ? m.watch_copy_link_at({ time: formatDuration(second * 1000) }) : m.watch_copy_link(),
       icon: Link,
-      onSelect: () => void copyLink(video, share, second),
+      onSelect: () => void copyLink(video, share, second > 0 ? second : undefined),
     },
     ...(session.mayUpload ? [collectEntry(video, (changed) => watched.replace(changed))] : []),
   ]);

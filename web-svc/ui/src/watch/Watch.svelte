@@ -25,7 +25,7 @@
 
   interface Props {
     id: string;
-    start_s: number;
+    start_s?: number;
     q?: string;
     collection?: string;
     comment?: string;
@@ -76,7 +76,7 @@
   // A link to another time of the same video changes only the address. If the back button leads to one without a time, the video
   // plays on.
   $effect(() => {
-    if (start_s && start_s !== asked_s) player.playFrom(start_s);
+    if (start_s !== undefined && start_s !== asked_s) player.playFrom(start_s);
     asked_s = start_s;
   });
 
@@ -148,7 +148,7 @@
         <LazyPlayer
           {video}
           playback={video.playback}
-          start_s={start_s || watched.resume_s}
+          start_s={start_s ?? watched.resume_s}
           {autoplay}
           {player}
           prepared={prepared?.player}
@@ -157,7 +157,7 @@
           onChapters={showChapters}
           onMissing={() => watched.renew()}
         />
-        {#if !start_s && watched.resume_s > 0}<ResumeNote {player} from_s={watched.resume_s} />{/if}
+        {#if start_s === undefined && watched.resume_s > 0}<ResumeNote {player} from_s={watched.resume_s} />{/if}
       {:else}
         <Pending {video} onRetry={() => watched.retry()} />
       {/if}

@@ -18,7 +18,7 @@ export interface PreparedVideo {
   player: Promise<PreparedPlayer | null>;
 }
 
-let prepared: (PreparedVideo & { start_s: number; collection?: string; until_ms: number }) | null = null;
+let prepared: (PreparedVideo & { start_s?: number; collection?: string; until_ms: number }) | null = null;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 /**
@@ -83,9 +83,9 @@ function loadCode(): Promise<typeof import('../player/engine')> {
   return engine;
 }
 
-async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number): Promise<PreparedPlayer | null> {
+async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | undefined): Promise<PreparedPlayer | null> {
   const [{ preparePlayer }, { video }] = await Promise.all([loadCode(), tagged]);
   // The beginning of a growing video would be out of date soon.
   if (!video.playback || video.state !== 'ready') return null;
-  return preparePlayer({ ...video.playback, complete: true, start_s: start_s || resumeAt_s(video, session.user === null) });
+  return preparePlayer({ ...video.playback, complete: true, start_s: start_s ?? resumeAt_s(video, session.user === null) });
 }

@@ -151,6 +151,17 @@ test('a video continues in another browser, and can start over', async () => {
   }
 });
 
+test('a link to 0:00 wins over the saved position', async () => {
+  const { page } = session;
+  // A page that closes saves its own position.
+  await page.goto('about:blank');
+  await session.send('PUT', `/api/v1/videos/${id}/position`, JSON.stringify({ position_ms: 15_000 }));
+  await session.visit(`/v/${id}?t=0`);
+  await untilLoaded(page);
+  assert.ok((await playing(page)).time_s < 10);
+  assert.equal(await page.getByRole('button', { name: 'Start over' }).count(), 0);
+});
+
 /** Opens the video like somebody who has found it on the page of all videos. */
 async function openFromList() {
   await session.visit('/videos');

@@ -25,6 +25,11 @@ it.each([
   expect(hits(q, ['Move', 'layers'], [{ start_ms: 6500, text: 'Move the layers.' }])).toMatchObject([{ source: 'speech', path }]);
 });
 
+it('a sentence and a chapter at 0:00 open there', () => {
+  const found = hits('', ['Welcome'], [{ start_ms: 0, text: 'Welcome.' }], [{ title: 'Welcome', start_ms: 0 }]);
+  expect(found.map(({ path }) => new URL(path, 'http://here.invalid').searchParams.get('t'))).toEqual(['0', '0']);
+});
+
 it('only the chapter that matches best gets a link', () => {
   const chapters = ['Welcome', 'Layers', 'Layers in groups'].map((title, i) => ({ title, start_ms: i * 60_000 }));
   expect(hits('', ['Layers', 'groups'], [], chapters)).toMatchObject([{ source: 'chapter', path: '/v/a?t=120' }]);

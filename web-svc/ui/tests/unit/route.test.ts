@@ -8,7 +8,7 @@ describe('an address', () => {
     expect(parseRoute('/search', '')).toEqual({ page: 'search', q: '' });
     expect(parseRoute('/videos', '')).toEqual({ page: 'videos' });
     expect(parseRoute('/upload/', '')).toEqual({ page: 'upload' });
-    expect(parseRoute('/v/0193abc', '')).toEqual({ page: 'watch', id: '0193abc', start_s: 0 });
+    expect(parseRoute('/v/0193abc', '')).toEqual({ page: 'watch', id: '0193abc' });
     expect(parseRoute('/invite/x', '')).toEqual({ page: 'invite', token: 'x' });
     expect(parseRoute('/trash', '')).toEqual({ page: 'trash' });
   });
@@ -25,12 +25,12 @@ describe('an address', () => {
 
   it('survives a round trip', () => {
     const id = 'a/b ?#%';
-    expect(parseRoute(watchPath(id), '')).toEqual({ page: 'watch', id, start_s: 0 });
+    expect(parseRoute(watchPath(id), '')).toEqual({ page: 'watch', id });
     expect(parseRoute(editPath(id), '')).toEqual({ page: 'edit', id });
     expect(parseRoute(cutPath(id), '')).toEqual({ page: 'cut', id });
-    expect(parseRoute(guestPath(id), '')).toEqual({ page: 'guest', token: id, start_s: 0 });
+    expect(parseRoute(guestPath(id), '')).toEqual({ page: 'guest', token: id });
     expect(parseRoute(embedPath(id), '?t=5')).toEqual({ page: 'embed', id, start_s: 5, autoplay: false });
-    expect(parseRoute(embedLinkPath(id), '?autoplay=1')).toEqual({ page: 'embed-link', token: id, start_s: 0, autoplay: true });
+    expect(parseRoute(embedLinkPath(id), '?autoplay=1')).toEqual({ page: 'embed-link', token: id, autoplay: true });
     expect(parseRoute(watchPath('a').split('?')[0] ?? '', watchPath('a', 92.7, 'two words').slice('/v/a'.length))).toEqual({ page: 'watch', id: 'a', start_s: 92, q: 'two words' });
     const filters = { place: 'spoken', length: 'short', age: 'dates', from: '2026-03-01', to: '2026-03-29', collection: 'c1' } as const;
     expect(parseRoute('/search', searchPath('sea', filters).slice('/search'.length))).toEqual({ page: 'search', q: 'sea', ...filters });
@@ -55,7 +55,7 @@ it('the addresses of a collection survive a round trip', () => {
   const parse = (path: string) => parseRoute(path.split('?')[0] ?? '', new URL(path, 'http://here.invalid').search);
   expect(parse(collectionPath(id, 'a&b'))).toEqual({ page: 'collection', id, q: 'a&b' });
   expect(parse(`${collectionPath(id)}?share`)).toEqual({ page: 'collection', id, share: true });
-  expect(parse(watchPath('v', 0, undefined, id))).toEqual({ page: 'watch', id: 'v', start_s: 0, collection: id });
+  expect(parse(watchPath('v', undefined, undefined, id))).toEqual({ page: 'watch', id: 'v', collection: id });
   expect(parse(uploadPath(id))).toEqual({ page: 'upload', collection: id });
   expect(parse(guestCollectionPath('t', id))).toEqual({ page: 'guest-collection', token: 't', video: id });
   expect(parse(embedCollectionPath(id))).toEqual({ page: 'embed-collection', id, autoplay: false });
@@ -88,8 +88,12 @@ describe('a start time', () => {
     expect(parseStart(text)).toBe(seconds);
   });
 
-  it.each([null, '', 'soon', '-5', '1:2:3:4', '5x', 'Infinity'])('that cannot be read is the beginning: %j', (text) => {
-    expect(parseStart(text)).toBe(0);
+  it.each([null, '', 'soon', '-5', '1:2:3:4', '5x', 'Infinity'])('that cannot be read is no time: %j', (text) => {
+    expect(parseStart(text)).toBeUndefined();
+  });
+
+  it('of zero stays in a link, because a link without a time opens the saved position', () => {
+    expect([watchPath('a', 0), watchPath('a', 0.4), watchPath('a')]).toEqual(['/v/a?t=0', '/v/a?t=0', '/v/a']);
   });
 });
 
@@ -102,6 +106,7 @@ it.each([
   ['', '#t=npt:1:23,90', 83],
   ['?t=83).', '', 83],
   ['?t=5', '#t=83', 5],
+  ['?t=0', '#t=83', 0],
 ])('the times of other sites start the video there: %s%s', (search, hash, start_s) => {
   expect(parseRoute('/v/a', search, hash)).toMatchObject({ start_s });
 });

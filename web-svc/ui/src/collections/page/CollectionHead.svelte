@@ -175,14 +175,14 @@
     <div class="chips">
       {#if page.resume}
         {@const label = m.collections_continue_named({ title: page.resume.title })}
-        <a class="button primary" href={watchPath(page.resume.id, 0, undefined, id)} aria-label={label} title={label}>
+        <a class="button primary" href={watchPath(page.resume.id, undefined, undefined, id)} aria-label={label} title={label}>
           <Icon icon={StepForward} />{m.collections_continue()}
         </a>
       {/if}
       {#if first}
         <a
           class={['button', { primary: !page.resume }]}
-          href={watchPath(first.id, 0, undefined, id)}
+          href={watchPath(first.id, undefined, undefined, id)}
           onclick={() => saveAutoplay(true, true)}
         >
           <Icon icon={Play} />{m.collections_play_all()}

@@ -18,7 +18,7 @@
     collection: string | undefined;
     /** Words to mark in the transcript. */
     q: string | undefined;
-    start_s: number;
+    start_s?: number;
     /** The tab that the person wants. */
     tab: Tab;
     onTab(tab: Tab): void;

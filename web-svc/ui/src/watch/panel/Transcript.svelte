@@ -23,7 +23,7 @@
     player: PlayerState;
     q: string | undefined;
     /** The position at which the page began to play. */
-    start_s: number;
+    start_s?: number;
     onChange(video: Video): void;
   }
   const { video, player, q, start_s, onChange }: Props = $props();
@@ -101,7 +101,7 @@
 
   /** Results of the site's search open at the time of a sentence, so its match is the first one. */
   function firstMatch(): number {
-    const from_s = player.time_s || start_s;
+    const from_s = player.time_s || (start_s ?? 0);
     const index = matches.findIndex((line) => (lines[line]?.end_s ?? 0) > from_s);
     return Math.max(0, index);
   }

@@ -47,7 +47,7 @@
   });
 
   function pathOf(next: Video): string {
-    return watchPath(next.id, 0, undefined, from?.id);
+    return watchPath(next.id, undefined, undefined, from?.id);
   }
 
   function choose(): void {
