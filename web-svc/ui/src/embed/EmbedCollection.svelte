@@ -39,7 +39,6 @@
     {video}
     {message}
     {page}
-    start_s={0}
     autoplay={autoplay || playlist.hasMoved}
     onMissing={() => playlist.renew()}
     onEnded={() => void playlist.playNext()}

@@ -25,7 +25,6 @@
     <LazyPlayer
       {video}
       playback={video.playback}
-      start_s={0}
       autoplay={playlist.hasMoved}
       {player}
       onMissing={() => playlist.renew()}

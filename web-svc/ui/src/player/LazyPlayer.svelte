@@ -9,6 +9,7 @@
   interface Props {
     video: Video;
     playback: Playback;
+    /** Without it, a video starts at its beginning, and a broadcast at its edge. */
     start_s?: number;
     /** Plays at once: without sound where browsers allow nothing else. */
     autoplay?: boolean;
@@ -31,7 +32,7 @@
   const {
     video,
     playback,
-    start_s = 0,
+    start_s,
     autoplay = false,
     embeddedFrom = null,
     player = new PlayerState(),

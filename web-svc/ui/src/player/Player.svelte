@@ -30,7 +30,7 @@
     playback: Playback;
     /** The element that fills the screen in full screen. */
     stage: HTMLElement;
-    start_s: number;
+    start_s?: number;
     autoplay: boolean;
     embeddedFrom: string | null;
     player: PlayerState;

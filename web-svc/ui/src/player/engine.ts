@@ -9,7 +9,6 @@ import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
 import { EarlyPlayback } from './early/early-playback';
 import { listed_s, openWholeLength } from './growing-manifest';
-import { START_LEAD_S } from './live/delay';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
 
 export interface EngineEvents {
@@ -38,9 +37,9 @@ export interface Source extends Pick<Playback, 'dash' | 'hls'> {
   duration_s: number;
   /** False while the transcode still adds segments: playback then starts at the beginning, not at the edge. */
   complete: boolean;
-  /** True for a broadcast that has not ended. Playback then starts at the edge. */
+  /** True for a broadcast that has not ended. */
   live?: boolean;
-  /** 0 leaves the choice to the player. */
+  /** In a broadcast, negative times count from the edge. */
   start_s: number;
 }
 
@@ -96,8 +95,7 @@ function qualitiesNow(player: shaka.Player): Quality[] {
 }
 
 function startOf(source: Pick<Source, 'start_s' | 'complete' | 'live'>): number | null {
-  // Shaka counts negative times from the edge.
-  if (source.live) return source.start_s || -START_LEAD_S;
+  if (source.live) return source.start_s;
   return source.start_s || (source.complete ? null : 0);
 }
 
@@ -239,7 +237,7 @@ export class Engine {
     this.#made_s = complete ? Infinity : 0;
     media.onerror = () => this.#fail(media.error);
     media.onloadedmetadata = () => {
-      if (start_s > 0) media.currentTime = start_s;
+      if (start_s > 0 || (live && start_s === 0)) media.currentTime = start_s;
     };
     media.ontimeupdate = media.onprogress = () => {
       if (live && media.seekable.length > 0) this.#events.onListed(media.seekable.end(media.seekable.length - 1));

@@ -5,6 +5,7 @@ import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
 import { Engine, type Failure, type PreparedPlayer, type Source } from './engine';
+import { START_LEAD_S } from './live/delay';
 import { LiveEdge } from './live/live-edge.svelte';
 
 /** If the same address goes missing again this soon, another request does not help. */
@@ -15,7 +16,8 @@ const PATIENCE_MS = 2_000;
 const REJOIN_MS = 2_000;
 
 interface Options {
-  start_s: number;
+  /** Without it, a broadcast starts at its edge. */
+  start_s?: number;
   autoplay: boolean;
   prepared: Promise<PreparedPlayer | null> | null;
   source(): Omit<Source, 'start_s'>;
@@ -58,9 +60,9 @@ export class Loader {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#from = { time_s: options.start_s, playing: options.autoplay };
+    this.#from = { time_s: options.start_s ?? 0, playing: options.autoplay };
     this.#prepared = options.prepared;
-    this.edge.isFollowing = options.start_s === 0;
+    this.edge.isFollowing = options.start_s === undefined;
   }
 
   /** Loads the video, until the returned function is called. For an effect, which each new attempt runs again. */
@@ -70,7 +72,7 @@ export class Loader {
     const { time_s, playing } = this.#from;
     // Neither the end of a transcode nor new addresses may restart what is being watched.
     const source = { ...untrack(() => this.#options.source()), start_s: time_s };
-    if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = 0;
+    if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = -START_LEAD_S;
     if (source.dash !== this.#address) this.#renewed_ms = -Infinity;
     this.#address = source.dash;
     const loaded = Promise.all([this.#prepared, this.#released]).then(async ([first]) => {

@@ -148,7 +148,7 @@
         <LazyPlayer
           {video}
           playback={video.playback}
-          start_s={start_s ?? watched.resume_s}
+          start_s={start_s ?? (watched.resume_s || undefined)}
           {autoplay}
           {player}
           prepared={prepared?.player}

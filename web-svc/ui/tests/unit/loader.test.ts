@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { EngineEvents, Source } from '../../src/player/engine';
+import { START_LEAD_S } from '../../src/player/live/delay';
 import { Loader } from '../../src/player/loader.svelte';
 
 const MISSING = { kind: 'network', detail: '1001', isMissing: true } as const;
 
-const engines = vi.hoisted(() => ({ events: [] as EngineEvents[], loaded: [] as string[] }));
+const engines = vi.hoisted(() => ({ events: [] as EngineEvents[], loaded: [] as string[], starts_s: [] as number[] }));
 
 vi.mock('../../src/player/engine', () => ({
   Engine: class {
@@ -14,6 +15,7 @@ vi.mock('../../src/player/engine', () => ({
     }
     async load(source: Source): Promise<void> {
       engines.loaded.push(source.dash);
+      engines.starts_s.push(source.start_s);
     }
     async close(): Promise<void> {}
   },
@@ -57,4 +59,16 @@ it('an address is renewed as often as it changes, and otherwise once until someb
   await lose(loader, media);
   expect(loader.failure).toBeNull();
   expect(addresses).toEqual(['d']);
+});
+
+it.each([
+  [undefined, -START_LEAD_S],
+  [0, 0],
+])('a broadcast that is opened with the time %s starts at %d', async (start_s, expected_s) => {
+  const source = () => ({ dash: 'live', hls: '', duration_s: 1, complete: false, live: true });
+  const loader = new Loader({ start_s, autoplay: false, prepared: null, source, onMissing: async () => false });
+  const release = loader.attach({} as HTMLVideoElement);
+  await vi.waitFor(() => expect(engines.loaded).toEqual(['live']));
+  release();
+  expect(engines.starts_s.at(-1)).toBe(expected_s);
 });

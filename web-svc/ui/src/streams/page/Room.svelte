@@ -42,7 +42,7 @@
 <div class="live-room">
   <div class="picture">
     {#if shown?.playback && player}
-      {#key chosen}<LazyPlayer video={shown} playback={shown.playback} start_s={0} autoplay {player} {onMissing} />{/key}
+      {#key chosen}<LazyPlayer video={shown} playback={shown.playback} autoplay {player} {onMissing} />{/key}
     {:else}
       <div class="waiting">
         <Icon icon={Radio} size_px={36} />
