@@ -13,6 +13,8 @@ export class PlayerState {
   ended: boolean = $state(false);
   muted: boolean = $state(false);
   rate: number = $state(1);
+  /** The first frame has arrived. The poster may still cover it. */
+  hasData: boolean = $state(false);
   /** A picture of the video has replaced the poster. */
   hasPicture: boolean = $state(false);
   /** The moments that have comments. */
@@ -57,6 +59,7 @@ export class PlayerState {
     this.ended = media.ended;
     this.muted = media.muted || media.volume === 0;
     this.rate = media.playbackRate;
+    this.hasData ||= media.readyState >= media.HAVE_CURRENT_DATA;
     this.hasPicture ||= isPlaying || (media.readyState >= media.HAVE_CURRENT_DATA && media.currentTime > 0);
   }
 }

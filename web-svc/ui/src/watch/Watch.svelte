@@ -53,7 +53,8 @@
   /** Everything else waits for the first picture, but not for ever. */
   const PATIENCE_MS = 1_500;
   let isLate = $state(false);
-  const isPanelDue = $derived(player.hasPicture || !autoplay || isLate || (video !== null && !isPlayable(video)));
+  const hasStarted = $derived(autoplay ? player.hasPicture : player.hasData);
+  const isPanelDue = $derived(hasStarted || isLate || (video !== null && !isPlayable(video)));
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
   const areCommentsDue = $derived(session.user !== null && (isPanelDue || Boolean(comment)));
   const comments = $derived(areCommentsDue ? import('../comments/Comments.svelte').catch(() => null) : null);
