@@ -10,6 +10,7 @@ import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
 import { EarlyPlayback } from './early/early-playback';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
+import { keepInitSegments } from './webkit-on-linux';
 
 export interface EngineEvents {
   /** The tracks, or the one being played, have changed. */
@@ -67,7 +68,10 @@ const KEPT_BUFFER_S = 2;
 let polyfilled = false;
 
 function newPlayer(): shaka.Player | null {
-  if (!polyfilled) shaka.polyfill.installAll();
+  if (!polyfilled) {
+    shaka.polyfill.installAll();
+    keepInitSegments();
+  }
   polyfilled = true;
   // Shaka also accepts a browser that only plays HLS itself, but it cannot play our DASH manifest there.
   const hasMediaSource = 'MediaSource' in window || 'ManagedMediaSource' in window;
