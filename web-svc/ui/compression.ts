@@ -30,7 +30,7 @@ export function compression(): Plugin {
   };
 }
 
-function withImports(first: Rollup.OutputChunk[], all: Rollup.OutputChunk[]): Rollup.OutputChunk[] {
+export function withImports(first: Rollup.OutputChunk[], all: Rollup.OutputChunk[]): Rollup.OutputChunk[] {
   const found = new Set(first);
   for (const chunk of found) {
     for (const other of all) if (chunk.imports.includes(other.fileName)) found.add(other);

@@ -2,6 +2,7 @@ import { paraglideVitePlugin } from '@inlang/paraglide-js';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 import { compression } from './compression.ts';
+import { headStart } from './head-start.ts';
 
 /** `npm run dev` uses this web-svc. In production, web-svc serves the page itself. */
 const server = process.env.TRITON_URL ?? 'http://127.0.0.1:8080';
@@ -11,6 +12,7 @@ export default defineConfig({
     // src/lib/language.svelte.ts decides, so no strategy reads or stores anything.
     paraglideVitePlugin({ project: './project.inlang', outdir: './src/paraglide', strategy: ['preferredLanguage', 'baseLocale'], emitReadme: false }),
     svelte(),
+    headStart(),
     compression(),
   ],
   build: {
@@ -24,12 +26,15 @@ export default defineConfig({
     license: { fileName: 'licenses.md' },
     modulePreload: { polyfill: false },
     rolldownOptions: {
-      // Without groups, the first visit would load twenty small files. Other shared code is in one more file.
+      // Without groups, the first visit of a video would load sixty small files.
+      // A group also takes the imports of its modules, unless an earlier group has them.
       output: {
         codeSplitting: {
           groups: [
             { name: 'first', tags: ['$initial'] },
-            { name: 'texts', test: /src\/paraglide|node_modules\/lucide/, minShareCount: 3 },
+            { name: 'common', test: /paraglide|node_modules\/lucide|src\/(api|lib)\/|components\/(Dialog|Question)\./, minShareCount: 4 },
+            { name: 'watch', test: /src\/watch\/Watch\.svelte|src\/player\/(PlayerError\.svelte|chapters|caption-cues)/ },
+            { name: 'engine', test: /src\/player\/(engine|loader)\./ },
           ],
         },
       },

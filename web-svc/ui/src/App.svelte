@@ -17,7 +17,7 @@
   import Shell from './shell/Shell.svelte';
   import { site } from './site/site.svelte';
   import { uploadStatus } from './upload/upload-status.svelte';
-  import { prepareCode, prepareVideo } from './watch/prepare';
+  import { prepareCode, prepareFirstPage, prepareVideo } from './watch/prepare';
 
   interface Props {
     /** The course of a learning platform has its own frame and fewer pages. */
@@ -41,6 +41,7 @@
   let main: HTMLElement | undefined = $state();
 
   void session.load();
+  prepareFirstPage(navigation.route);
 
   $effect(() => void show(navigation.route));
 

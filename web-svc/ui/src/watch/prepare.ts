@@ -12,6 +12,8 @@ const IDLE_MS = 1_500;
 /** After this time, the video may have changed. */
 const FRESH_MS = 30_000;
 
+const PAGES_WITH_PLAYER: Route['page'][] = ['guest', 'guest-collection', 'embed', 'embed-link', 'embed-collection', 'embed-collection-link'];
+
 export interface PreparedVideo {
   id: string;
   tagged: Promise<TaggedVideo>;
@@ -28,6 +30,15 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 export function prepareCode(): void {
   const savesData = 'connection' in navigator && (navigator.connection as { saveData?: boolean }).saveData;
   if (!savesData && matchMedia('(hover: hover)').matches) setTimeout(() => void loadCode(), IDLE_MS);
+}
+
+/** Requests the player's code and the video at once, if a visit begins with a video. Its page would request one after the other. */
+export function prepareFirstPage(route: Route): void {
+  if (PAGES_WITH_PLAYER.includes(route.page)) void loadCode();
+  if (route.page !== 'watch') return;
+  prepare(route);
+  // The page explains a failure.
+  prepared?.tagged.then(preloadManifest, () => undefined);
 }
 
 /** For the document: follows the pointer and the focus to the links of videos. */
@@ -74,6 +85,13 @@ function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>)
   tagged.catch(() => {
     if (prepared === current) prepared = null;
   });
+}
+
+/** The manifest then arrives while the browser still loads the player's code. */
+function preloadManifest({ video }: TaggedVideo): void {
+  if (!video.playback || video.state !== 'ready' || !('MediaSource' in window || 'ManagedMediaSource' in window)) return;
+  const attributes = { rel: 'preload', as: 'fetch', href: video.playback.dash, crossOrigin: 'anonymous' };
+  document.head.append(Object.assign(document.createElement('link'), attributes));
 }
 
 /** Browsers load each file only once. A failure matters only when somebody opens a video, and the page then explains it. */
