@@ -7,7 +7,7 @@ source scripts/test-lanes.sh
 [ -z "${TRITON_SCREENSHOTS:-}" ] || TRITON_SCREENSHOTS=$(realpath --canonicalize-missing "$TRITON_SCREENSHOTS")
 export TESTS=web-svc/ui/tests/browser TEST_SPEECH_MODEL
 # The longest files begin first.
-readonly FIRST=(recording machines transcription watch sharing accounts collections uploads)
+readonly FIRST=(three-browsers recording machines transcription watch sharing accounts collections uploads)
 
 run_file() { node_test browser "$TESTS/$1.test.mjs"; }
 

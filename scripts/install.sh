@@ -38,6 +38,15 @@ slide_packages() {
   [[ "$(tesseract --list-langs 2>/dev/null)" == *deu* ]] || missing+=(tesseract-ocr-deu)
 }
 
+other_browser_packages() {
+  # Ubuntu has Firefox only as a snap. Firefox decodes with the libraries of ffmpeg.
+  if grep -qx ID=debian /etc/os-release; then need firefox-esr firefox-esr; fi
+  need WebKitWebDriver webkit2gtk-driver
+  need Xvfb xvfb
+  # WebKit also plays with the other plugins of GStreamer, which the tests of live streams need.
+  compgen -G '/usr/lib/*/gstreamer-1.0/libgstlibav.so' >/dev/null || missing+=(gstreamer1.0-libav)
+}
+
 needs_password() { [ "$(id -u)" -ne 0 ] && ! sudo -n -k true 2>/dev/null; }
 
 packages() {
@@ -82,6 +91,7 @@ packages() {
   [ "$1" = system ] || return 0
   # Only Debian has this package. Without it, the browser tests take longer.
   if grep -qx ID=debian /etc/os-release; then need chromium-headless-shell chromium-headless-shell; fi
+  other_browser_packages
   need cvlc vlc-bin
   # VLC's support for DASH and HLS is a separate package.
   compgen -G '/usr/lib/*/vlc/plugins/demux/libadaptive_plugin.so' >/dev/null || missing+=(vlc-plugin-base)

@@ -1,0 +1,112 @@
+/** A person who uses the page with a mouse, in any browser. Elements are named by XPath, which can also match their text. */
+
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+
+/**
+ * @typedef {object} Driver
+ * @property {(url: string) => Promise<unknown>} visit
+ * @property {(script: Function, argument?: unknown) => Promise<any>} evaluate
+ * @property {(position: { x: number, y: number }) => Promise<unknown>} point
+ * @property {(position: { x: number, y: number }) => Promise<unknown>} click
+ * @property {(xpath: string, text: string) => Promise<unknown>} enter
+ * @property {(xpath: string, file: string) => Promise<unknown>} chooseFile
+ * @property {() => Promise<unknown>} close
+ */
+
+export const STEP_MS = 60_000;
+export const WINDOW = { width: 1280, height: 800 };
+const POLL_MS = 100;
+
+export class Visitor {
+  /** @param {Driver} driver */
+  constructor(driver) {
+    this.driver = driver;
+  }
+
+  /** Waits until the element is in the document. */
+  find(xpath) {
+    return waitFor(xpath, () => this.driver.evaluate(locate, xpath), Boolean);
+  }
+
+  /** Clicks the centre of the element, as soon as it is uncovered and has stopped moving. */
+  async click(xpath) {
+    let earlier = null;
+    const approach = async () => {
+      const place = await this.find(xpath);
+      // The controls of the player appear when the pointer moves over them.
+      if (place.isInWindow) await this.driver.point({ x: place.x + 1, y: place.y });
+      const isResting = isDeepStrictEqual(place, earlier);
+      earlier = place;
+      return { ...place, isResting };
+    };
+    const place = await waitFor(`a click on ${xpath}`, approach, ({ isOnTop, isResting }) => isOnTop && isResting);
+    await this.driver.click(place);
+  }
+
+  async enter(xpath, text) {
+    await this.find(xpath);
+    await this.driver.enter(xpath, text);
+  }
+
+  async chooseFile(xpath, file) {
+    await this.find(xpath);
+    await this.driver.chooseFile(xpath, file);
+  }
+
+  /** Waits until the state of the video satisfies the condition, and returns that state. */
+  until(what, condition) {
+    const read = () => this.driver.evaluate(readVideo);
+    return waitFor(what, read, (video) => video !== null && condition(video));
+  }
+
+  /** Waits until the video has played for another second. */
+  async playsOn() {
+    let from_s = Infinity;
+    await this.until('the time goes on', ({ time_s, isPlaying }) => {
+      // A video that loops begins again.
+      from_s = Math.min(from_s, time_s);
+      return isPlaying && time_s > from_s + 1;
+    });
+  }
+}
+
+async function waitFor(what, read, condition) {
+  const end = Date.now() + STEP_MS;
+  for (;;) {
+    const state = await read();
+    if (condition(state)) return state;
+    assert.ok(Date.now() < end, `${what}: not within ${STEP_MS} ms, the page says ${JSON.stringify(state)}`);
+    await sleep(POLL_MS);
+  }
+}
+
+/** Runs in the browser. */
+function locate(xpath) {
+  const element = document.evaluate(xpath, document, null, XPathResult.FIRST_ORDERED_NODE_TYPE).singleNodeValue;
+  if (!element) return null;
+  const box = element.getBoundingClientRect();
+  const x = Math.round(box.left + box.width / 2);
+  const y = Math.round(box.top + box.height / 2);
+  const top = document.elementFromPoint(x, y);
+  return { x, y, isInWindow: top !== null, isOnTop: element.contains(top) };
+}
+
+/** Runs in the browser. */
+function readVideo() {
+  const video = window.triton?.video;
+  if (!video) return null;
+  const captions = [...video.textTracks].find((track) => track.mode === 'showing');
+  return {
+    time_s: video.currentTime,
+    isPlaying: !video.paused && !video.seeking && video.readyState >= video.HAVE_FUTURE_DATA,
+    paused: video.paused,
+    seeking: video.seeking,
+    readyState: video.readyState,
+    buffered_s: Array.from(video.buffered, (_, i) => [video.buffered.start(i), video.buffered.end(i)]),
+    height: video.videoHeight,
+    caption: captions?.activeCues?.[0]?.text,
+    error: video.error?.message,
+  };
+}

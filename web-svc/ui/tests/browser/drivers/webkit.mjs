@@ -1,0 +1,57 @@
+/** Drives WebKitGTK, which has the engine of Safari. It has no headless mode, so it gets a display of its own and ends with it. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { eventually } from '../installation.mjs';
+import { STEP_MS } from './visitor.mjs';
+import { openSession } from './webdriver.mjs';
+
+/** No other test uses this address, so its free port stays free until the driver listens. */
+const HOST = '127.0.0.99';
+
+const PATHS = {
+  SetWindowRect: () => 'window/rect',
+  Navigate: () => 'url',
+  ExecuteScript: () => 'execute/sync',
+  PerformActions: () => 'actions',
+  FindElement: () => 'element',
+  ElementSendKeys: ({ id }) => `element/${id}/value`,
+};
+
+export function openWebKit(folder) {
+  return openSession(async (start) => {
+    const screen = await start('Xvfb', ['-displayfd', '1', '-nolisten', 'tcp', '-screen', '0', '1400x1000x24']);
+    const [display] = await once(createInterface({ input: screen.stdout }), 'line', { signal: AbortSignal.timeout(STEP_MS) });
+    const port = await freePort();
+    // Without a graphics card, compositing and animations cost much processor time.
+    await mkdir(path.join(folder, '.config/gtk-3.0'), { recursive: true });
+    await writeFile(path.join(folder, '.config/gtk-3.0/settings.ini'), '[Settings]\ngtk-enable-animations=false\n');
+    const variables = { HOME: folder, DISPLAY: `:${display}`, WEBKIT_DISABLE_COMPOSITING_MODE: '1' };
+    await start('WebKitWebDriver', [`--host=${HOST}`, `--port=${port}`], variables);
+
+    const server = `http://${HOST}:${port}`;
+    await eventually('WebKitWebDriver listens', () => fetch(`${server}/status`).catch(() => false));
+    const { sessionId } = await post(`${server}/session`, { capabilities: {} });
+    return (command, parameters) => post(`${server}/session/${sessionId}/${PATHS[command](parameters)}`, parameters);
+  });
+}
+
+async function post(url, body) {
+  const request = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(STEP_MS) };
+  const response = await fetch(url, request).catch((error) => assert.fail(`${url} did not answer: ${error.message}`));
+  const { value } = await response.json();
+  assert.ok(response.ok, `${url} answered ${JSON.stringify(value)}`);
+  return value;
+}
+
+async function freePort() {
+  const server = createServer().listen(0, HOST);
+  await once(server, 'listening');
+  const { port } = server.address();
+  await once(server.close(), 'close');
+  return port;
+}
