@@ -98,6 +98,13 @@ function qualitiesNow(player: shaka.Player): Quality[] {
   return qualitiesOf(variants.filter((variant) => !playing || variant.audioId === playing.audioId));
 }
 
+/** After a pick, shaka keeps to the qualities with the same level of H.264, until its preferences change. */
+function forgetPickedCodec(player: shaka.Player): void {
+  const { preferredVideo } = player.getConfiguration();
+  player.configure('preferredVideo', []);
+  player.configure('preferredVideo', preferredVideo);
+}
+
 function startOf(source: Pick<Source, 'start_s' | 'complete' | 'live'>): number | null {
   if (source.live) return source.start_s;
   return source.start_s || (source.complete ? null : 0);
@@ -174,6 +181,7 @@ export class Engine {
     player.configure('abr.enabled', trackId === null);
     const track = player.getVariantTracks().find((candidate) => candidate.id === trackId);
     if (track) player.selectVariantTrack(track, CLEAR_BUFFER, KEPT_BUFFER_S);
+    else forgetPickedCodec(player);
   }
 
   /** Plays another audio track. Returns the qualities with it, because their ids differ. */
