@@ -1,15 +1,23 @@
 //! Makes a piece of an early rendition. Its record lists each segment as soon as that is stored, because a viewer is waiting.
 
+use std::time::Duration;
+
 use futures_util::FutureExt as _;
-use tokio::sync::Mutex;
+use tokio::{
+    sync::{Mutex, MutexGuard},
+    time::sleep,
+};
 use triton_media::{EarlyPiece, EarlyTrack, Plan, RenditionOutput, Source};
 use triton_metadata::{
     journal::Change,
-    records::{Encoding, JobRecord, JobResult},
+    records::{Encoding, JobKind, JobRecord, JobResult},
 };
 
 use super::{WorkError, encode_job::store_output, lease::Leased, publish::publish_beginning};
 use crate::app::App;
+
+/// How often a job that should end looks for its first segment.
+const FIRST_SEGMENT_INTERVAL: Duration = Duration::from_millis(25);
 
 pub(super) async fn make(
     app: &App,
@@ -24,7 +32,16 @@ pub(super) async fn make(
     let encoding = Mutex::new(Encoding::default());
     if piece.track == EarlyTrack::Video {
         let on_segment = |output| store(app, leased, piece, &encoding, output).boxed();
-        pipeline.encode_early_video(plan, piece, source, &app.work_dir, on_segment, &leased.cancel).await?;
+        let encode = pipeline.encode_early_video(plan, piece, source, &app.work_dir, on_segment, &leased.cancel);
+        // Cancel safe: the lock keeps the encoder from being dropped while it stores a segment.
+        let made = tokio::select! {
+            encoded = encode => encoded.map(|()| None)?,
+            made = when_cut_short(leased, &encoding) => Some(made),
+        };
+        if let Some(made) = made {
+            let count = u32::try_from(made.segments()).unwrap_or(piece.count);
+            leased.write(app, Change::new(), |job| job.kind = JobKind::Early(EarlyPiece { count, ..piece })).await?;
+        }
     } else {
         let encoded = pipeline.encode_early_audio(plan, piece, source, &app.work_dir, &leased.cancel).await?;
         for output in &encoded.renditions {
@@ -34,6 +51,22 @@ pub(super) async fn make(
     Ok(Some(JobResult::Encoding(encoding.into_inner())))
 }
 
+/// Returns the segments so far when the job should end with them. A player that still waits for a later one orders it anew.
+async fn when_cut_short<'a>(leased: &Leased, encoding: &'a Mutex<Encoding>) -> MutexGuard<'a, Encoding> {
+    // An earlier attempt may have stored further segments, which no other job may write.
+    if leased.job.leases > 1 {
+        std::future::pending::<()>().await;
+    }
+    leased.cut_short.cancelled().await;
+    loop {
+        // Every run makes a segment, so jumps cannot cause unlimited work.
+        if let Some(made) = Some(encoding.lock().await).filter(|made| made.segments() > 0) {
+            return made;
+        }
+        sleep(FIRST_SEGMENT_INTERVAL).await;
+    }
+}
+
 async fn store(
     app: &App,
     leased: &Leased,
@@ -41,12 +74,11 @@ async fn store(
     encoding: &Mutex<Encoding>,
     output: RenditionOutput,
 ) -> Result<(), WorkError> {
+    let mut encoding = encoding.lock().await;
     // The trash lists only the pieces that were known when the early renditions ended.
     let video = app.store.video(leased.job.video_id).await?;
     video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
-    let track = store_output(app, leased, &output).await?;
-    let mut encoding = encoding.lock().await;
-    encoding.append(track);
+    encoding.append(store_output(app, leased, &output).await?);
     leased.write(app, Change::new(), |job| job.record_encoding(encoding.clone())).await?;
     if piece.first == 1 {
         publish_beginning(app, leased).await;

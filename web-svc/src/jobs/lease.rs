@@ -38,6 +38,8 @@ pub(super) struct Leased {
     pub(super) progress: watch::Sender<f32>,
     /// Cancelled when the lease is lost, the service stops, or the job has to yield.
     pub(super) cancel: CancellationToken,
+    /// Cancelled when an early job should end with the segments that it has.
+    pub(super) cut_short: CancellationToken,
 }
 
 /// Leases the most urgent job that is due, has one of these priority numbers and needs no other ability.
@@ -78,6 +80,7 @@ impl Leased {
             job,
             progress: watch::Sender::new(0.0),
             cancel: app.shutdown.child_token(),
+            cut_short: CancellationToken::new(),
         }
     }
 

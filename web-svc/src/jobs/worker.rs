@@ -10,7 +10,12 @@
 //!
 //! Each broadcast takes a slot and ends the jobs that yield. One slot always stays, so that uploads do not wait for hours.
 
-use std::{collections::HashMap, ops::Range, time::Duration};
+use std::{
+    collections::HashMap,
+    ops::Range,
+    sync::{Arc, Weak},
+    time::Duration,
+};
 
 use tokio::{
     task::{Id, JoinError, JoinSet},
@@ -18,14 +23,17 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use triton_api::RecordKind;
-use triton_media::Grid;
+use triton_media::{EarlyPiece, EarlyTrack, Grid};
 use triton_metadata::{
     journal::RecordKey,
     records::{Ability, JobKind, JobRecord},
     store::wait_for_change,
 };
 
-use super::{lease::lease_next, run_job::run};
+use super::{
+    lease::{Leased, lease_next},
+    run_job::run,
+};
 use crate::app::App;
 
 /// The longest time between two searches for work. Some jobs become due without a change that would wake the worker.
@@ -61,6 +69,8 @@ struct Running {
     tasks: JoinSet<bool>,
     /// The jobs among these tasks, and the tokens that cancel them.
     jobs: HashMap<Id, (JobKind, CancellationToken)>,
+    /// The pieces of early videos for players, oldest first. Those that have ended are gone.
+    early_videos: Vec<Weak<Leased>>,
 }
 
 impl Worker {
@@ -110,6 +120,7 @@ impl Worker {
     async fn start_next(&self, running: &mut Running, priorities: Range<i64>) -> bool {
         match lease_next(&self.app, priorities, &self.abilities(running)).await {
             Ok(Some(leased)) => {
+                running.note_early_video(&leased, self.slots);
                 running.start(leased.job.kind, leased.cancel.clone(), run(self.app.clone(), leased));
                 true
             }
@@ -145,6 +156,20 @@ impl Running {
         }
         let task = self.tasks.spawn(task);
         self.jobs.insert(task.id(), (job, cancel));
+    }
+
+    /// Before a jump, cuts the other pieces of that video short, unless there are processors for all. Their viewer has
+    /// probably left them.
+    fn note_early_video(&mut self, leased: &Arc<Leased>, slots: usize) {
+        let is_for_player = |piece: &EarlyPiece| piece.track == EarlyTrack::Video && piece.first > 1;
+        let Some(piece) = leased.job.kind.early_piece().filter(is_for_player) else { return };
+        self.early_videos.retain(|other| other.strong_count() > 0);
+        // One piece keeps about as many processors busy as a slot has, and there is one slot more than that.
+        if !piece.is_long() && self.early_videos.len() + 1 >= slots {
+            let others = self.early_videos.iter().filter_map(Weak::upgrade);
+            others.filter(|other| other.job.video_id == leased.job.video_id).for_each(|other| other.cut_short.cancel());
+        }
+        self.early_videos.push(Arc::downgrade(leased));
     }
 
     /// A low priority is not enough, because the threads of one core and the memory bus are shared.
@@ -219,7 +244,6 @@ fn may_make_job_due(key: &RecordKey) -> bool {
 #[cfg(test)]
 mod tests {
     use triton_api::{Generation, VideoId};
-    use triton_media::{EarlyPiece, EarlyTrack};
     use triton_metadata::records::Piece;
 
     use super::*;

@@ -6,6 +6,7 @@
 //! and stands in for those that do not exist yet.
 
 mod audio_piece;
+pub(crate) mod decoder_options;
 mod piece;
 mod planned;
 mod video_piece;

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     Pipeline,
+    early::decoder_options::decoder_options,
     error::PipelineError,
     ffmpeg::{
         command::ProgressReader,
@@ -192,9 +193,13 @@ impl Pipeline {
         // Without a seek, ffmpeg also decodes everything before the chunk.
         let read_from = if attempt.seek_seconds.is_none() { 0 } else { start };
         let seconds = info.video.frame_rate.seconds(end.saturating_sub(read_from));
-        let VideoInput { input: mut arguments, graph, context } =
-            self.video_input(source, &info, attempt.seek_seconds, attempt.is_held, directory, seconds).await?;
-        let build_graph = if task.encoder == Encoder::Early { early_graph } else { video_graph };
+        let is_early = task.encoder == Encoder::Early;
+        let processors = std::thread::available_parallelism().map_or(1, usize::from);
+        let decoder = if is_early { decoder_options(task.plan, processors) } else { String::new() };
+        let VideoInput { input: mut arguments, graph, context } = self
+            .video_input(source, &info, attempt.seek_seconds, attempt.is_held, &decoder, directory, seconds)
+            .await?;
+        let build_graph = if is_early { early_graph } else { video_graph };
         let graph = build_graph(
             graph,
             &info.video,

@@ -42,12 +42,14 @@ pub(crate) struct InputContext<'a> {
 impl Pipeline {
     /// Prepares the input for `media_seconds` of video, from `seek_seconds` on the container's clock or from the
     /// beginning. If `is_held`, the input is only the last frame, which is repeated from time 0.
+    #[expect(clippy::too_many_arguments, reason = "the source, the place in it, and the run")]
     pub(crate) async fn video_input<'a>(
         &self,
         source: &'a Source,
         info: &SourceInfo,
         seek_seconds: Option<f64>,
         is_held: bool,
+        decoder_options: &str,
         directory: &Path,
         media_seconds: f64,
     ) -> Result<VideoInput<'a>, RunError> {
@@ -68,7 +70,7 @@ impl Pipeline {
         let fixed_size = if video.read_size.is_some() { "-reinit_filter 0" } else { "" };
         let matrix_override =
             if video.odd_matrix { matrix_override(video, self.tools.filters_before_decoder) } else { String::new() };
-        let before_input = format!("{fixed_size} {matrix_override} {}", info.search_options());
+        let before_input = format!("{fixed_size} {matrix_override} {decoder_options} {}", info.search_options());
         let input = self.ffmpeg_input(source, info, seek_seconds, &before_input);
         let graph = if is_held { held_frame(info) } else { source_frames(info) };
         Ok(VideoInput { input, graph, context: InputContext { source: Some(source), feed: None } })

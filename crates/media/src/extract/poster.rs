@@ -60,7 +60,7 @@ impl Pipeline {
             let seek = (from_seconds > 0.5 && !is_still).then(|| info.video.start.seconds() + from_seconds);
             // Only this limit ends a run that hangs: half a day for a film of two hours.
             let media = info.duration().as_secs_f64() / 100.0;
-            let video_input = self.video_input(source, info, seek, is_still, directory.path(), media).await;
+            let video_input = self.video_input(source, info, seek, is_still, "", directory.path(), media).await;
             let VideoInput { mut input, graph, context } =
                 video_input.map_err(|error| error.for_operation(OPERATION))?;
             let tone_mapping = self.tools.tone_mapping;

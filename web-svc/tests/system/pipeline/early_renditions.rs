@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use futures_util::future::join_all;
+use futures_util::{StreamExt as _, future::join_all, stream};
 use triton_api::{
     VideoId,
     rest::editing::{NewCuts, TimeRange},
 };
+use triton_media::segment_file;
 use triton_testkit::{PausableProgram, Site, WebService, clips, eventually};
 
 use crate::{
@@ -88,6 +89,29 @@ async fn ffmpeg_gets_every_frame_before_the_ladder_has_begun() {
     for missing in ["1/early/seg-00063.m4s", "1/early/seg-1.m4s", "1/audio-1-early/init.mp4", "2/early/init.mp4"] {
         assert_eq!(held.get(missing).await.status(), 404, "{missing}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn viewers_who_jump_at_the_same_time_get_every_frame() {
+    let held = Held::start().await;
+    let segment = async |number: u32| {
+        let answer = held.get(&format!("1/early/{}", segment_file(number))).await;
+        answer.error_for_status().unwrap().bytes().await.unwrap()
+    };
+    // The jumps cut the pieces of the first viewer short.
+    let (watched, _) = tokio::join!(stream::iter(1..=30).then(segment).collect::<Vec<_>>(), async {
+        for number in [60, 25, 50, 15, 40] {
+            segment(number).await;
+        }
+    });
+    let (init, dir) = (held.get("1/early/init.mp4").await.bytes().await.unwrap(), tempfile::tempdir().unwrap());
+    let file = dir.path().join("watched.mp4");
+    std::fs::write(&file, [vec![init], watched].concat().concat()).unwrap();
+    let numbers = frame_numbers(file.to_str().unwrap());
+    assert!(
+        numbers.len() > 29 * 50 && numbers.iter().copied().eq(0..u32::try_from(numbers.len()).unwrap()),
+        "{numbers:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

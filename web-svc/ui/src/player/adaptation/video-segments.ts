@@ -1,6 +1,7 @@
 /** Observes the video segments that one player loads. */
 
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { isEarlySegment } from '../early/mixed-ladder';
 import { FadingRatio } from './throughput';
 
 const HALF_LIFE_S = 12;
@@ -14,11 +15,13 @@ export class VideoSegments {
 
   constructor(network: shaka.net.NetworkingEngine | null) {
     network?.registerRequestFilter((_type, request, context) => {
-      if (context?.segment && context.stream?.type === 'video') this.request = request;
+      if (!context?.segment || context.stream?.type !== 'video') return;
+      // An early segment is the same in every quality, so giving it up gains nothing.
+      this.request = request.uris.some(isEarlySegment) ? null : request;
     });
     network?.registerResponseFilter((_type, response, context) => {
       const { segment, stream } = context ?? {};
-      if (!segment || stream?.type !== 'video' || !stream.bandwidth) return;
+      if (!segment || stream?.type !== 'video' || !stream.bandwidth || isEarlySegment(response.originalUri)) return;
       const duration_s = segment.getEndTime() - segment.getStartTime();
       this.#shareOfPeak.add((response.data.byteLength * 8) / stream.bandwidth, duration_s);
     });

@@ -3,7 +3,7 @@
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { launchHeaders, needsToken } from '../../lib/launch';
 import { EncoderPace } from './encoder-pace';
-import { EARLY_ID, MixedLadder } from './mixed-ladder';
+import { isEarlySegment, MixedLadder } from './mixed-ladder';
 
 const POLL_MS = 2_000;
 const TICK_MS = 500;
@@ -76,7 +76,7 @@ export class EarlyPlayback {
       this.#ladder.encoded_s = encodedIn_s(shaka.util.StringUtils.fromUTF8(response.data));
     }
     const segment = context?.segment;
-    if (!segment || !response.originalUri.includes(`/${EARLY_ID}/seg-`)) return;
+    if (!segment || !isEarlySegment(response.originalUri)) return;
     this.#ladder.arrived_s = segment.getEndTime();
     const held_ms = Number(/encode;dur=(\d+)/.exec(response.headers['server-timing'] ?? '')?.[1] ?? 0);
     // The browser's cache repeats the header.

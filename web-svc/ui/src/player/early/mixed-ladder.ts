@@ -9,9 +9,13 @@ type Reference = shaka.media.SegmentReference;
 
 const TYPE = 'application/x-early-dash';
 /** The id of the early video in the manifest. */
-export const EARLY_ID = 'early';
+const EARLY_ID = 'early';
 /** Shorter than any frame. */
 const ROUNDING_S = 0.002;
+
+export function isEarlySegment(address: string): boolean {
+  return address.includes(`/${EARLY_ID}/seg-`);
+}
 
 export class MixedLadder {
   /** The length of the ladder's beginning that exists. */
