@@ -22,7 +22,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::{
-    ffmpeg::permits::{EncodingMemory, Permits},
+    ffmpeg::{
+        permits::{EncodingMemory, Permits},
+        precedence::Precedence,
+    },
     sandbox::Sandbox,
 };
 
@@ -83,6 +86,7 @@ pub struct Pipeline {
     scans: Permits,
     chosen_posters: Permits,
     encoding_memory: EncodingMemory,
+    precedence: Precedence,
 }
 
 /// The settings of a [`Pipeline`].
@@ -195,6 +199,11 @@ const NICENESS_MAX: i32 = 19;
 const WAITING_VIEWER_NICENESS: i32 = 3;
 const VIEWER_NICENESS: i32 = 7;
 
+/// The number of processors that this process may use.
+fn processors() -> usize {
+    std::thread::available_parallelism().map_or(1, usize::from)
+}
+
 impl Pipeline {
     /// Checks the tools of this machine.
     ///
@@ -220,10 +229,11 @@ impl Pipeline {
         let (probes, scans) = (Permits::new(settings.limits.probes_max), Permits::new(settings.limits.scans_max));
         let chosen_posters = Permits::new(CHOSEN_POSTERS_MAX);
         let encoding_memory = EncodingMemory::new(settings.encoding_bytes_max);
-        Ok(Self { tools, http, settings, probes, scans, chosen_posters, encoding_memory })
+        let precedence = Precedence::new(processors());
+        Ok(Self { tools, http, settings, probes, scans, chosen_posters, encoding_memory, precedence })
     }
 
-    /// The same pipeline for background work. It yields to the first chunks of new videos.
+    /// The same pipeline for background work. It yields to the first chunks of new videos, and to early pieces.
     fn in_background(&self) -> Self {
         let mut settings = self.settings.clone();
         settings.limits.niceness = NICENESS_MAX;

@@ -54,6 +54,7 @@ impl Pipeline {
         let chunk = chunk.ok_or_else(|| PipelineError::transient(OPERATION, "the plan has no such piece"))?;
         let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::Early, rungs: Encoder::Early.rungs(plan) };
         let _memory = self.encoding_memory.acquire(task.encoder.memory_mib(task.rungs), true, cancel).await?;
+        let _urgency = self.precedence.claim();
         let mut rest = Rest { piece, chunk: chunk.clone(), rate: plan.info.video.frame_rate, written: 0 };
         for attempt in attempts(task) {
             let directory = private_directory(OPERATION, work_dir)?;

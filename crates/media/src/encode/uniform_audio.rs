@@ -240,6 +240,7 @@ mod tests {
             heartbeat: None,
             source: None,
             partners: Partners::default(),
+            yields_to: None,
         }
     }
 

@@ -25,6 +25,7 @@ use crate::{
     },
     plan::{Plan, grid::Grid},
     probe::source_info::Source,
+    processors,
 };
 
 impl Pipeline {
@@ -194,8 +195,7 @@ impl Pipeline {
         let read_from = if attempt.seek_seconds.is_none() { 0 } else { start };
         let seconds = info.video.frame_rate.seconds(end.saturating_sub(read_from));
         let is_early = task.encoder == Encoder::Early;
-        let processors = std::thread::available_parallelism().map_or(1, usize::from);
-        let decoder = if is_early { decoder_options(task.plan, processors) } else { String::new() };
+        let decoder = if is_early { decoder_options(task.plan, processors()) } else { String::new() };
         let VideoInput { input: mut arguments, graph, context } = self
             .video_input(source, &info, attempt.seek_seconds, attempt.is_held, &decoder, directory, seconds)
             .await?;

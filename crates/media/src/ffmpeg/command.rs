@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{run_clock::Partners, runner::Invocation};
 use crate::{
-    Limits, Pipeline,
+    Limits, NICENESS_MAX, Pipeline,
     probe::{
         sniff::Demuxer,
         source_info::{Source, SourceInfo},
@@ -268,6 +268,7 @@ impl Pipeline {
             heartbeat: None,
             source: source.cloned(),
             partners: Partners::default(),
+            yields_to: (limits.niceness == NICENESS_MAX).then(|| self.precedence.clone()),
         }
     }
 }

@@ -3,6 +3,7 @@
 pub(crate) mod command;
 pub(crate) mod messages;
 pub(crate) mod permits;
+pub(crate) mod precedence;
 pub(crate) mod run_clock;
 pub(crate) mod runner;
 pub(crate) mod toolchain;

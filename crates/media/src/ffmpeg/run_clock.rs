@@ -47,6 +47,11 @@ impl RunClock {
         self.elapsed
     }
 
+    /// Leaves out the time since the last call.
+    pub(super) fn skip(&mut self) {
+        self.sampled_at = Instant::now();
+    }
+
     /// Adds the time since the last call. Without a readable `/proc`, that is the real time.
     pub(super) async fn advance(&mut self) {
         let pids = self.partners.pids().clone();

@@ -8,6 +8,7 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use rustix::fs::statvfs;
 use rustix::process::{Pid, Signal, kill_process_group};
 use tempfile::TempDir;
@@ -18,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{
     messages::is_mere_information,
+    precedence::{Precedence, Yielding},
     run_clock::{Partners, RunClock},
 };
 use crate::{
@@ -51,6 +53,8 @@ pub(crate) struct Invocation {
     pub(crate) source: Option<Source>,
     /// Shared with the runs that this one waits for.
     pub(crate) partners: Partners,
+    /// The urgent runs for which a background run is suspended.
+    pub(crate) yields_to: Option<Precedence>,
 }
 
 /// Creates a private working directory for runs. It is deleted when the returned value is dropped.
@@ -221,14 +225,22 @@ async fn watch(
     let (mut stdout_open, mut stderr_open) = (true, true);
     let (mut stdout_buffer, mut stderr_buffer) = (vec![0; 16 * 1024], vec![0; 4 * 1024]);
     let mut stderr_tail = OutputTail::default();
-    let mut time_limits = TimeLimits::new(invocation, child.id().ok_or_else(closed)?);
+    let pid = child.id().ok_or_else(closed)?;
+    let mut time_limits = TimeLimits::new(invocation, pid);
+    let group = i32::try_from(pid).ok().and_then(Pid::from_raw);
+    let mut yielding = invocation.yields_to.clone().zip(group).map(|(urgent, group)| Yielding::new(urgent, group));
     let mut ticks = tokio::time::interval(WATCH_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while stdout_open || stderr_open {
         tokio::select! {
             () = cancel.cancelled() => return Err(RunError::Cancelled),
             () = source_broken(invocation) => return Err(RunError::SourceBroken),
-            _ = ticks.tick() => time_limits.check().await?,
+            Some(()) = OptionFuture::from(yielding.as_mut().map(Yielding::follow)) => {}
+            _ = ticks.tick() => if yielding.as_ref().is_some_and(Yielding::is_suspended) {
+                time_limits.clock.skip();
+            } else {
+                time_limits.check().await?;
+            },
             read = stdout.read(&mut stdout_buffer), if stdout_open => match read? {
                 0 => stdout_open = false,
                 count => if sink(stdout_buffer.get(..count).unwrap_or_default())? { time_limits.note_progress(); },

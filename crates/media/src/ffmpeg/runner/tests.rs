@@ -12,6 +12,7 @@ fn shell(script: &str) -> Invocation {
         heartbeat: None,
         source: None,
         partners: Partners::default(),
+        yields_to: None,
     }
 }
 
@@ -162,4 +163,20 @@ async fn dropping_the_future_kills_grandchildren_too() {
         pid = receiver => pid.unwrap(),
     };
     wait_until_gone(&pid).await;
+}
+
+#[tokio::test]
+async fn background_run_pauses_for_an_urgent_one_without_a_stall_and_still_ends() {
+    let precedence = Precedence::new(2);
+    let invocation = Invocation {
+        yields_to: Some(precedence.clone()),
+        stall_time_max: Duration::from_secs(2),
+        wall_time_max: Duration::from_secs(60),
+        ..shell("sleep 0.3; echo done")
+    };
+    let _urgency = precedence.claim();
+    let began = std::time::Instant::now();
+    let (output, _) = capture(&invocation, &CancellationToken::new(), 16).await.unwrap();
+    assert_eq!(output, b"done\n");
+    assert!(began.elapsed() >= Duration::from_secs(4), "{:?}", began.elapsed());
 }
