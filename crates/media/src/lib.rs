@@ -195,9 +195,9 @@ impl Default for Limits {
 const CHOSEN_POSTERS_MAX: usize = 2;
 /// The niceness of background work, which is the highest one.
 const NICENESS_MAX: i32 = 19;
-/// The niceness of work for viewers. It lies between that of broadcasts, which is 0, and [`Limits::niceness`].
-const WAITING_VIEWER_NICENESS: i32 = 3;
-const VIEWER_NICENESS: i32 = 7;
+/// The niceness of early audio, which has little work but only one thread, and that of the early video after a jump.
+const EARLY_AUDIO_NICENESS: i32 = 1;
+const JUMP_NICENESS: i32 = 7;
 
 /// The number of processors that this process may use.
 fn processors() -> usize {
@@ -240,11 +240,15 @@ impl Pipeline {
         Self { settings, ..self.clone() }
     }
 
-    /// The same pipeline for work that a viewer needs. If the viewer `is_waiting` for it already, only broadcasts come first.
+    /// The same pipeline with a higher priority, if a viewer cannot begin without this piece.
     #[must_use]
-    pub fn for_viewer(&self, is_waiting: bool) -> Self {
+    pub fn hurrying(&self, piece: EarlyPiece) -> Self {
         let mut settings = self.settings.clone();
-        settings.limits.niceness = if is_waiting { WAITING_VIEWER_NICENESS } else { VIEWER_NICENESS };
+        match piece.track {
+            EarlyTrack::Audio(_) => settings.limits.niceness = EARLY_AUDIO_NICENESS,
+            EarlyTrack::Video if piece.first > 1 && !piece.is_long() => settings.limits.niceness = JUMP_NICENESS,
+            EarlyTrack::Video => {}
+        }
         Self { settings, ..self.clone() }
     }
 

@@ -10,7 +10,7 @@ use tokio::{
 use triton_media::{EarlyPiece, EarlyTrack, Plan, RenditionOutput, Source};
 use triton_metadata::{
     journal::Change,
-    records::{Encoding, JobKind, JobRecord, JobResult},
+    records::{Encoding, JobKind, JobResult},
 };
 
 use super::{WorkError, encode_job::store_output, lease::Leased, publish::publish_beginning};
@@ -26,9 +26,8 @@ pub(super) async fn make(
     source: &Source,
     piece: EarlyPiece,
 ) -> Result<Option<JobResult>, WorkError> {
-    // Several runs with a viewer's priority would together take the processors from a broadcast.
-    let is_hurried = leased.job.priority == JobRecord::VIEWER_PRIORITY && app.live.run_count() == 0;
-    let pipeline = if is_hurried { app.pipeline.for_viewer(!piece.is_long()) } else { app.pipeline.clone() };
+    // Several runs with a higher priority would together take the processors from a broadcast.
+    let pipeline = if app.live.run_count() == 0 { app.pipeline.hurrying(piece) } else { app.pipeline.clone() };
     let encoding = Mutex::new(Encoding::default());
     if piece.track == EarlyTrack::Video {
         let on_segment = |output| store(app, leased, piece, &encoding, output).boxed();
@@ -39,6 +38,10 @@ pub(super) async fn make(
             made = when_cut_short(leased, &encoding) => Some(made),
         };
         if let Some(made) = made {
+            if made.segments() == 0 {
+                leased.delete(app, Change::new()).await?;
+                return Err(WorkError::Gone);
+            }
             let count = u32::try_from(made.segments()).unwrap_or(piece.count);
             leased.write(app, Change::new(), |job| job.kind = JobKind::Early(EarlyPiece { count, ..piece })).await?;
         }
@@ -58,9 +61,10 @@ async fn when_cut_short<'a>(leased: &Leased, encoding: &'a Mutex<Encoding>) -> M
         std::future::pending::<()>().await;
     }
     leased.cut_short.cancelled().await;
+    let is_long = leased.job.kind.early_piece().is_some_and(EarlyPiece::is_long);
     loop {
-        // Every run makes a segment, so jumps cannot cause unlimited work.
-        if let Some(made) = Some(encoding.lock().await).filter(|made| made.segments() > 0) {
+        // Only jumps cut pieces short, and each jump makes a segment. So they cannot cause unlimited work.
+        if let Some(made) = Some(encoding.lock().await).filter(|made| is_long || made.segments() > 0) {
             return made;
         }
         sleep(FIRST_SEGMENT_INTERVAL).await;
