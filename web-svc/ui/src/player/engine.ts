@@ -62,8 +62,8 @@ const EDGE_S = 0.5;
 
 /** A picked quality shows soon, because the buffer of the old one is dropped. */
 const CLEAR_BUFFER = true;
-/** Firefox and WebKit never play again if the part that they are showing is dropped. */
-const KEPT_BUFFER_S = 2;
+/** Firefox and WebKit never play again if the part that they are showing is dropped. Chromium can drop all of it. */
+const KEPT_BUFFER_S = globalThis.navigator?.userAgent.includes('Chrome/') ? 0 : 2;
 
 let polyfilled = false;
 
