@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Installation } from './installation.mjs';
+import { untilLoaded } from './playback.mjs';
 import { ADMIN, Session, WIDTHS } from './session.mjs';
 
 const PASSWORD = 'a long password of a pupil';
@@ -50,6 +51,12 @@ describe('comments', () => {
       const [question, answer] = [`Why <b>two</b> cells on my ${device}?`, `Look at 0:05 on your ${device}.`];
       const moment_s = device === 'phone' ? 12 : 15;
       const comments = await watchAs('ada', moment_s);
+      // The video may have begun to play by itself.
+      await untilLoaded(pupil.page);
+      await pupil.page.evaluate((time_s) => {
+        window.triton.video.pause();
+        window.triton.video.currentTime = time_s;
+      }, moment_s);
       await comments.getByRole('checkbox', { name: `At 0:${moment_s}` }).waitFor();
       await comments.getByRole('textbox').fill(question);
       await comments.getByRole('button', { name: 'Send' }).click();
