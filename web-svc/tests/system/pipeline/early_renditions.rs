@@ -99,7 +99,7 @@ async fn viewers_who_jump_at_the_same_time_get_every_frame() {
         answer.error_for_status().unwrap().bytes().await.unwrap()
     };
     // The jumps cut the pieces of the first viewer short.
-    let (watched, _) = tokio::join!(stream::iter(1..=30).then(segment).collect::<Vec<_>>(), async {
+    let (watched, ()) = tokio::join!(stream::iter(1..=30).then(segment).collect::<Vec<_>>(), async {
         for number in [60, 25, 50, 15, 40] {
             segment(number).await;
         }

@@ -85,6 +85,9 @@ test('the player changes to the ladder without a stop when that arrives', async 
   await ladder;
   // By then, it has played all early segments in its buffer.
   await until(page, 'the ladder', (now) => now.time_s > time_s + 26, 60_000);
-  const { hasReloaded, ranges } = await page.evaluate(() => ({ hasReloaded: window.hasReloaded, ranges: window.triton.video.buffered.length }));
+  const { hasReloaded, ranges } = await page.evaluate(() => ({
+    hasReloaded: window.hasReloaded,
+    ranges: window.triton.video.buffered.length,
+  }));
   assert.deepEqual({ hasReloaded, ranges }, { hasReloaded: undefined, ranges: 1 });
 });

@@ -73,5 +73,22 @@ function composedOf(real: Reference, parts: Reference[]): Reference {
   const inside = parts.filter((part) => part.getStartTime() > start_s - ROUNDING_S && part.getEndTime() < end_s + ROUNDING_S);
   const { AVAILABLE } = shaka.media.SegmentReference.Status;
   const hasAllParts = true;
-  return new shaka.media.SegmentReference(start_s, end_s, () => [], 0, null, null, 0, 0, Infinity, inside, '', null, null, AVAILABLE, null, hasAllParts);
+  return new shaka.media.SegmentReference(
+    start_s,
+    end_s,
+    () => [],
+    0,
+    null,
+    null,
+    0,
+    0,
+    Infinity,
+    inside,
+    '',
+    null,
+    null,
+    AVAILABLE,
+    null,
+    hasAllParts,
+  );
 }
