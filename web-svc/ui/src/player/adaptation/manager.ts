@@ -10,8 +10,6 @@ const SEGMENT_S = 4;
 const LIVE_SEGMENT_S = 1;
 const CHECK_MS = 250;
 const LATE_CHECK_MS = 1.5 * CHECK_MS;
-/** When a better quality becomes allowed, it replaces the buffer after this time. The segment that plays must stay whole. */
-const KEPT_BUFFER_S = 1.5 * SEGMENT_S;
 /** The first frame may come a little after the position. */
 const GAP_S = 0.2;
 const ANY_SIZE = { width: Infinity, height: Infinity };
@@ -30,8 +28,6 @@ export class QualityManager implements shaka.extern.AbrManager {
   #speed = 1;
   /** Ends the listeners and the timer. Null while the choice is not ours. */
   #enabled: AbortController | null = null;
-  /** The bandwidth of the best quality that we could choose so far. It is 0 while somebody has picked one. */
-  #ceiling_bps = Infinity;
   #hasBegun = false;
   #checked_ms = 0;
 
@@ -81,13 +77,11 @@ export class QualityManager implements shaka.extern.AbrManager {
   disable(): void {
     this.#enabled?.abort();
     this.#enabled = null;
-    this.#ceiling_bps = 0;
   }
 
   stop(): void {
     this.disable();
     this.#variants = [];
-    this.#ceiling_bps = Infinity;
     this.#hasBegun = false;
     this.#media = null;
   }
@@ -144,24 +138,8 @@ export class QualityManager implements shaka.extern.AbrManager {
   }
 
   #followRestrictions(): void {
-    const options = this.#options();
     const present = this.#present();
-    const best = options.at(-1);
-    if (!present || !best) return;
-
-    const isWidened = best.variant.bandwidth > this.#ceiling_bps;
-    this.#ceiling_bps = best.variant.bandwidth;
-    if (isWidened && this.#replaceBuffer(options, present)) return;
-    if (!options.some(({ variant }) => variant === present.variant)) this.trySuggestStreams();
-  }
-
-  /** Otherwise, people would see the better quality only after the whole buffer. Returns false if the line is too slow. */
-  #replaceBuffer(options: Option[], present: Option): boolean {
-    const situation = this.#situation();
-    const chosen = chooseRung(options, present, { ...situation, buffered_s: Math.min(situation.buffered_s, KEPT_BUFFER_S) });
-    if (!chosen || chosen.video_bps <= present.video_bps) return false;
-    this.#switchTo?.(chosen.variant, situation.buffered_s > KEPT_BUFFER_S, KEPT_BUFFER_S);
-    return true;
+    if (present && !this.#options().some(({ variant }) => variant === present.variant)) this.trySuggestStreams();
   }
 
   /** The allowed qualities, lowest first. As in shaka, the lowest one plays if none meets the restrictions. */
