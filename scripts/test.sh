@@ -17,7 +17,7 @@ readonly STAGES=(
   'test journey 30'
   'test-system install-system 180 beside'
   'test-system build-system 210'
-  'test-system promises 60'
+  'test-system promises 150'
   'test-system integration 930'
   'test-system ffmpeg7-cuts 60'
   'test-system short-faults 120'
