@@ -42,9 +42,8 @@ export class EarlyPlayback {
     this.#media = media;
     this.#onWait = onWait;
     this.#usual = player.getConfiguration().streaming;
-    // A second request would make the server begin two runs of the encoder, in any order.
     const retryParameters = { connectionTimeout: PATIENCE_MS };
-    player.configure('streaming', { bufferingGoal: BUFFER_S, segmentPrefetchLimit: 0, retryParameters });
+    player.configure('streaming', { bufferingGoal: BUFFER_S, retryParameters });
     player.getNetworkingEngine()?.registerRequestFilter(() => this.#waitForScrubbing());
     player.getNetworkingEngine()?.registerResponseFilter((type, response, context) => this.#onResponse(type, response, context));
     const { signal } = this.#ended;
@@ -101,8 +100,8 @@ export class EarlyPlayback {
       if (manifest) this.#ladder.encoded_s = Math.max(this.#ladder.encoded_s, encodedIn_s(manifest));
     }
     if (signal.aborted) return;
-    const { bufferingGoal, segmentPrefetchLimit, retryParameters } = this.#usual;
-    this.#player.configure('streaming', { bufferingGoal, segmentPrefetchLimit, retryParameters });
+    const { bufferingGoal, retryParameters } = this.#usual;
+    this.#player.configure('streaming', { bufferingGoal, retryParameters });
   }
 
   #onSeeking(): void {
