@@ -60,10 +60,8 @@ const RECONNECT_S = 2;
 /** Shorter than any segment. */
 const EDGE_S = 0.5;
 
-/** A picked quality shows soon, because the buffer of the old one is dropped. */
+/** A picked quality shows at once, also after a jump back, because the whole buffer of the old one is dropped. */
 const CLEAR_BUFFER = true;
-/** Firefox and WebKit never play again if the part that they are showing is dropped. Chromium can drop all of it. */
-const KEPT_BUFFER_S = globalThis.navigator?.userAgent.includes('Chrome/') ? 0 : 2;
 
 let polyfilled = false;
 
@@ -180,7 +178,7 @@ export class Engine {
     if (!player) return;
     player.configure('abr.enabled', trackId === null);
     const track = player.getVariantTracks().find((candidate) => candidate.id === trackId);
-    if (track) player.selectVariantTrack(track, CLEAR_BUFFER, KEPT_BUFFER_S);
+    if (track) player.selectVariantTrack(track, CLEAR_BUFFER);
     else forgetPickedCodec(player);
   }
 
@@ -189,7 +187,7 @@ export class Engine {
     const { player } = this;
     const track = player?.getAudioTracks()[index];
     if (!player || !track) return [];
-    player.selectAudioTrack(track, KEPT_BUFFER_S);
+    player.selectAudioTrack(track);
     return qualitiesNow(player);
   }
 

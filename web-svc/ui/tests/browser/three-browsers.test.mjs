@@ -88,6 +88,8 @@ async function pickQualities({ visitor }) {
     await visitor.click(`//*[@role="menuitemradio"][contains(., "${picked}p")]`);
     await visitor.until(`${picked} lines`, ({ height }) => height === picked);
     await visitor.playsOn();
+    await visitor.driver.evaluate(() => void (window.triton.video.currentTime = 0));
+    await visitor.until(`${picked} lines after a jump back`, ({ time_s, height }) => time_s > 1 && time_s < 8 && height === picked);
   }
 }
 

@@ -22,7 +22,8 @@ export function configureAdaptation(player: shaka.Player): void {
       updateIntervalSeconds: 0.2,
       // Our manifests are exact. With a tolerance, half of all jumps would first load the segment before their target.
       inaccurateManifestTolerance: 0,
-      // If a second jump aborts a prefetched segment, shaka waits for that segment for ever. A click on the time line jumps twice.
+      // If a jump aborts a prefetched segment, shaka waits for that segment for ever. A click on the time line jumps twice.
+      // In Firefox and WebKit, picking a quality ends in the same wait.
       segmentPrefetchLimit: 0,
       // A slow download would begin again after 30 s. The limits for silence still apply.
       retryParameters: { timeout: 0 },
