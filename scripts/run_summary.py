@@ -1,11 +1,20 @@
-"""Prints the slowest tests, and each stage's time beside its budget, from the reports of scripts/test.sh."""
+"""Prints the slowest tests, each stage's time beside its budget, and the causes of failures, from the reports of scripts/test.sh."""
 
+import html
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
 SLOWEST_TESTS = 20
+CAUSE_LETTERS_MAX = 400
+
+
+@dataclass
+class Test:
+    name: str
+    time_s: float
+    failure: str | None
 
 
 @dataclass
@@ -17,12 +26,12 @@ class Stage:
     ended_s: int
     has_failed: bool
     is_beside: bool
-    tests: list[tuple[float, str]]
+    tests: list[Test]
 
 
 def main(folder: Path) -> None:
     stages = [read_stage(folder, line) for line in read_lines(folder / "stages.txt")]
-    tests = sorted(((time, stage.name, name) for stage in stages for time, name in stage.tests), reverse=True)
+    tests = sorted(((test.time_s, stage.name, test.name) for stage in stages for test in stage.tests), reverse=True)
     if tests:
         print("\n== The slowest tests")
     for time, stage_name, name in tests[:SLOWEST_TESTS]:
@@ -39,6 +48,8 @@ def main(folder: Path) -> None:
         print_row("total", stages, budget_of(stages))
     for line in read_lines(folder / "not-tested.txt"):
         print(line)
+    for test in (test for stage in stages for test in stage.tests if test.failure is not None):
+        print(f"FAILED: {test.name}: {test.failure}")
 
 
 def read_lines(file: Path) -> list[str]:
@@ -51,13 +62,24 @@ def read_stage(folder: Path, line: str) -> Stage:
     return Stage(tier, name, int(budget), int(began), int(ended), status != "0", manner == "beside", tests)
 
 
-def read_tests(file: Path) -> list[tuple[float, str]]:
+def read_tests(file: Path) -> list[Test]:
     try:
         cases = ElementTree.parse(file).iter("testcase")
     except ElementTree.ParseError:
         print(f"{file} is incomplete, so its tests are not counted")
         return []
-    return [(float(case.get("time", 0)), case.get("name", "")) for case in cases if case.find("skipped") is None]
+    return [read_test(case) for case in cases if case.find("skipped") is None]
+
+
+def read_test(case: ElementTree.Element) -> Test:
+    failure = case.find("failure")
+    return Test(case.get("name", ""), float(case.get("time", 0)), None if failure is None else cause_of(failure))
+
+
+def cause_of(failure: ElementTree.Element) -> str:
+    # Node.js escapes the message twice.
+    message = html.unescape(failure.get("message") or failure.text or "")
+    return " ".join(message.split())[:CAUSE_LETTERS_MAX]
 
 
 def budget_of(stages: list[Stage]) -> int:
