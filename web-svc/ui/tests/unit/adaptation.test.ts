@@ -8,7 +8,12 @@ import { usefulSizes } from '../../src/player/adaptation/useful-sizes';
 const rung = (width: number, height: number, video_kbps: number) => ({ width, height, video_bps: video_kbps * 1000, audio_bps: 128_000 });
 const RUNGS = [rung(426, 240, 350), rung(640, 360, 700), rung(854, 480, 1100), rung(1280, 720, 2100), rung(1920, 1080, 4500)];
 const rungOf = (height: number) => RUNGS.filter((candidate) => candidate.height === height)[0];
-const situation = (line_kbps: number, buffered_s: number, segment_s = 4) => ({ line_bps: line_kbps * 1000, buffered_s, segment_s });
+const situation = (line_kbps: number, buffered_s: number, segment_s = 4) => ({
+  line_bps: line_kbps * 1000,
+  speed: 1,
+  buffered_s,
+  segment_s,
+});
 
 describe('the choice of a quality', () => {
   const chosen = (present: number, line_kbps: number, buffered_s: number, segment_s = 4) =>
@@ -58,6 +63,12 @@ describe('a running download', () => {
 
   it('goes on if it arrives in time', () => {
     expect(rungInstead(RUNGS, present, progress(2, 500_000), situation(2000, 10))).toBe(present);
+  });
+
+  it('is given up earlier at double speed', () => {
+    const atSpeed = (speed: number) => rungInstead(RUNGS, present, progress(2, 300_000), { ...situation(3000, 10), speed });
+    expect(atSpeed(1)).toBe(present);
+    expect(atSpeed(2).height).toBe(240);
   });
 
   it('goes on if its rest is smaller than another segment', () => {
@@ -188,6 +199,13 @@ describe('the useful sizes', () => {
 
   it('are small for people who save data', () => {
     expect(best(RUNGS, 1920, 1080, true)).toBe(360);
+  });
+
+  it('leave out a picture that costs more than a larger one', () => {
+    const mixed = [rung(426, 240, 520), rung(854, 480, 980), rung(640, 360, 1040), rung(1280, 720, 2030)];
+    const heights = (savesData: boolean) => usefulSizes(mixed, { width: 1920, height: 1080 }, savesData).map(({ height }) => height);
+    expect(heights(false)).toEqual([240, 480, 720]);
+    expect(heights(true)).toEqual([240, 360]);
   });
 
   it('always include the smallest one', () => {

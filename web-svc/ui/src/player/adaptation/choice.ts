@@ -10,8 +10,9 @@ export interface Rung {
 }
 
 export interface Situation {
-  /** The rate of the line, divided by the speed of playback. */
   line_bps: number;
+  /** The speed of playback. */
+  speed: number;
   buffered_s: number;
   segment_s: number;
 }
@@ -39,7 +40,7 @@ const SAVED_MIN_S = 0.5;
 
 /** `rungs` begins with the lowest one. Returns undefined only if it is empty. */
 export function chooseRung<T extends Rung>(rungs: T[], present: Rung | undefined, situation: Situation): T | undefined {
-  const budget_bps = situation.line_bps * shareOfLine(situation.buffered_s / situation.segment_s);
+  const budget_bps = (situation.line_bps / situation.speed) * shareOfLine(situation.buffered_s / situation.segment_s);
   const fits = (rung: T): boolean => {
     const isUpgrade = !present || rung.video_bps > present.video_bps;
     return rung.video_bps + rung.audio_bps <= budget_bps * (isUpgrade ? 1 : STAYING_FACTOR);
@@ -49,12 +50,13 @@ export function chooseRung<T extends Rung>(rungs: T[], present: Rung | undefined
 
 /** Returns the rung that should replace a running download, or `present` if that should go on. */
 export function rungInstead<T extends Rung>(rungs: T[], present: T, progress: Progress, situation: Situation): T {
-  const { buffered_s, segment_s } = situation;
+  const { speed, buffered_s, segment_s } = situation;
   if (progress.elapsed_s < JUDGED_AFTER_S) return present;
   // The estimate of the line lags a sudden drop. The download itself shares the line with the audio.
   const line_bps = Math.min(situation.line_bps, (progress.loaded_bytes * 8) / progress.elapsed_s + present.audio_bps);
   const remaining_bits = (progress.total_bytes - progress.loaded_bytes) * 8;
-  if (remaining_bits <= line_bps * Math.min(buffered_s * SLOW_BUFFER_SHARE, segment_s * SLOW_SEGMENTS)) return present;
+  const allowed_s = Math.min(buffered_s * SLOW_BUFFER_SHARE, segment_s * SLOW_SEGMENTS) / speed;
+  if (remaining_bits <= line_bps * allowed_s) return present;
 
   const lower = chooseRung(rungs, present, { ...situation, line_bps }) ?? present;
   const lower_bits = (progress.total_bytes * 8 * lower.video_bps) / present.video_bps;

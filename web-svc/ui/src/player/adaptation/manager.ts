@@ -1,6 +1,6 @@
 /** Takes the place of shaka's ABR manager, which knows neither the buffer nor the progress of a download. */
 
-import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { chooseRung, rungInstead, type Rung, type Situation } from './choice';
 import { connection, lineRate_bps, progressOf } from './line';
 import { usefulSizes, type Size } from './useful-sizes';
@@ -12,7 +12,6 @@ const CHECK_MS = 250;
 const LATE_CHECK_MS = 1.5 * CHECK_MS;
 /** The first frame may come a little after the position. */
 const GAP_S = 0.2;
-const ANY_SIZE = { width: Infinity, height: Infinity };
 
 interface Option extends Rung, Size {
   variant: shaka.extern.Variant;
@@ -22,7 +21,6 @@ export class QualityManager implements shaka.extern.AbrManager {
   readonly #player: shaka.Player;
   readonly #segments: VideoSegments;
   #variants: shaka.extern.Variant[] = [];
-  #restrictions: shaka.extern.Restrictions | null = null;
   #switchTo: shaka.extern.AbrManager.SwitchCallback | null = null;
   #media: HTMLMediaElement | null = null;
   #speed = 1;
@@ -40,8 +38,8 @@ export class QualityManager implements shaka.extern.AbrManager {
     this.#switchTo = switchTo;
   }
 
-  configure({ restrictions }: shaka.extern.AbrConfiguration): void {
-    this.#restrictions = restrictions;
+  configure(): void {
+    // Shaka's settings are those of its own manager.
   }
 
   setVariants(variants: shaka.extern.Variant[]): boolean {
@@ -71,7 +69,6 @@ export class QualityManager implements shaka.extern.AbrManager {
   /** Shaka also calls this after each change of its configuration. */
   enable(): void {
     if (!this.#enabled) this.#listen();
-    this.#followRestrictions();
   }
 
   disable(): void {
@@ -102,7 +99,7 @@ export class QualityManager implements shaka.extern.AbrManager {
     // The server sends no CMSD.
   }
 
-  /** Each switch aborts the running download of the video, so the choice is made between two segments. */
+  /** A switch can abort the running download of the video, so the choice is made between two segments. */
   #listen(): void {
     this.#enabled = new AbortController();
     const { signal } = this.#enabled;
@@ -137,18 +134,9 @@ export class QualityManager implements shaka.extern.AbrManager {
     if (instead !== present) this.#switchTo?.(instead.variant);
   }
 
-  #followRestrictions(): void {
-    const present = this.#present();
-    if (present && !this.#options().some(({ variant }) => variant === present.variant)) this.trySuggestStreams();
-  }
-
-  /** The allowed qualities, lowest first. As in shaka, the lowest one plays if none meets the restrictions. */
+  /** The qualities to choose from, lowest first. */
   #options(): Option[] {
-    const restrictions = this.#restrictions;
-    const allowed = this.#variants.filter(
-      (variant) => !restrictions || shaka.util.StreamUtils.meetsRestrictions(variant, restrictions, ANY_SIZE),
-    );
-    const options = (allowed.length > 0 ? allowed : this.#variants.slice(0, 1)).map((variant) => this.#optionOf(variant));
+    const options = this.#variants.map((variant) => this.#optionOf(variant));
     const pixels = { width: screen.width * devicePixelRatio, height: screen.height * devicePixelRatio };
     return usefulSizes(options, pixels, connection().saveData ?? false);
   }
@@ -172,7 +160,7 @@ export class QualityManager implements shaka.extern.AbrManager {
 
   #situation(): Situation {
     const segment_s = this.#player.isLive() ? LIVE_SEGMENT_S : SEGMENT_S;
-    return { line_bps: lineRate_bps() / this.#speed, buffered_s: this.#buffered_s(), segment_s };
+    return { line_bps: lineRate_bps(), speed: this.#speed, buffered_s: this.#buffered_s(), segment_s };
   }
 
   #buffered_s(): number {

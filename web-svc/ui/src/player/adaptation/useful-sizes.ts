@@ -9,13 +9,16 @@ export interface Size {
 const SAVING_SIDE = 360;
 
 /**
- * `sizes` begins with the smallest one, which always stays. The limit is the screen in device pixels and not the player,
+ * `sizes` begins with the cheapest one, which always stays. The limit is the screen in device pixels and not the player,
  * because the buffer would keep a small picture for a long time after a change to full screen.
  */
 export function usefulSizes<T extends Size>(sizes: T[], screen: Size, savesData: boolean): T[] {
   const useful: T[] = [];
   for (const size of sizes) {
-    if (savesData && useful.length > 0 && shortSide(size) > SAVING_SIDE) break;
+    const cheaper = useful.at(-1);
+    // A larger picture in AV1 can be cheaper than a smaller one in H.264.
+    const isNoBetter = cheaper && shortSide(size) < shortSide(cheaper);
+    if (isNoBetter || (cheaper && savesData && shortSide(size) > SAVING_SIDE)) continue;
     useful.push(size);
     if (fills(size, screen)) break;
   }
