@@ -63,7 +63,7 @@ async fn when_cut_short<'a>(leased: &Leased, encoding: &'a Mutex<Encoding>) -> M
     leased.cut_short.cancelled().await;
     let is_long = leased.job.kind.early_piece().is_some_and(EarlyPiece::is_long);
     loop {
-        // Only jumps cut pieces short, and each jump makes a segment. So they cannot cause unlimited work.
+        // Only short pieces cut others short, and each of them makes a segment. So they cannot cause unlimited work.
         if let Some(made) = Some(encoding.lock().await).filter(|made| is_long || made.segments() > 0) {
             return made;
         }

@@ -31,6 +31,14 @@ pub(crate) struct Wanted {
     pub(crate) number: u32,
 }
 
+/// The state of a segment before a look has ordered anything.
+enum Found {
+    In(RenditionName),
+    /// A job will make it.
+    Job,
+    Nothing,
+}
+
 /// Returns the rendition that has the segment: the early one, or for audio perhaps the final one.
 ///
 /// # Errors
@@ -44,9 +52,12 @@ pub(crate) async fn rendition_with(app: &App, wanted: Wanted) -> Result<Renditio
         matches!(key.kind(), RecordKind::Job | RecordKind::Video) && key.video_id() == Some(wanted.id)
     };
     let wait = async {
+        let mut has_had_job = false;
         loop {
-            if let Some(rendition) = look(app, wanted).await? {
-                return Ok(rendition);
+            match look(app, wanted, has_had_job).await? {
+                Found::In(rendition) => return Ok(rendition),
+                Found::Job => has_had_job = true,
+                Found::Nothing => {}
             }
             // Cancel safe: a broadcast receiver and a timer.
             tokio::select! {
@@ -63,8 +74,8 @@ fn not_encoded() -> ApiError {
     ApiError::new(ProblemType::Unavailable, "This part of the video is not encoded yet. Try again in a while.")
 }
 
-/// Like [`rendition_with`], but returns `None` instead of waiting.
-async fn look(app: &App, wanted: Wanted) -> Result<Option<RenditionName>, ApiError> {
+/// Like [`rendition_with`], but without waiting.
+async fn look(app: &App, wanted: Wanted, has_had_job: bool) -> Result<Found, ApiError> {
     let Wanted { id, generation, track, number } = wanted;
     let video = find(app, id).await?;
     let is_open = video.value.early_generation() == Some(generation);
@@ -74,17 +85,17 @@ async fn look(app: &App, wanted: Wanted) -> Result<Option<RenditionName>, ApiErr
     let jobs = if is_open { app.store.early_jobs_from(id, generation, track, firsts).await? } else { Vec::new() };
     let job = jobs.iter().find(|job| job.kind.early_piece().is_some_and(|piece| piece.numbers().contains(&number)));
     if job.is_some_and(|job| job.has_segment(number)) {
-        return Ok(Some(track.rendition()));
+        return Ok(Found::In(track.rendition()));
     }
     if has_final_audio(app, &video.value, wanted).await? {
-        return Ok(track.final_rendition());
+        return Ok(track.final_rendition().map_or(Found::Nothing, Found::In));
     }
     match job {
         _ if !is_open => Err(ApiError::not_found("The video has changed. Load it again.")),
         // The job has given up. Only the ladder can still bring this part.
         Some(job) if job.state == JobState::Done && track == EarlyTrack::Video => Err(not_encoded()),
-        Some(_) => Ok(None),
-        None => order(app, wanted, video.revision, &jobs).await.map(|()| None),
+        Some(_) => Ok(Found::Job),
+        None => order(app, wanted, video.revision, &jobs, has_had_job).await.map(|()| Found::Nothing),
     }
 }
 
@@ -100,18 +111,26 @@ async fn has_final_audio(app: &App, video: &VideoRecord, wanted: Wanted) -> Resu
 
 /// Commits the job for a piece that begins with the segment. `near` are the jobs around it, and `video` is the revision of the
 /// video, which still accepts such jobs.
-async fn order(app: &App, wanted: Wanted, video: Revision, near: &[JobRecord]) -> Result<(), ApiError> {
+async fn order(
+    app: &App,
+    wanted: Wanted,
+    video: Revision,
+    near: &[JobRecord],
+    has_lost_job: bool,
+) -> Result<(), ApiError> {
     let Wanted { id, generation, track, number } = wanted;
-    // Further requests wait without a job, so those that players give up cause no work.
-    if app.store.open_early_jobs(id, generation, track).await? >= open_jobs_max(app) {
-        return Ok(());
-    }
     let segments = app.store.plan(id, generation).await?.map_or(0, |plan| plan.early_segments(track));
     if number > segments {
         return Err(ApiError::not_found("The video has no such segment."));
     }
+    // Further requests wait without a job, so those that players give up cause no work.
+    if app.store.open_early_jobs(id, generation, track).await? >= open_jobs_max(app) {
+        return Ok(());
+    }
     let others: Vec<_> = near.iter().filter_map(|job| job.kind.early_piece()).collect();
     let piece = EarlyPiece::starting_at(track, number, segments, &others);
+    // Another viewer's jump has ended the job. The next jump could do that to a long piece again.
+    let piece = if has_lost_job { piece.shortened() } else { piece };
     let job = JobRecord::new(id, generation, JobKind::Early(piece), JobRecord::VIEWER_PRIORITY);
     let mut change = Change::new().require(RecordKey::video(id), Expect::At(video));
     let is_unknown = |first: &u32| *first != number && others.iter().all(|other| other.first != *first);

@@ -81,6 +81,12 @@ impl EarlyPiece {
         self.count > Self::JUMP_COUNT
     }
 
+    /// Its beginning, which is not [long](Self::is_long).
+    #[must_use]
+    pub fn shortened(self) -> Self {
+        Self { count: self.count.min(Self::JUMP_COUNT), ..self }
+    }
+
     /// The first segments of all pieces that could overlap this one.
     pub fn rivals(self) -> Range<u32> {
         self.first.saturating_sub(Self::COUNT_MAX - 1).max(1)..self.numbers().end
