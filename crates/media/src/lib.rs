@@ -240,6 +240,13 @@ impl Pipeline {
         Self { settings, ..self.clone() }
     }
 
+    /// Like [`Self::in_background`], for the work that playback needs first. Without early renditions, viewers wait for it,
+    /// so it does not pause for those of other videos.
+    fn for_beginning_of(&self, plan: &Plan) -> Self {
+        let precedence = if plan.early.is_some() { self.precedence.clone() } else { Precedence::new(1) };
+        Self { precedence, ..self.in_background() }
+    }
+
     /// The same pipeline with a higher priority, if a viewer cannot begin without this piece.
     #[must_use]
     pub fn hurrying(&self, piece: EarlyPiece) -> Self {

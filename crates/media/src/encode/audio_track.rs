@@ -75,7 +75,7 @@ impl Pipeline {
         let selection = AudioSelection { info: &plan.info, index: audio.track.index, seek_seconds: None };
         let media_seconds = plan.info.duration().as_secs_f64();
         // The beginning of the sound is ready long before the first pictures, so those come first.
-        let pipeline = self.in_background();
+        let pipeline = self.for_beginning_of(plan);
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
         arguments.option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE));

@@ -142,9 +142,13 @@ impl Pipeline {
         let operation = format!("encode chunk {}", chunk.index);
         // With early renditions, no viewer waits for the first chunk.
         let is_urgent = chunk.index == 0 && task.encoder == Encoder::X264 && task.plan.early.is_none();
-        let pipeline = if is_urgent { self.clone() } else { self.in_background() };
         // Playback would stop if these chunks waited for a large encoding.
         let is_needed_soon = chunk.index < Grid::BEGINNING_CHUNKS && task.encoder == Encoder::X264;
+        let pipeline = match (is_urgent, is_needed_soon) {
+            (true, _) => self.clone(),
+            (false, true) => self.for_beginning_of(task.plan),
+            (false, false) => self.in_background(),
+        };
         let memory_mib = task.encoder.memory_mib(task.rungs);
         let _memory = self.encoding_memory.acquire(memory_mib, is_needed_soon, cancel).await?;
         for attempt in attempts(task) {
