@@ -3,7 +3,7 @@
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import type { Playback } from '../api/video';
 import { launchHeaders, needsToken } from '../lib/launch';
-import { configureAdaptation } from './adaptation/configure';
+import { configureAdaptation, endPrefetching, prefetchFirstSegment } from './adaptation/configure';
 import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
@@ -111,10 +111,12 @@ function startOf(source: Pick<Source, 'start_s' | 'complete' | 'live'>): number 
 /** Returns null where the browser plays HLS itself. */
 export async function preparePlayer(source: Omit<Source, 'duration_s'>): Promise<PreparedPlayer | null> {
   const player = newPlayer();
-  const beginning = await player?.preload(source.dash, startOf(source));
+  if (!player) return null;
+  prefetchFirstSegment(player);
+  const beginning = await player.preload(source.dash, startOf(source));
   // `Engine.load` gets the error, too.
   beginning?.waitForFinish().catch(() => undefined);
-  return player && beginning ? { player, beginning, dash: source.dash, start_s: source.start_s } : null;
+  return beginning ? { player, beginning, dash: source.dash, start_s: source.start_s } : null;
 }
 
 export class Engine {
@@ -165,6 +167,7 @@ export class Engine {
     try {
       await player.attach(this.#media);
       await this.#begin(player, source, play);
+      endPrefetching(player);
       this.#endAirPlay = offerToAirPlay(this.#media, source.hls);
       player.addEventListener('error', (event) => this.#onError(player, (event as ShakaErrorEvent).detail));
     } catch (error) {

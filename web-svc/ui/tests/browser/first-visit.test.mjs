@@ -51,3 +51,11 @@ test('the video and the player are requested before the code of the page arrives
   await session.visit(`/v/${id}?c=biology`);
   await requested;
 });
+
+test('the first picture does not wait for the second segment', async (t) => {
+  const session = await openBrowser(t);
+  const { page } = session;
+  await page.route(/\dp\/seg-0*2\.m4s/, () => undefined);
+  await session.visit(`/v/${id}?t=0`);
+  await page.waitForFunction(() => window.triton?.video.readyState >= HTMLMediaElement.HAVE_CURRENT_DATA);
+});

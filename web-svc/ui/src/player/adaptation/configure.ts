@@ -22,11 +22,22 @@ export function configureAdaptation(player: shaka.Player): void {
       updateIntervalSeconds: 0.2,
       // Our manifests are exact. With a tolerance, half of all jumps would first load the segment before their target.
       inaccurateManifestTolerance: 0,
-      // If a jump aborts a prefetched segment, shaka waits for that segment for ever. A click on the time line jumps twice.
-      // In Firefox and WebKit, picking a quality ends in the same wait.
-      segmentPrefetchLimit: 0,
       // A slow download would begin again after 30 s. The limits for silence still apply.
       retryParameters: { timeout: 0 },
     },
   });
+  endPrefetching(player);
+}
+
+/** Call it before a preload. That would otherwise load two segments, and playback would wait for both. */
+export function prefetchFirstSegment(player: shaka.Player): void {
+  player.configure('streaming.segmentPrefetchLimit', 1);
+}
+
+/**
+ * A prefetched segment takes half of the line from the one that the viewer waits for. And if a jump aborts it, shaka waits for
+ * it for ever: after a click on the time line, or after picking a quality in Firefox and WebKit.
+ */
+export function endPrefetching(player: shaka.Player): void {
+  player.configure('streaming.segmentPrefetchLimit', 0);
 }
