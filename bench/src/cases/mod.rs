@@ -44,6 +44,7 @@ pub(crate) const REPORTED: &[&str] = &[
     "backup-encrypted",
     "first-play",
     "early-play",
+    "player",
     "live-latency",
     "live-viewers",
     "live-length",
