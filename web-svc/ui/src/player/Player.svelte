@@ -352,10 +352,11 @@
   /* Below the loading indicator. */
   .ahead {
     position: absolute;
-    top: calc(50% + 3rem);
+    /* On a phone, the controls fill the space below the loading indicator, and the corners have buttons. */
+    bottom: calc(50% + 2.5rem);
     left: 50%;
     width: max-content;
-    max-width: calc(100% - 2 * var(--space-4));
+    max-width: calc(100% - 6.5rem);
     padding: var(--space-1) var(--space-3);
     border-radius: var(--radius-s);
     background: var(--media-scrim);
