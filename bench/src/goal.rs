@@ -86,7 +86,9 @@ const EARLY: Topic = Topic {
         figure("early-waiting", "waiting in the minute after that, worst of the six", AtMost(1.0), "s"),
         figure("early-jump", "time from a jump until the picture moves, worst of all", AtMost(4.0), "s"),
     ],
-    remarks: &[],
+    remarks: &["On the line of 5 Mb/s, a jump takes about a second longer than on loopback, because a whole segment \
+                has to arrive. Sources with a high bit rate take longest, because they are decoded from the keyframe \
+                before the target."],
 };
 
 const TRANSCODING: Topic = Topic {
@@ -131,7 +133,8 @@ const PLAYER: Topic = Topic {
         figure("player-page", "time from the navigation to the picture, fast line", Unbounded, "s"),
         figure("player-requests", "requests of that visit before the first segment", Unbounded, "requests"),
     ],
-    remarks: &[],
+    remarks: &["Our start includes drawing the watch page, and the other players have an empty page. dash.js also \
+                begins with a smaller picture."],
 };
 
 const LIVE: Topic = Topic {
