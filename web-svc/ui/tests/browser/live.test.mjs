@@ -150,7 +150,7 @@ test('viewers watch on through the end and the final encoding, without a new loa
   await page.waitForResponse(async (answer) => answer.url().includes('/stream-links/') && (await answer.json()).video.state === 'ready');
   const { duration_ms } = await get(`videos/${videoId}`);
   const { duration_s, paused } = await playing(page);
-  assert.ok(Math.abs(duration_s - duration_ms / 1000) < 2, `the player knows the length: ${duration_s}`);
+  assert.ok(Math.abs(duration_s - duration_ms / 1000) < 2, `the player has a length of ${duration_s} s, and the video ${duration_ms} ms`);
   await page.keyboard.press('9');
   if (paused) await page.keyboard.press('k');
   await page.waitForFunction(() => window.triton.video.ended);
