@@ -1,4 +1,4 @@
-"""Prints the slowest tests, each stage's time beside its budget, and the causes of failures, from the reports of scripts/test.sh."""
+"""Prints the slowest tests, the time of each stage, and the causes of failures, from the reports of test.sh."""
 
 import html
 import sys
