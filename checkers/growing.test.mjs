@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'mpd-parser';
-import { startWithHeldEncoder } from '../web-svc/ui/tests/browser/held-encoder.mjs';
-import { Installation, makeClip } from '../web-svc/ui/tests/browser/installation.mjs';
+import { startWithHeldEncoder } from '../web-svc/ui/tests/browser/support/held-encoder.mjs';
+import { Installation, makeClip } from '../web-svc/ui/tests/browser/support/installation.mjs';
 import { playToTheEnd } from './player.mjs';
 import { once, playlists, READY_MS, text } from './video.mjs';
 

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright-core';
-import { CHROMIUM, FLAGS } from '../web-svc/ui/tests/browser/chromium.mjs';
+import { CHROMIUM, FLAGS } from '../web-svc/ui/tests/browser/support/chromium.mjs';
 import { FRAMES, MEDIA, READY_MS, SECONDS } from './video.mjs';
 
 const ARGS = [...FLAGS, '--autoplay-policy=no-user-gesture-required'];

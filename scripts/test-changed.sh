@@ -77,8 +77,8 @@ path_changed() {
     README.md | docs/*.md) stages+=(build commands) ;;
     *.md | docs/* | bench/*.svg | LICENSE-*) ;;
     web-svc/ui/tests/unit/*) stages+=(check) ;;
-    web-svc/ui/tests/browser/* | scripts/test-lanes.sh) stages+=(check build journey browser checkers) ;;
-    web-svc/ui/* | scripts/browser.sh | scripts/journey.sh) stages+=(check build journey browser) ;;
+    web-svc/ui/tests/browser/*) stages+=(check build journey browser checkers) ;;
+    web-svc/ui/*) stages+=(check build journey browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
     checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(check build checkers) ;;
     deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(check build package) ;;

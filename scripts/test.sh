@@ -51,12 +51,11 @@ stage_build() {
 
 stage_unit() { scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
 
-# The services give ffmpeg the lowest priority. With a higher one, the tests that wait for it would use up its processor time.
-stage_api() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
+stage_api() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
 
 stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
 
-stage_journey() { scripts/journey.sh; }
+stage_journey() { playwright_test journey --project journey; }
 
 stage_install_system() { scripts/install.sh system; }
 
@@ -67,7 +66,7 @@ stage_build_system() {
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
-stage_integration() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+stage_integration() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
 
 stage_ffmpeg7_cuts() {
   if [ ! -x .run/ffmpeg7/bin/ffmpeg ]; then
@@ -83,12 +82,12 @@ stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS
 
 stage_browser() {
   use_memory_for_files
-  with_quick_ffmpeg scripts/browser.sh
+  with_quick_ffmpeg playwright_test browser --project pages
 }
 
 stage_checkers() {
   scripts/alerts.sh
-  with_quick_ffmpeg scripts/checkers.sh
+  with_quick_ffmpeg with_low_priority scripts/checkers.sh
 }
 
 stage_build_release() {
@@ -104,7 +103,7 @@ stage_package() { scripts/package-test.sh; }
 
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
 
-stage_long_tests() { nice -n 19 scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
+stage_long_tests() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
 
 stage_schemathesis() { scripts/checkers.sh long; }
 
@@ -113,6 +112,13 @@ stage_faults() {
   # These seeds have every kind of fault. Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
   "$TARGET/debug/fault" --seeds "${SEEDS:-5..=13}" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report.md"
   "$TARGET/debug/chaos" processes --minutes "${CHAOS_MINUTES:-3}" --seed "${CHAOS_SEED:-1}"
+}
+
+# playwright_test STAGE OPTION...
+playwright_test() {
+  export TRITON_PROGRAMS PLAYWRIGHT_JUNIT_OUTPUT_FILE=$TEST_REPORTS/$1.xml
+  TRITON_PROGRAMS=$(realpath "$TARGET/debug")
+  with_low_priority npm --prefix web-svc/ui run test:browser -- "${@:2}"
 }
 
 # compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.

@@ -27,6 +27,15 @@ with_quick_ffmpeg() {
   PATH="$PWD/.run/quick-ffmpeg:$PATH" "$@"
 }
 
+# with_low_priority PROGRAM...
+# The services give ffmpeg the lowest priority. With a higher one, the tests that wait for it would use up its processor time.
+with_low_priority() {
+  # As root, Chromium would raise its own priority again.
+  local fixed=(setpriv --bounding-set -sys_nice --inh-caps -sys_nice)
+  "${fixed[@]}" true 2>/dev/null || fixed=()
+  nice -n 19 "${fixed[@]}" "$@"
+}
+
 # Keeps temporary files in memory until this shell ends. Deleting thousands of them takes some disks longer than the tests.
 use_memory_for_files() {
   [ "$(df --output=avail --block-size=1G /dev/shm | tail -n 1)" -gt 8 ] || return 0

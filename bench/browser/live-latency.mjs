@@ -8,10 +8,10 @@ import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CHROMIUM, FLAGS } from '../../web-svc/ui/tests/browser/chromium.mjs';
+import { CHROMIUM, FLAGS } from '../../web-svc/ui/tests/browser/support/chromium.mjs';
 
 const require = createRequire(new URL('../../checkers/', import.meta.url));
-const { chromium } = require('playwright-core');
+const { chromium } = require('@playwright/test');
 
 const FRAME_MS = 1000 / 30;
 const START_TIMEOUT_MS = 40_000;

@@ -13,7 +13,7 @@
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FLAGS, LIGHT_CHROMIUM } from '../../web-svc/ui/tests/browser/chromium.mjs';
+import { FLAGS, LIGHT_CHROMIUM } from '../../web-svc/ui/tests/browser/support/chromium.mjs';
 import { isManifest, startFigures, watchFigures } from './figures.mjs';
 import { PLAYERS } from './players.mjs';
 import { installProbe } from './probe.mjs';
@@ -21,7 +21,7 @@ import { startRelay } from './relay.mjs';
 import { stepAt, traceOf } from './traces.mjs';
 
 const require = createRequire(new URL('../../checkers/', import.meta.url));
-const { chromium } = require('playwright-core');
+const { chromium } = require('@playwright/test');
 
 const ARGS = [...FLAGS, '--autoplay-policy=no-user-gesture-required'];
 const SCREEN = { width: 1920, height: 1080 };

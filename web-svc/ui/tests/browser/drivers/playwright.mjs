@@ -1,7 +1,7 @@
 /** Drives Chromium. Playwright would need its own builds of the other browsers, which Debian does not have. */
 
-import { chromium } from 'playwright-core';
-import { FLAGS, LIGHT_CHROMIUM } from '../chromium.mjs';
+import { chromium } from '@playwright/test';
+import { FLAGS, LIGHT_CHROMIUM } from '../support/chromium.mjs';
 import { STEP_MS, WINDOW } from './visitor.mjs';
 
 /** @returns {Promise<import('./visitor.mjs').Driver>} */

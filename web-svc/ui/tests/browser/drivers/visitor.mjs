@@ -1,8 +1,7 @@
 /** A person who uses the page with a mouse, in any browser. Elements are named by XPath, which can also match their text. */
 
-import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { expect } from '@playwright/test';
 
 /**
  * @typedef {object} Driver
@@ -73,13 +72,12 @@ export class Visitor {
 }
 
 async function waitFor(what, read, condition) {
-  const end = Date.now() + STEP_MS;
-  for (;;) {
-    const state = await read();
-    if (condition(state)) return state;
-    assert.ok(Date.now() < end, `${what}: not within ${STEP_MS} ms, the page says ${JSON.stringify(state)}`);
-    await sleep(POLL_MS);
-  }
+  let state;
+  await expect(async () => {
+    state = await read();
+    if (!condition(state)) throw new Error(`${what}: the page says ${JSON.stringify(state)}`);
+  }).toPass({ timeout: STEP_MS, intervals: [POLL_MS] });
+  return state;
 }
 
 /** Runs in the browser. */

@@ -1,0 +1,37 @@
+/** The browser tests. tests/browser/README.md says how to run and write them. */
+
+import path from 'node:path';
+import { defineConfig } from '@playwright/test';
+import { FLAGS, LIGHT_CHROMIUM } from './tests/browser/support/chromium.mjs';
+import { PATIENCE_MS, WIDTHS } from './tests/browser/support/session.mjs';
+
+const OUTPUT = path.join(import.meta.dirname, '../../test-output');
+const JOURNEY = 'journey.spec.mjs';
+
+export default defineConfig({
+  testDir: 'tests/browser',
+  outputDir: path.join(OUTPUT, 'browser'),
+  reporter: process.env.PLAYWRIGHT_JUNIT_OUTPUT_FILE ? [['list'], ['junit', { stripANSIControlSequences: true }]] : 'list',
+  forbidOnly: Boolean(process.env.CI),
+  fullyParallel: true,
+  workers: '100%',
+  // A retry would hide a rare failure of the product.
+  retries: 0,
+  timeout: 5 * PATIENCE_MS,
+  expect: { timeout: PATIENCE_MS, toPass: { timeout: PATIENCE_MS, intervals: [100, 200] } },
+  use: {
+    launchOptions: { executablePath: LIGHT_CHROMIUM, args: FLAGS },
+    actionTimeout: PATIENCE_MS,
+    navigationTimeout: PATIENCE_MS,
+    viewport: WIDTHS.desktop,
+    locale: 'en-GB',
+    // Without a graphics card, animations cost much processor time, and so would a film of each test.
+    contextOptions: { reducedMotion: 'reduce' },
+    trace: { mode: 'retain-on-failure', screenshots: false, sources: false },
+  },
+  projects: [
+    { name: 'journey', testMatch: JOURNEY },
+    { name: 'prepare', testMatch: 'prepare.setup.mjs' },
+    { name: 'pages', testIgnore: JOURNEY, dependencies: ['prepare'] },
+  ],
+});

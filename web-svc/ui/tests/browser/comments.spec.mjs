@@ -1,0 +1,86 @@
+/** A pupil asks at a moment, the teacher answers from the notice, and the class that borrows the video sees nothing of it. */
+
+import { test as base, expect } from './support/fixtures.mjs';
+import { untilLoaded } from './support/playback.mjs';
+import { WIDTHS } from './support/session.mjs';
+
+const PASSWORD = 'a long password of a pupil';
+const MOMENT_S = 12;
+
+const test = base.extend({
+  /** A video of class 7b, on which its teacher has allowed comments. Class 7c borrows it. */
+  lesson: async ({ installation, openSession }, use) => {
+    const video = await installation.startWithVideo({ title: 'Mitosis' });
+    const teacher = await openSession();
+    await teacher.setUp();
+    const addCourse = (group) => teacher.send('POST', '/collections', { title: `Biology ${group}`, shared_with: { groups: [group] } });
+    await teacher.send('PATCH', `/videos/${video}`, { visibility: 'private', collection: (await addCourse('7b')).id });
+    await teacher.send('POST', `/collections/${(await addCourse('7c')).id}/videos`, { ids: [video], lend: true });
+    await teacher.visit(`/v/${video}`);
+    await teacher.page.getByRole('button', { name: 'Allow on this video' }).click();
+    await expect(teacher.page.getByRole('textbox', { name: 'Ask a question' })).toBeVisible();
+
+    async function openAsPupil(name, group) {
+      const account = { name: name.toLowerCase(), password: PASSWORD };
+      await teacher.send('POST', '/users', { ...account, display_name: name, role: 'viewer', groups: [group] });
+      const pupil = await openSession();
+      await pupil.signIn(account);
+      return pupil;
+    }
+    await use({ video, teacher, openAsPupil });
+  },
+});
+
+const commentsOf = ({ page }) => page.getByRole('region', { name: 'Comments' });
+
+for (const [device, viewport] of Object.entries(WIDTHS)) {
+  test(`a question at a moment gets its answer on the ${device}`, async ({ lesson: { video, teacher, openAsPupil } }) => {
+    const pupil = await openAsPupil('Ada', '7b');
+    await Promise.all([pupil, teacher].map(({ page }) => page.setViewportSize(viewport)));
+    const question = 'Why <b>two</b> cells?';
+    const answer = 'Look at 0:05.';
+    const comments = commentsOf(pupil);
+    await pupil.visit(`/v/${video}?t=${MOMENT_S}`);
+    // The video may have begun to play by itself.
+    await untilLoaded(pupil.page);
+    await pupil.page.evaluate((time_s) => {
+      window.triton.video.pause();
+      window.triton.video.currentTime = time_s;
+    }, MOMENT_S);
+    await expect(comments.getByRole('checkbox', { name: `At 0:${MOMENT_S}` })).toBeVisible();
+    await comments.getByRole('textbox').fill(question);
+    await comments.getByRole('button', { name: 'Send' }).click();
+    await expect(comments.getByRole('listitem').getByText(question)).toBeVisible();
+    await expect(pupil.page.locator('.comment-marks button')).toHaveCount(1);
+    // The question is no longer on the first page.
+    for (let count = 0; count < 20 && device === 'desktop'; count++)
+      await teacher.send('POST', `/videos/${video}/comments`, { text: `Note ${count}` });
+
+    await teacher.visit('/questions');
+    await expect(teacher.page.getByText(question)).toBeVisible();
+    await teacher.screenshot(`questions-${device}`);
+    await teacher.page.getByRole('button', { name: /^Notices/ }).click();
+    await teacher.page.getByRole('link', { name: 'Ada asked about “Mitosis”' }).click();
+    await teacher.page.getByRole('textbox', { name: 'Your reply to Ada' }).fill(answer);
+    await expect(teacher.page.locator('video')).toHaveJSProperty('currentTime', MOMENT_S);
+    await teacher.screenshot(`answer-${device}`);
+    await teacher.page.keyboard.press('Control+Enter');
+    await expect(teacher.page.getByRole('listitem').filter({ hasText: answer }).getByText('Answered')).toBeVisible();
+
+    const [{ path }] = (await pupil.send('GET', '/notifications')).items;
+    await pupil.visit(path);
+    await expect(comments.getByRole('listitem').filter({ hasText: question }).getByRole('link', { name: '0:05' })).toBeVisible();
+    if (device === 'phone') await pupil.audit('comments');
+    await pupil.picture(`comments-${device}`);
+  });
+}
+
+test('the other class has an empty discussion of its own', async ({ lesson: { video, openAsPupil } }) => {
+  const ada = await openAsPupil('Ada', '7b');
+  await ada.send('POST', `/videos/${video}/comments`, { text: 'Why two cells?', at_ms: MOMENT_S * 1000 });
+  const ben = await openAsPupil('Ben', '7c');
+  await ben.visit(`/v/${video}`);
+  await expect(commentsOf(ben).getByText('in Biology 7c')).toBeVisible();
+  await expect(commentsOf(ben).getByRole('listitem')).toHaveCount(0);
+  await expect(ben.page.locator('.comment-marks button')).toHaveCount(0);
+});

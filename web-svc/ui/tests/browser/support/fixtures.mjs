@@ -1,0 +1,45 @@
+/** The `test` of all browser tests. Each test gets services and browsers that no other test uses. */
+
+import { mkdtemp, readdir } from 'node:fs/promises';
+import path from 'node:path';
+import { test as base, expect } from '@playwright/test';
+import { CHROMIUM, FLAGS } from './chromium.mjs';
+import { Installation } from './installation.mjs';
+import { Session } from './session.mjs';
+
+export { expect };
+
+export const test = base.extend({
+  /** A folder for services that the test starts. After a failure, the report has their logs. */
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads the needs of a fixture from this pattern
+  installation: async ({}, use, info) => {
+    const installation = await Installation.create();
+    await use(installation);
+    const logs = info.status === info.expectedStatus ? [] : (await readdir(installation.dir)).filter((name) => name.endsWith('.log'));
+    for (const name of logs) await info.attach(name, { path: path.join(installation.dir, name) });
+    await installation.close();
+  },
+
+  /**
+   * Opens the browser of one more person. At the end, the test fails if a page has thrown an error or asked another site.
+   * `flags` or `ignoredFlags` start a whole Chromium of its own, which devices need. `origin` replaces that of the installation.
+   */
+  openSession: async ({ browser, playwright, installation }, use) => {
+    const sessions = [];
+    const launch = async ({ flags = [], ignoredFlags = [] }) =>
+      playwright.chromium.launchPersistentContext(await mkdtemp(path.join(installation.dir, 'profile-')), {
+        executablePath: CHROMIUM,
+        args: [...FLAGS, ...flags],
+        ignoreDefaultArgs: ignoredFlags,
+      });
+    await use(async (options = {}) => {
+      const context = options.flags || options.ignoredFlags ? await launch(options) : await browser.newContext();
+      const session = await Session.open(options.origin ?? installation.url, context);
+      sessions.push(session);
+      return session;
+    });
+    await Promise.all(sessions.map((session) => session.close()));
+    const complaints = sessions.flatMap(({ pageErrors, foreignRequests }) => [...pageErrors, ...foreignRequests]);
+    expect(complaints, 'errors of the page, and requests to other sites').toEqual([]);
+  },
+});

@@ -1,0 +1,131 @@
+/** The steps of somebody who records, and a Chromium whose tabs can really be hidden and killed. */
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { chromium } from '@playwright/test';
+import { CHROMIUM, FLAGS } from './chromium.mjs';
+
+/** Two cameras, three microphones and a screen, all with moving test pictures or beeps. */
+export const FAKE_DEVICES = '--use-fake-device-for-media-stream=fps=30,device-count=2';
+export const ALLOW_DEVICES = '--use-fake-ui-for-media-stream';
+export const PROCESSING_MS = 180_000;
+
+export const button = (page, name) => page.getByRole('button', { name, exact: true });
+
+/** Makes the pictures small and turns audio filters off, so that a busy machine can still record in real time. */
+export function shrinkDevices(page, fps = 30) {
+  return page.addInitScript((frameRate) => {
+    const unfiltered = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
+    const sizes = { getUserMedia: { width: 320, height: 240 }, getDisplayMedia: { width: { max: 480 }, height: { max: 270 } } };
+    for (const [name, size] of Object.entries(sizes)) {
+      const open = navigator.mediaDevices[name].bind(navigator.mediaDevices);
+      navigator.mediaDevices[name] = ({ video, audio, ...options }) =>
+        open({ ...options, video: video && { ...video, ...size, frameRate }, audio: audio && { ...audio, ...unfiltered } });
+    }
+  }, fps);
+}
+
+/** Opens the preview on the page for recording. `source` is "Screen", "Camera" or "Both". */
+export async function preview(page, source) {
+  await button(page, source).click();
+  await button(page, source === 'Camera' ? 'Turn on the camera' : 'Choose a screen').click();
+  await button(page, 'Start recording').waitFor();
+}
+
+/** Returns the id of the video, from the link that the page shows. */
+export async function start(page) {
+  await button(page, 'Start recording').click();
+  await page.getByRole('timer').waitFor();
+  return shownId(page);
+}
+
+export async function shownId(page) {
+  return (await page.getByRole('textbox', { name: 'Link' }).inputValue()).split('/').pop();
+}
+
+/** The seconds on the page's clock. */
+export async function elapsed(page) {
+  const [minutes, seconds] = (await page.getByRole('timer').textContent()).split(':').map(Number);
+  return minutes * 60 + seconds;
+}
+
+export async function recordUntil(page, seconds) {
+  await eventually(`${seconds} s are recorded`, async () => (await elapsed(page)) >= seconds);
+}
+
+/** Gives the page `isAllSent()`, which returns true if the recording is paused and the server has confirmed all its bytes. */
+export function countBytes(page) {
+  return page.addInitScript(() => {
+    let [recorded_bytes, confirmed_bytes, isPaused] = [0, 0, false];
+    const [start, send] = [MediaRecorder.prototype.start, fetch];
+    MediaRecorder.prototype.start = function (piece_ms) {
+      this.addEventListener('dataavailable', ({ data }) => (recorded_bytes += data.size));
+      this.addEventListener('pause', () => (isPaused = true));
+      start.call(this, piece_ms);
+    };
+    window.fetch = async (...request) => {
+      const answer = await send(...request);
+      confirmed_bytes = Number(answer.headers.get('upload-offset') ?? confirmed_bytes);
+      return answer;
+    };
+    window.isAllSent = () => isPaused && recorded_bytes > 0 && confirmed_bytes === recorded_bytes;
+  });
+}
+
+/** Returns the first result of `check` that is not falsy. */
+export async function eventually(what, check) {
+  const end = Date.now() + PROCESSING_MS;
+  for (;;) {
+    const result = await check();
+    if (result) return result;
+    assert.ok(Date.now() < end, `${what}: not within ${PROCESSING_MS} ms`);
+    await sleep(200);
+  }
+}
+
+/** The times in seconds of the frames that differ from the one before, in a part of the picture that `crop` names as ffmpeg does. */
+export async function changeTimes(address, crop) {
+  const flags = ['-nostdin', '-i', address, '-an', '-vf', `crop=${crop},mpdecimate,showinfo`, '-f', 'null', '-'];
+  const { stderr } = await promisify(execFile)('ffmpeg', flags);
+  return [...stderr.matchAll(/pts_time:([\d.]+)/g)].map(([, time]) => Number(time));
+}
+
+/** Playwright's own browsers pretend that every tab is visible, and never slow down their timers. This one does neither. */
+export async function openPlainBrowser() {
+  const profile = await mkdtemp(path.join(tmpdir(), 'triton-browser-'));
+  const own = [FAKE_DEVICES, ALLOW_DEVICES, '--remote-debugging-port=0', `--user-data-dir=${profile}`, '--window-size=1280,900'];
+  const child = spawn(CHROMIUM, [...FLAGS, ...own, '--lang=en-GB', 'about:blank'], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const exited = once(child, 'exit');
+  let address;
+  for await (const line of createInterface({ input: child.stderr })) {
+    address = /ws:\/\/\S+/.exec(line)?.[0];
+    if (address) break;
+  }
+  child.stderr.resume();
+  const browser = await chromium.connectOverCDP(address, { noDefaults: true });
+  const [context] = browser.contexts();
+  await shrinkDevices(context.pages()[0]);
+  return {
+    context,
+    page: context.pages()[0],
+    /** Ends the processes of all tabs without a warning, so that they can send nothing more. */
+    async killTabs() {
+      const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+      const tabs = processInfo.filter(({ type }) => type === 'renderer');
+      assert.ok(tabs.length > 0);
+      for (const { id } of tabs) process.kill(id, 'SIGKILL');
+    },
+    async close() {
+      child.kill();
+      await exited;
+      await rm(profile, { recursive: true, force: true, maxRetries: 10 });
+    },
+  };
+}
