@@ -1,39 +1,21 @@
-/** People set up a second factor and sign in with it; an administrator demands it and resets it. */
+/** People set up a second factor and sign in with it. An administrator demands it and resets it. */
 
-import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { after, before, test } from 'node:test';
-import { Installation } from './support/installation.mjs';
-import { ADMIN, Session } from './support/session.mjs';
+import { button, expectSignedIn, fillSignIn, heading, passwordField, returnToTab } from './support/everyday-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { ADMIN } from './support/session.mjs';
 
-const BEN = { name: 'ben', password: ADMIN.password };
+const BEN = { name: 'ben', password: 'a long password of ben' };
 
-let installation;
-/** @type {Session} */
-let session;
-let benId = '';
-let passwordLink = '';
-let ofAdmin = { secret: '', recoveryCodes: [''] };
-
-before(async () => {
-  installation = await Installation.start();
-  session = await Session.open(installation.url);
-  await post('/api/v1/setup', ADMIN);
-  benId = (await post('/api/v1/users', { ...BEN, role: 'creator' })).id;
+const test = base.extend({
+  admin: async ({ installation, openSession }, use) => {
+    await installation.startWeb();
+    const admin = await openSession();
+    await admin.setUp();
+    await use(admin);
+  },
 });
-
-after(async () => {
-  await session?.close();
-  await installation?.close();
-});
-
-/** Sends a request with the cookies of the browser. */
-async function post(address, data) {
-  const answer = await session.context.request.post(session.base + address, { data });
-  assert.ok(answer.ok(), await answer.text());
-  return answer.json();
-}
 
 /** The code that an app shows so many steps from now. The server accepts the next one, too. */
 function codeOf(secret, steps) {
@@ -41,112 +23,121 @@ function codeOf(secret, steps) {
   return execFileSync('oathtool', ['--totp', '-b', '--now', time, secret], { encoding: 'utf8' }).trim();
 }
 
-const button = (name) => session.page.getByRole('button', { name, exact: true });
-
-async function enter(label, text) {
-  const field = session.page.getByLabel(label, { exact: true });
+async function enter(page, label, text) {
+  const field = page.getByLabel(label, { exact: true });
   await field.fill(text);
   await field.press('Enter');
 }
 
-async function signIn({ name, password }, address) {
-  await session.context.clearCookies();
-  await session.visit(`/login?next=${address}`);
-  await session.page.getByLabel('User name').fill(name);
-  await enter('Password', password);
-}
-
-/** Goes from the password to the recovery codes, and leaves them open. */
-async function setUp(name) {
+/** Goes from the password to the recovery codes, and leaves them open. `name` begins the names of the pictures. */
+async function setUpFactor(session, password, name) {
   const { page } = session;
-  await enter('Password', ADMIN.password);
-  await page.getByRole('img', { name: 'QR code' }).waitFor();
+  await enter(page, 'Password', password);
+  await expect(page.getByRole('img', { name: 'QR code' })).toBeVisible();
   const secret = await page.locator('form code').innerText();
-  await enter('Code from the app', codeOf(secret, 5));
-  await page.getByText('This code is wrong').waitFor();
+  await enter(page, 'Code from the app', codeOf(secret, 5));
+  await expect(page.getByText('This code is wrong')).toBeVisible();
   await session.picture(`${name}-scan`);
-  await enter('Code from the app', codeOf(secret, 0));
-  const list = page.getByRole('list', { name: 'Recovery codes' });
-  await list.waitFor();
-  // People switch to another app to store the codes, and the page then asks who is signed in.
+  await enter(page, 'Code from the app', codeOf(secret, 0));
+  const codes = page.getByRole('list', { name: 'Recovery codes' }).getByRole('listitem');
+  await expect(codes).toHaveCount(10);
+  // People switch to another app to store the codes, which must stay on the page.
   const refreshed = page.waitForResponse('**/api/v1/session');
-  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  await returnToTab(page);
   await (await refreshed).finished();
   await session.picture(`${name}-recovery`);
-  return { secret, recoveryCodes: await list.getByRole('listitem').allInnerTexts() };
+  await expect(codes).toHaveCount(10);
+  return { secret, recoveryCodes: await codes.allInnerTexts() };
 }
 
-test('an administrator sets up a second factor, and demands one for creators', async () => {
-  const { page } = session;
-  await session.visit('/account');
-  await button('Set up a second factor').click();
-  ofAdmin = await setUp('factor');
-  const [download] = await Promise.all([page.waitForEvent('download'), button('Save as a file').click()]);
-  const saved = await readFile(await download.path(), 'utf8');
-  assert.deepEqual(saved.trim().split('\n').slice(2), ofAdmin.recoveryCodes);
-  await session.audit('recovery codes');
-  await button('I have saved them').click();
-  await page.getByText('10 recovery codes left').waitFor();
+test('a person sets up a second factor, signs in with a recovery code, and turns the factor off', async ({ admin }) => {
+  const { page } = admin;
 
-  await session.visit('/people');
-  await button('Second factor').click();
-  await page.getByRole('checkbox', { name: 'Set up: 0 of 1' }).check();
-  await session.picture('factor-demand');
-  await button('Save').click();
-  await page.getByText('The settings are saved').waitFor();
-  passwordLink = new URL((await post(`/api/v1/users/${benId}/password-link`, {})).url).pathname;
+  const { secret, recoveryCodes } = await test.step('the set-up ends with recovery codes', async () => {
+    await admin.visit('/account');
+    await button(page, 'Set up a second factor').click();
+    const factor = await setUpFactor(admin, ADMIN.password, 'factor');
+    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as a file').click()]);
+    const saved = await readFile(await download.path(), 'utf8');
+    expect(saved.trim().split('\n').slice(2)).toEqual(factor.recoveryCodes);
+    await admin.audit('recovery codes');
+    await button(page, 'I have saved them').click();
+    await expect(page.getByText('10 recovery codes left')).toBeVisible();
+    return factor;
+  });
+
+  await test.step('signing in refuses an old code, and uses up a recovery code', async () => {
+    await page.goto('about:blank');
+    await admin.context.clearCookies();
+    await admin.visit('/login?next=/account');
+    await fillSignIn(page, ADMIN);
+    await enter(page, 'Code from the app', codeOf(secret, -5));
+    await expect(page.getByText('This code is wrong')).toBeVisible();
+    await admin.audit('the code at sign-in');
+    await admin.picture('factor-sign-in');
+    await button(page, 'Use a recovery code').click();
+    await enter(page, 'Recovery code', recoveryCodes[0]);
+    await expect(page.getByText('9 recovery codes left')).toBeVisible();
+  });
+
+  await test.step('the password and a code turn it off', async () => {
+    await button(page, 'Turn off').click();
+    await passwordField(page).fill(ADMIN.password);
+    await admin.picture('factor-off');
+    await button(page, 'Use a recovery code').click();
+    await enter(page, 'Recovery code', recoveryCodes[1]);
+    await expect(button(page, 'Set up a second factor')).toBeVisible();
+  });
 });
 
-test('a creator has to set one up first, and a password link asks for the code', async () => {
-  const { page } = session;
-  await signIn(BEN, '/');
-  await page.getByRole('heading', { name: 'Set up a second factor' }).waitFor();
-  await session.visit('/history');
-  await page.getByRole('heading', { name: 'Set up a second factor' }).waitFor();
-  await session.picture('factor-demanded');
-  const { secret } = await setUp('factor-demanded');
-  await button('I have saved them').click();
-  await page.waitForURL('**/history');
+test('an administrator demands a second factor from creators, and resets a lost one', async ({ admin, openSession }) => {
+  const { id } = await admin.send('POST', '/users', { ...BEN, role: 'creator' });
+  const passwordLink = await admin.send('POST', `/users/${id}/password-link`, {});
+  const newPassword = 'another long password';
+  const ben = await openSession();
 
-  await session.context.clearCookies();
-  await session.visit(passwordLink);
-  await enter('Password', 'another long password');
-  await page.getByText('Your password is saved').waitFor();
-  await enter('Code from the app', codeOf(secret, 1));
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: /^Account/ })
-    .waitFor();
-});
+  await test.step('the administrator demands it', async () => {
+    await admin.visit('/people');
+    await button(admin.page, 'Second factor').click();
+    await admin.page.getByRole('checkbox', { name: 'Creator Set up: 0 of 1' }).check();
+    await admin.picture('factor-demand');
+    await button(admin.page, 'Save').click();
+    await expect(admin.page.getByText('The settings are saved')).toBeVisible();
+  });
 
-test('the administrator signs in with a recovery code, resets the creator, and turns their own off', async () => {
-  const { page } = session;
-  await signIn(ADMIN, '/people');
-  await enter('Code from the app', codeOf(ofAdmin.secret, -5));
-  await page.getByText('This code is wrong').waitFor();
-  await session.audit('the code at sign-in');
-  await session.picture('factor-sign-in');
-  await button('Use a recovery code').click();
-  await enter('Recovery code', ofAdmin.recoveryCodes[0]);
+  const { secret } = await test.step('the creator has to set it up before any other page opens', async () => {
+    await ben.visit('/login');
+    await fillSignIn(ben.page, BEN);
+    await expect(heading(ben.page, 'Set up a second factor')).toBeVisible();
+    await ben.visit('/history');
+    await expect(heading(ben.page, 'Set up a second factor')).toBeVisible();
+    await ben.picture('factor-demanded');
+    const factor = await setUpFactor(ben, BEN.password, 'factor-demanded');
+    await button(ben.page, 'I have saved them').click();
+    await expect(ben.page).toHaveURL(`${ben.base}/history`);
+    return factor;
+  });
 
-  const row = page.locator('[data-person=ben]');
-  const mark = row.getByRole('img', { name: 'Has a second factor' });
-  await mark.waitFor();
-  await session.picture('factor-people');
-  await row.getByRole('button', { name: /^More/ }).click();
-  await page.getByRole('menuitem', { name: 'Reset second factor' }).click();
-  await button('Reset').click();
-  await mark.waitFor({ state: 'detached' });
-  assert.equal((await post('/api/v1/session', { ...BEN, password: 'another long password' })).needs_second_factor, true);
+  await test.step('a password link asks for the code, too', async () => {
+    await ben.page.goto('about:blank');
+    await ben.context.clearCookies();
+    await ben.page.goto(passwordLink.url);
+    await enter(ben.page, 'Password', newPassword);
+    await expect(ben.page.getByText('Your password is saved')).toBeVisible();
+    await enter(ben.page, 'Code from the app', codeOf(secret, 1));
+    await expectSignedIn(ben.page, BEN.name);
+  });
 
-  await post('/api/v1/session', { ...ADMIN, code: codeOf(ofAdmin.secret, 1) });
-  await session.visit('/account');
-  await page.getByText('9 recovery codes left').waitFor();
-  await button('Turn off').click();
-  await page.getByLabel('Password', { exact: true }).fill(ADMIN.password);
-  await session.picture('factor-off');
-  await button('Use a recovery code').click();
-  await enter('Recovery code', ofAdmin.recoveryCodes[1]);
-  await button('Set up a second factor').waitFor();
-  assert.deepEqual([...session.pageErrors, ...session.foreignRequests], []);
+  await test.step('after a reset, the creator has to set it up again', async () => {
+    const row = admin.page.locator('[data-person=ben]');
+    const mark = row.getByRole('img', { name: 'Has a second factor' });
+    await admin.page.reload();
+    await expect(mark).toBeVisible();
+    await admin.picture('factor-people');
+    await row.getByRole('button', { name: /^More/ }).click();
+    await admin.page.getByRole('menuitem', { name: 'Reset second factor' }).click();
+    await button(admin.page, 'Reset').click();
+    await expect(mark).toHaveCount(0);
+    expect(await ben.signIn({ ...BEN, password: newPassword })).toMatchObject({ needs_second_factor: true });
+  });
 });

@@ -1,379 +1,276 @@
-/** People without an account watch through guest links and on other websites; invitations; deleting with undo. */
+/** The share dialog. People without an account watch through guest links and on other websites. */
 
-import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { after, before, describe, test } from 'node:test';
-import { eventually, Installation, prepared } from './support/installation.mjs';
-import { playing, until, untilLoaded } from './support/playback.mjs';
-import { ADMIN, Session, WIDTHS } from './support/session.mjs';
+import { button, heading, holdUndo, passwordField, readClipboard, visitOtherWebsite } from './support/everyday-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { expectJump, expectPlayer, pauseAt, playFrom, untilLoaded } from './support/playback.mjs';
+import { ADMIN, WIDTHS } from './support/session.mjs';
 
-const TRANSCODE_MS = 300_000;
 const LINK_PASSWORD = 'summer 2026';
-const TITLE = `Shared ${process.pid}`;
+const TITLE = 'Summer concert';
+/** The value of `HTMLTrackElement.LOADED`. */
+const TRACK_LOADED = 2;
 
-describe('sharing', () => {
-  let installation;
-  /** @type {Session} */
-  let owner;
-  /** Another browser, which is not signed in. @type {Session} */
-  let visitor;
-  let id = '';
-
-  before(async () => {
-    installation = await Installation.start();
-    owner = await Session.open(installation.url);
+const test = base.extend({
+  /** The administrator, who is signed in and owns a private video. */
+  shared: async ({ installation, openSession }, use) => {
+    const video = await installation.startWithVideo({ title: TITLE, description: 'The end begins at 0:08.', visibility: 'private' });
+    const owner = await openSession();
     await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
-    visitor = await Session.open(installation.url);
-    const pupil = { name: 'tom', role: 'viewer', groups: ['Class 7b'] };
-    for (const [address, data] of Object.entries({ setup: ADMIN, users: pupil })) {
-      const answer = await owner.context.request.post(`${owner.base}/api/v1/${address}`, { data });
-      assert.ok(answer.ok(), await answer.text());
-    }
-    id = await upload();
-  });
+    await owner.setUp();
+    await owner.send('PATCH', `/videos/${video}`, { owner: ADMIN.name });
+    await use({ video, owner });
+  },
+});
 
-  after(async () => {
-    await Promise.all([owner?.close(), visitor?.close()]);
-    await installation?.close();
-  });
+const dialogOf = (page) => page.getByRole('dialog', { name: /^Share/ });
+const chosenPeople = (dialog) => dialog.getByRole('radio', { name: /^Only people I choose/ });
+const everyone = (dialog) => dialog.getByRole('radio', { name: /^Everyone(?! with)/ });
 
-  /** Uploads a private video, and waits until it is ready. */
-  async function upload() {
-    const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(prepared('long.mp4')) };
-    const videos = `${owner.base}/api/v1/videos`;
-    const answer = await owner.context.request.post(videos, { multipart: { title: TITLE, description: 'The end begins at 0:08.', visibility: 'private', file } });
-    assert.ok(answer.ok(), await answer.text());
-    /** @type {{ id: string }} */
-    const video = await answer.json();
-    const state = async () => (await (await owner.context.request.get(`${videos}/${video.id}`)).json()).state;
-    await eventually('the video is ready', async () => (await state()) === 'ready');
-    return video.id;
-  }
+async function openShareDialog({ video, owner }, tab) {
+  await owner.visit(`/v/${video}`);
+  await button(owner.page, 'Share').click();
+  const dialog = dialogOf(owner.page);
+  await dialog.getByRole('tab', { name: tab }).click();
+  return dialog;
+}
 
-  /** Opens a tab of the share dialog. @param {string} tab */
-  async function share(tab) {
-    const { page } = owner;
-    await owner.visit(`/v/${id}`);
-    await page.getByRole('button', { name: 'Share', exact: true }).click();
-    const dialog = page.getByRole('dialog', { name: /^Share/ });
-    await dialog.getByRole('tab', { name: tab }).click();
-    return dialog;
-  }
+/** Creates a guest link with a password in the open dialog, and returns its address as the server has sent it. */
+async function createGuestLink(page) {
+  const dialog = dialogOf(page);
+  await dialog.getByLabel('Name of the link').fill('Grandparents');
+  await dialog.getByLabel('Password').fill(LINK_PASSWORD);
+  const created = page.waitForResponse((answer) => answer.url().endsWith('/links') && answer.request().method() === 'POST');
+  await button(dialog, 'Create and copy').click();
+  await expect(dialog.getByRole('listitem').getByText('Grandparents')).toBeVisible();
+  await expect(dialog.getByText('The new link is copied.')).toBeVisible();
+  return (await (await created).json()).url;
+}
 
-  test('a guest link with a password plays without an account, ends, and works again after Undo', { timeout: TRANSCODE_MS }, async () => {
-    // On phones, the dialog closed because its tabs moved away from the pointer.
+async function enterPassword(page, password) {
+  await passwordField(page).fill(password);
+  await button(page, 'Watch').click();
+}
+
+function expectVisibility({ video, owner }) {
+  return expect.poll(async () => (await owner.send('GET', `/videos/${video}`)).visibility);
+}
+
+test('a guest link with a password plays without an account, ends, and works again after Undo', async ({ shared, openSession }) => {
+  const { owner } = shared;
+  const dialog = dialogOf(owner.page);
+  const guest = await openSession();
+  const { page } = guest;
+
+  const link = await test.step('the owner creates the link', async () => {
+    // On a phone, the tabs move away from the pointer, which must not close the dialog.
     await owner.page.setViewportSize(WIDTHS.phone);
-    const dialog = await share('Guest links');
-    await dialog.getByLabel('Name of the link').fill('Grandparents');
-    await dialog.getByLabel('Password').fill(LINK_PASSWORD);
-    const created = owner.page.waitForResponse((answer) => answer.url().endsWith('/links') && answer.request().method() === 'POST');
-    await dialog.getByRole('button', { name: 'Create and copy' }).click();
-    /** @type {{ url: string }} */
-    const link = await (await created).json();
-    await dialog.getByRole('listitem').getByText('Grandparents').waitFor();
-    await dialog.getByText('The new link is copied.').waitFor();
-    await owner.page.setViewportSize(WIDTHS.desktop);
-    assert.equal(await owner.page.evaluate(() => navigator.clipboard.readText()), link.url);
+    await openShareDialog(shared, 'Guest links');
+    const created = await createGuestLink(owner.page);
+    expect(await readClipboard(owner.page)).toBe(created);
     await owner.picture('share-guest-links');
     await owner.audit('share-guest-links');
-
-    const { page } = visitor;
-    const address = new URL(link.url).pathname;
-    await visitor.visit(address);
-    await page.getByRole('heading', { name: 'Somebody shared a video with you' }).waitFor();
-    assert.equal(await page.getByText(TITLE).count(), 0, 'the title is secret before the password');
-    assert.equal(await page.title(), 'TritonTube');
-    await visitor.picture('guest-password');
-    await visitor.audit('guest-password');
-    await page.getByLabel('Password', { exact: true }).fill('wrong');
-    await page.getByRole('button', { name: 'Watch' }).click();
-    await page.getByRole('alert').getByText('Wrong password').waitFor();
-    await page.getByLabel('Password', { exact: true }).fill(LINK_PASSWORD);
-    await page.getByRole('button', { name: 'Watch' }).click();
-    await page.getByRole('heading', { name: TITLE }).waitFor();
-    await untilLoaded(page);
-    await page.evaluate(() => {
-      const { video } = /** @type {any} */ (window).triton;
-      video.muted = true;
-      return video.play();
-    });
-    await until(page, 'playback for the guest', (now) => now.time_s > 0.3 && now.framesDecoded > 3);
-    await page.getByRole('link', { name: '0:08' }).click();
-    assert.ok((await playing(page)).time_s >= 8, 'times in the description jump there');
-    assert.equal(await page.getByRole('link', { name: 'Download' }).count(), 0, 'the link does not allow downloads');
-    await visitor.picture('guest');
-    await visitor.audit('guest');
-
-    await dialog.getByRole('button', { name: 'End Grandparents' }).click();
-    const undo = dialog.getByRole('button', { name: 'Undo' });
-    // The offer stays as long as it has the focus.
-    await undo.focus();
-    await visitor.visit(address);
-    await page.getByRole('heading', { name: 'This link has ended' }).waitFor();
-    await visitor.picture('guest-ended');
-    await undo.click();
-    await dialog.getByRole('button', { name: 'End Grandparents' }).waitFor();
-    await visitor.visit(address);
-    await page.getByRole('heading', { name: 'Somebody shared a video with you' }).waitFor();
+    return created;
   });
 
-  /**
-   * Puts the embed code on another website, and waits until a visitor without an account sees it play there.
-   * @param {string} code @param {string} href the page to which the title of the player leads
-   */
-  async function untilPlayingElsewhere(code, href) {
-    const html = code.replace(/src="[^"]+/, '$&?t=1s&autoplay=1');
-    const website = createServer((_, answer) => answer.setHeader('content-type', 'text/html').end(`<!doctype html><title>Blog</title>${html}`));
-    await new Promise((resolve) => website.listen(0, '127.0.0.1', () => resolve(null)));
-    try {
-      const address = website.address();
-      assert.ok(address && typeof address === 'object');
-      const { page } = visitor;
-      // Ports do not make a site, but the server is at 127.0.0.1, and that is another site than `localhost`.
-      await page.goto(`http://localhost:${address.port}/`);
-      const title = page.frameLocator('iframe').getByRole('link', { name: TITLE });
-      await title.waitFor();
-      assert.equal(await title.getAttribute('href'), href);
-      assert.equal(await title.getAttribute('target'), '_blank');
-      const frame = page.frames().find((candidate) => candidate.url().includes('/embed/')) ?? assert.fail('no frame');
-      // With or without sound: a browser may take the scripts of this test for a click.
-      await frame.waitForFunction(() => {
-        const video = /** @type {any} */ (window).triton?.video;
-        return video && !video.paused && video.currentTime > 1.2;
-      });
-      // Browsers load this track of preview pictures by the same rules as captions.
-      await frame.waitForFunction(() => document.querySelector('track')?.readyState === HTMLTrackElement.LOADED);
-    } finally {
-      website.closeAllConnections();
-      website.close();
-    }
+  await test.step('the title is secret without the password', async () => {
+    await page.goto(link);
+    await expect(heading(page, 'Somebody shared a video with you')).toBeVisible();
+    await expect(page.getByText(TITLE)).toHaveCount(0);
+    await expect(page).toHaveTitle('TritonTube');
+    await guest.picture('guest-password');
+    await guest.audit('guest-password');
+    await enterPassword(page, 'wrong');
+    await expect(page.getByRole('alert')).toContainText('Wrong password');
+  });
+
+  await test.step('the guest watches, but cannot download', async () => {
+    await enterPassword(page, LINK_PASSWORD);
+    await expect(heading(page, TITLE)).toBeVisible();
+    await untilLoaded(page);
+    await playFrom(page, 0);
+    await expectPlayer(page, 'playback for the guest', (now) => now.time_s > 0.3 && now.framesDecoded > 3);
+    await expect(page.getByRole('link', { name: 'Download' })).toHaveCount(0);
+  });
+
+  await test.step('a time in the description jumps there', async () => {
+    await expectJump(page, () => page.getByRole('link', { name: '0:08' }).click(), 8);
+    await pauseAt(page, 8);
+    await guest.picture('guest');
+    await guest.audit('guest');
+  });
+
+  await test.step('the link ends, and Undo restores it', async () => {
+    await button(dialog, 'End Grandparents').click();
+    const undo = await holdUndo(dialog);
+    await page.goto(link);
+    await expect(heading(page, 'This link has ended')).toBeVisible();
+    await guest.picture('guest-ended');
+    await undo.click();
+    await expect(button(dialog, 'End Grandparents')).toBeVisible();
+    await page.goto(link);
+    await expect(heading(page, 'Somebody shared a video with you')).toBeVisible();
+  });
+});
+
+/** Puts the embed code on another website, where it has to play. The title of the player has to lead to `href`. */
+async function expectPlaybackElsewhere(visitor, code, href) {
+  await visitOtherWebsite(visitor, code.replace(/src="[^"]+/, '$&?t=1s&autoplay=1'));
+  const [, frame] = visitor.page.frames();
+  const title = frame.getByRole('link', { name: TITLE });
+  await expect(title).toBeVisible();
+  await expect(title).toHaveAttribute('href', href);
+  await expect(title).toHaveAttribute('target', '_blank');
+  await expectPlayer(frame, 'playback on the other website', (now) => now.time_s > 1.2);
+  // Browsers load this track of preview pictures by the same rules as captions.
+  await expect(frame.locator('track').first()).toHaveJSProperty('readyState', TRACK_LOADED);
+}
+
+test('the embed code plays on another website', async ({ shared, openSession }) => {
+  const { video, owner } = shared;
+  const visitor = await openSession();
+  const dialog = await openShareDialog(shared, 'Website');
+  const code = dialog.getByLabel('HTML code');
+
+  await test.step('a private video plays through a guest link', async () => {
+    await button(dialog, 'Create the code').click();
+    const withToken = /\/embed\/s\/(\w+)"/;
+    await expect(code).toHaveValue(withToken);
+    const html = await code.inputValue();
+    await expectPlaybackElsewhere(visitor, html, `/s/${withToken.exec(html)[1]}`);
+  });
+
+  await test.step('a public video needs no link', async () => {
+    await dialog.getByRole('tab', { name: 'People' }).click();
+    await everyone(dialog).check();
+    await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
+    await dialog.getByRole('tab', { name: 'Website' }).click();
+    await expect(code).toHaveValue(new RegExp(video));
+    await owner.picture('share-embed');
+    await expectPlaybackElsewhere(visitor, await code.inputValue(), `/v/${video}`);
+    await visitor.screenshot('embed');
+  });
+
+  await test.step('it also plays in a sandbox, as WordPress creates it', async () => {
+    const isolated = (await code.inputValue()).replace('<iframe', '<iframe sandbox="allow-scripts"');
+    await expectPlaybackElsewhere(visitor, isolated, `/v/${video}`);
+  });
+});
+
+test('the menu of a card shares the video, and says who can open a copied link', async ({ shared }) => {
+  const { video, owner } = shared;
+  const { page } = owner;
+  const dialog = dialogOf(page);
+  const card = page.locator(`li[data-video="${video}"]`);
+  const more = card.getByRole('button', { name: /^More/ });
+  await owner.send('POST', `/videos/${video}/links`, {});
+  await owner.send('PATCH', `/videos/${video}`, { visibility: 'public' });
+  await owner.visit('/videos');
+
+  async function pickFromCard(name) {
+    await more.click();
+    await page.getByRole('menuitem', { name }).click();
   }
 
-  test('a private video plays on another website through a guest link', { timeout: TRANSCODE_MS }, async () => {
-    const dialog = await share('Website');
-    await dialog.getByRole('button', { name: 'Create the code' }).click();
-    const code = await dialog.getByLabel('HTML code').inputValue();
-    const [, token] = /\/embed\/s\/(\w+)"/.exec(code) ?? assert.fail(code);
-    await untilPlayingElsewhere(code, `/s/${token}`);
-  });
-
-  test('the embed code plays a public video on another website', { timeout: TRANSCODE_MS }, async () => {
-    const dialog = await share('People');
-    await dialog.getByRole('radio', { name: /^Everyone(?! with)/ }).check();
-    await dialog.getByText('Saved', { exact: true }).waitFor();
-    await dialog.getByRole('tab', { name: 'Website' }).click();
-    const code = await dialog.getByLabel('HTML code').inputValue();
-    await owner.picture('share-embed');
-    await untilPlayingElsewhere(code, `/v/${id}`);
-    await visitor.screenshot('embed');
-    // WordPress isolates the players that it creates from an address.
-    await untilPlayingElsewhere(code.replace('<iframe', '<iframe sandbox="allow-scripts"'), `/v/${id}`);
-  });
-
-  test('the menu of a card shares the video, and says who can open a copied link', async () => {
-    const { page } = owner;
-    await owner.visit('/videos');
-    const card = page.locator(`li[data-video="${id}"]`);
-    const more = card.getByRole('button', { name: /^More/ });
-    const dialog = page.getByRole('dialog', { name: /^Share/ });
-    await more.click();
-    await page.getByRole('menuitem', { name: 'Share' }).click();
-    await dialog.getByRole('radio', { name: /^Only people I choose/ }).check();
-    await dialog.getByText('Nobody else can open the link yet.').waitFor();
+  await test.step('the card shows a new audience', async () => {
+    await pickFromCard('Share');
+    await chosenPeople(dialog).check();
+    await expect(dialog.getByText('Nobody else can open the link yet.')).toBeVisible();
     await page.keyboard.press('Escape');
-    await card.getByText('Guest links').waitFor();
-    assert.ok(await more.evaluate((button) => button === document.activeElement), 'the focus returns to the menu');
+    await expect(card.getByText('Guest links')).toBeVisible();
+    await expect(more).toBeFocused();
+  });
 
-    await more.click();
-    await page.getByRole('menuitem', { name: 'Copy link' }).click();
-    await page.getByText('Link copied. Nobody else can open the link yet.').waitFor();
-    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `${owner.base}/v/${id}`);
+  await test.step('a copied link comes with the offer to change the audience', async () => {
+    await pickFromCard('Copy link');
+    await expect(page.getByText('Link copied. Nobody else can open the link yet.')).toBeVisible();
+    expect(await readClipboard(page)).toBe(`${owner.base}/v/${video}`);
     await owner.picture('link-copied');
-    await page.getByRole('button', { name: 'Change' }).click();
-    const saved = page.waitForResponse((answer) => answer.request().method() === 'PATCH');
-    await dialog.getByRole('radio', { name: /^Everyone(?! with)/ }).check();
-    await dialog.getByText('Everyone can open the link.').waitFor();
+    await button(page, 'Change').click();
+    await everyone(dialog).check();
+    await expect(dialog.getByText('Everyone can open the link.')).toBeVisible();
     await page.keyboard.press('Escape');
-    await dialog.waitFor({ state: 'detached' });
-    assert.ok((await saved).ok());
-    assert.ok(await more.evaluate((button) => button === document.activeElement), 'the focus returns to the menu');
+    await expect(dialog).toHaveCount(0);
+    await expectVisibility(shared).toBe('public');
+    await expect(more).toBeFocused();
   });
 
-  test('guest links do not protect a video that everybody can watch, and the dialog offers to make it private', async () => {
-    const { page } = visitor;
-    const dialog = await share('Guest links');
-    await dialog.getByLabel('Password').fill(LINK_PASSWORD);
-    const created = owner.page.waitForResponse((answer) => answer.url().endsWith('/links') && answer.request().method() === 'POST');
-    await dialog.getByRole('button', { name: 'Create and copy' }).click();
-    /** @type {{ url: string }} */
-    const link = await (await created).json();
-    await visitor.visit(`/v/${id}`);
-    await page.getByRole('heading', { name: TITLE }).waitFor();
-    await dialog.getByText('without a guest link').waitFor();
-    await owner.picture('share-open-guest-links');
-    await owner.audit('share-open-guest-links');
-
-    const saved = owner.page.waitForResponse((answer) => answer.request().method() === 'PATCH');
-    await dialog.getByRole('button', { name: 'Make it private' }).click();
-    await dialog.getByText('You can end a link at any time').waitFor();
-    assert.ok((await saved).ok());
-    await dialog.getByRole('button', { name: /^End / }).first().click();
-    await dialog.getByRole('button', { name: 'Undo' }).waitFor();
-    const restored = owner.page.waitForResponse((answer) => answer.url().endsWith('/restore'));
-    // This restores the link, and the video stays private.
-    await owner.page.keyboard.press('Control+z');
-    assert.ok((await restored).ok());
-    await visitor.visit(`/v/${id}`);
-    await page.getByRole('heading', { name: 'Sign in to watch this video' }).waitFor();
-    await visitor.visit(new URL(link.url).pathname);
-    await page.getByLabel('Password', { exact: true }).fill(LINK_PASSWORD);
-    await page.getByRole('button', { name: 'Watch' }).click();
-    await page.getByRole('heading', { name: TITLE }).waitFor();
-  });
-
-  test('a video opens with the audience that somebody has just chosen on its card', async () => {
-    const { page } = owner;
-    await page.mouse.move(0, 0);
-    await owner.visit('/videos');
-    const card = page.locator(`li[data-video="${id}"]`);
-    // Pointing at the card loads the video.
-    const loaded = page.waitForResponse((answer) => answer.url().endsWith(`/videos/${id}`));
+  await test.step('the video opens with the audience that was chosen last', async () => {
+    // Pointing at the card loads the video, with the audience that it has at this moment.
+    const loaded = page.waitForResponse(`**/api/v1/videos/${video}`);
     await card.getByRole('link').hover();
     await loaded;
-    await card.getByRole('button', { name: /^More/ }).click();
-    await page.getByRole('menuitem', { name: 'Share' }).click();
-    const dialog = page.getByRole('dialog', { name: /^Share/ });
+    await pickFromCard('Share');
     await dialog.getByRole('radio', { name: /^Anyone with the link/ }).check();
-    await dialog.getByText('Saved', { exact: true }).waitFor();
+    await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
     await page.keyboard.press('Escape');
     await card.getByRole('link').click();
-    await page.getByRole('button', { name: 'Who can watch: Anyone with the link' }).waitFor();
+    await expect(page.getByRole('button', { name: 'Who can watch: Anyone with the link' })).toBeVisible();
+  });
+});
+
+test('guest links do not protect a public video, and the dialog offers to make it private', async ({ shared, openSession }) => {
+  const { video, owner } = shared;
+  const guest = await openSession();
+  await owner.send('PATCH', `/videos/${video}`, { visibility: 'public' });
+  const dialog = await openShareDialog(shared, 'Guest links');
+  const link = await createGuestLink(owner.page);
+
+  await test.step('everybody can watch without the link', async () => {
+    await guest.visit(`/v/${video}`);
+    await expect(heading(guest.page, TITLE)).toBeVisible();
+    await expect(dialog.getByText('without a guest link')).toBeVisible();
+    await owner.picture('share-open-guest-links');
+    await owner.audit('share-open-guest-links');
   });
 
-  test('arrow keys open a video to more people only when somebody goes on to another field', async () => {
-    const { page } = owner;
-    const dialog = await share('People');
-    const chosenPeople = dialog.getByRole('radio', { name: /^Only people I choose/ });
-    await chosenPeople.check();
-    await dialog.getByText('Saved', { exact: true }).waitFor();
-    await page.keyboard.press('ArrowDown');
-    await dialog.getByRole('button', { name: 'Close' }).click();
-    await page.getByRole('button', { name: 'Share', exact: true }).click();
-    assert.ok(await chosenPeople.isChecked(), 'closing the dialog confirms nothing');
-    await chosenPeople.focus();
-    await page.keyboard.press('ArrowDown');
-    assert.ok(await dialog.getByRole('radio', { name: /^Everyone(?! with)/ }).isChecked());
-    await dialog.getByText('Nobody else can open the link yet.').waitFor();
-    const saved = page.waitForResponse((answer) => answer.request().method() === 'PATCH');
+  await test.step('Ctrl+Z undoes only the last change', async () => {
+    await button(dialog, 'Make it private').click();
+    await expect(dialog.getByText('You can end a link at any time')).toBeVisible();
+    await expect(dialog.getByText('Saved', { exact: true })).toBeAttached();
+    await button(dialog, 'End Grandparents').click();
+    await holdUndo(dialog);
+    await owner.page.keyboard.press('Control+z');
+    await expect(button(dialog, 'End Grandparents')).toBeVisible();
+  });
+
+  await test.step('only the link opens the video now', async () => {
+    await guest.visit(`/v/${video}`);
+    await expect(heading(guest.page, 'Sign in to watch this video')).toBeVisible();
+    await guest.page.goto(link);
+    await enterPassword(guest.page, LINK_PASSWORD);
+    await expect(heading(guest.page, TITLE)).toBeVisible();
+  });
+});
+
+test('the choice of the audience needs a confirmation after arrow keys, and names the owner', async ({ shared }) => {
+  const { video, owner } = shared;
+  const { page } = owner;
+  const dialog = await openShareDialog(shared, 'People');
+
+  await test.step('closing the dialog confirms nothing', async () => {
+    await chosenPeople(dialog).press('ArrowDown');
+    await expect(everyone(dialog)).toBeChecked();
+    await button(dialog, 'Close').click();
+    await button(page, 'Share').click();
+    await expect(chosenPeople(dialog)).toBeChecked();
+  });
+
+  await test.step('going on to another field confirms the choice', async () => {
+    await chosenPeople(dialog).press('ArrowDown');
+    await expect(everyone(dialog)).toBeChecked();
+    await expect(dialog.getByText('Nobody else can open the link yet.')).toBeVisible();
+    await expectVisibility(shared).toBe('private');
     await page.keyboard.press('Tab');
-    await dialog.getByText('Everyone can open the link.').waitFor();
-    assert.ok((await saved).ok());
+    await expect(dialog.getByText('Everyone can open the link.')).toBeVisible();
+    await expectVisibility(shared).toBe('public');
   });
 
-  test('the form of somebody else’s video names its owner, and offers a group with the name of the person', async () => {
-    const { page } = owner;
-    await page.route(new RegExp(`/videos/${id}$`), async (route) => {
-      const video = await (await route.fetch()).json();
-      await route.fulfill({ json: { ...video, owner: 'Ada', visibility: 'private' } });
-    });
-    await page.route(/\/api\/v1\/groups$/, (route) => route.fulfill({ json: { items: [{ name: ADMIN.name, members: 2 }] } }));
-    await owner.visit(`/v/${id}/edit`);
-    await page.getByRole('list', { name: 'People' }).getByText('Ada').waitFor();
+  await test.step('the form of somebody else’s video names its owner, and offers a group with the name of the person', async () => {
+    await owner.send('POST', '/users', { name: 'ada', display_name: 'Ada', role: 'creator', groups: [ADMIN.name] });
+    await owner.send('PATCH', `/videos/${video}`, { owner: 'ada', visibility: 'private' });
+    await owner.visit(`/v/${video}/edit`);
+    await expect(page.getByRole('list', { name: 'People' }).getByText('Ada')).toBeVisible();
     await page.getByRole('combobox', { name: 'Add a person or group' }).click();
-    await page.getByRole('option', { name: ADMIN.name }).waitFor();
-    await page.unrouteAll();
-  });
-
-  test('an invitation creates one account', async () => {
-    const { page } = owner;
-    await owner.visit('/people');
-    await page.getByRole('button', { name: 'Add a person' }).click();
-    const dialog = page.getByRole('dialog', { name: 'Add a person' });
-    await dialog.getByRole('combobox', { name: 'Groups' }).click();
-    await dialog.getByRole('option', { name: /^Class 7b/ }).click();
-    await dialog.getByRole('button', { name: 'Create and copy link' }).click();
-    await dialog.getByText('The invitation link is copied.').waitFor();
-    const address = new URL(await dialog.getByRole('textbox', { name: 'Invitation' }).inputValue()).pathname;
-    await owner.picture('people-invite');
-    await dialog.getByRole('button', { name: 'Done' }).click();
-    await page.getByRole('row', { name: /^Invitation/ }).getByText('Class 7b', { exact: true }).waitFor();
-    await owner.picture('people-invitations');
-
-    const guest = visitor.page;
-    await visitor.visit(address);
-    await guest.getByRole('heading', { name: `${ADMIN.name} invited you` }).waitFor();
-    await guest.getByLabel('Your name').fill('Nora');
-    assert.equal(await guest.getByLabel('User name', { exact: true }).inputValue(), 'nora');
-    await guest.getByLabel('User name', { exact: true }).fill(ADMIN.name);
-    await guest.getByRole('button', { name: `Use “${ADMIN.name}2”` }).waitFor();
-    await visitor.picture('invite');
-    await visitor.audit('invite');
-    await guest.getByLabel('User name', { exact: true }).fill('nora');
-    await guest.getByLabel('Password', { exact: true }).fill('a long password');
-    await guest.getByRole('button', { name: 'Join' }).click();
-    await guest.getByRole('button', { name: 'Account: Nora' }).waitFor();
-    await page.waitForFunction(() => {
-      dispatchEvent(new Event('focus'));
-      return document.querySelector('[data-person=nora]') !== null;
-    }, null, { polling: 500 });
-    await visitor.visit(address);
-    await guest.getByRole('heading', { name: 'This invitation has ended' }).waitFor();
-  });
-
-  async function remove() {
-    await owner.page.getByRole('button', { name: 'More', exact: true }).click();
-    await owner.page.getByRole('menuitem', { name: 'Delete' }).click();
-  }
-
-  test('a deleted video comes back with Undo, and from the trash', async () => {
-    const { page } = owner;
-    await owner.visit(`/v/${id}`);
-    await remove();
-    await page.waitForURL(`${owner.base}/`);
-    const undo = page.getByRole('button', { name: 'Undo' });
-    await undo.focus();
-    await owner.picture('library-deleted');
-    await undo.click();
-    await page.getByRole('heading', { name: TITLE }).waitFor();
-
-    await remove();
-    await page.waitForURL(`${owner.base}/`);
-    await owner.visit('/trash');
-    const deleted = page.locator(`li[data-video="${id}"]`);
-    await deleted.waitFor();
-    // Returning to the tab checks who is signed in.
-    await deleted.evaluate((card) => (card.dataset.shown = 'before'));
-    const checked = page.waitForResponse((answer) => answer.url().endsWith('/session'));
-    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-    await (await checked).finished();
-    await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
-    assert.equal(await deleted.getAttribute('data-shown'), 'before', 'the list stays');
-    await owner.picture('trash');
-    await owner.audit('trash');
-    const restored = page.waitForResponse((answer) => answer.url().endsWith('/restore'));
-    await deleted.getByRole('button', { name: /^Restore/ }).click();
-    await deleted.waitFor({ state: 'detached' });
-    assert.ok((await restored).ok());
-    await owner.visit(`/v/${id}`);
-    await page.getByRole('heading', { name: TITLE }).waitFor();
-  });
-
-  test('a video that is deleted for good does not come back', async () => {
-    const { page } = owner;
-    await remove();
-    await page.waitForURL(`${owner.base}/`);
-    await owner.visit('/trash');
-    const deleted = page.locator(`li[data-video="${id}"]`);
-    await deleted.getByRole('button', { name: /^Delete for good/ }).click();
-    await page.getByRole('dialog').getByRole('button', { name: 'Delete for good' }).click();
-    await deleted.waitFor({ state: 'detached' });
-    const answer = await owner.context.request.post(`${owner.base}/api/v1/videos/${id}/restore`);
-    assert.equal(answer.status(), 404);
-  });
-
-  test('no page failed, and none of the owner’s asked another host for anything', () => {
-    assert.deepEqual(owner.foreignRequests, []);
-    assert.deepEqual([...owner.pageErrors, ...visitor.pageErrors], []);
+    await expect(page.getByRole('option', { name: ADMIN.name })).toBeVisible();
   });
 });
