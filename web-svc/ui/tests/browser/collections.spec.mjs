@@ -1,296 +1,327 @@
 /** A collection is created, ordered and shared, and its videos play in a row for a class, a guest and another website. */
 
-import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Installation, prepared } from './support/installation.mjs';
-import { ADMIN, Session, WIDTHS } from './support/session.mjs';
+import { button, heading, passwordField, readClipboard, visitOtherWebsite } from './support/everyday-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { prepared } from './support/installation.mjs';
+import { ADMIN, WIDTHS } from './support/session.mjs';
 
-const TITLES = Array.from({ length: 10 }, (_, i) => `Clip ${i + 1}`);
+const CLIPS = [
+  { title: 'Clip 1', recorded_at: '2025-07-10T11:00:00Z', tags: ['Beach'] },
+  { title: 'Clip 2', recorded_at: '2025-07-11T11:00:00Z' },
+  { title: 'Clip 3', recorded_at: '2025-08-15T11:00:00Z', tags: ['Beach'] },
+  { title: 'Clip 4', recorded_at: '2025-08-16T11:00:00Z' },
+];
+const TITLES = CLIPS.map(({ title }) => title);
 const PUPIL = { name: 'ada', password: 'a long password of ada' };
-const DEADLINE_MS = 60_000;
 
-/** Repeats `read` until it returns `expected`. */
-async function untilEqual(read, expected) {
-  const end = Date.now() + DEADLINE_MS;
-  let value = await read();
-  while (JSON.stringify(value) !== JSON.stringify(expected) && Date.now() < end) value = await sleep(100).then(read);
-  assert.deepEqual(value, expected);
+const test = base.extend({
+  /** The administrator, and the ids of her private clips. */
+  library: async ({ installation, openSession }, use) => {
+    const clips = await installation.startWithShortVideos(CLIPS);
+    const owner = await openSession();
+    await owner.setUp();
+    await owner.send('PATCH', '/videos', { ids: clips, set: { owner: ADMIN.name, visibility: 'private' } });
+    await use({ owner, clips });
+  },
+  /** The library, with all clips in one private collection. */
+  summer: async ({ library: { owner, clips } }, use) => {
+    const { id } = await owner.send('POST', '/collections', { title: 'Last summer' });
+    await moveInto(owner, id, clips);
+    await use({ owner, clips, id });
+  },
+});
+
+const entriesOf = async (owner, id) => (await owner.send('GET', `/collections/${id}/videos`)).items;
+const stopAutoplay = (page) => page.addInitScript(() => localStorage.setItem('collection-autoplay', 'off'));
+
+async function moveInto(owner, collection, videos) {
+  for (const video of videos) await owner.send('PATCH', `/videos/${video}`, { collection });
 }
 
-describe('collections', () => {
-  let installation, owner, visitor, clip;
-  let id = '';
-  const videos = {};
+async function pick(page, menu, entry) {
+  await button(page, menu).click();
+  await page.getByRole('menuitem', { name: entry, exact: true }).click();
+}
 
-  before(async () => {
-    installation = await Installation.start();
-    [owner, visitor] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
-    await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
-    await send('POST', '/setup', ADMIN);
-    await send('POST', '/users', { ...PUPIL, role: 'viewer', groups: ['Biology 101'] });
-    const file = path.join(installation.dir, 'short.mp4');
-    execFileSync('ffmpeg', ['-v', 'error', '-i', prepared('short.mp4'), '-t', '0.6', file]);
-    clip = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(file) };
-  });
+async function openShareDialog({ owner, id }, tab) {
+  await owner.visit(`/c/${id}?share`);
+  const dialog = owner.page.getByRole('dialog');
+  await dialog.getByRole('tab', { name: tab }).click();
+  return dialog;
+}
 
-  after(async () => {
-    await Promise.all([owner?.close(), visitor?.close()]);
-    await installation.close();
-  });
+/** Waits until an element stands still, and returns its centre. */
+async function centreOf(locator) {
+  await locator.hover({ trial: true });
+  const { x, y, width, height } = await locator.boundingBox();
+  return { x: x + width / 2, y: y + height / 2 };
+}
 
-  async function send(method, address, data, multipart) {
-    const answer = await owner.context.request.fetch(`${owner.base}/api/v1${address}`, { method, data, multipart });
-    assert.ok(answer.ok(), `${method} ${address}: ${await answer.text()}`);
-    return answer.status() === 204 ? null : answer.json();
-  }
+test('a new collection gets videos, whose order changes with the keyboard, a mouse and a finger', async ({ library: { owner, clips } }) => {
+  const { page } = owner;
+  const handle = (number) => button(page, `Move Clip ${number}`);
 
-  const upload = (fields) => send('POST', '/videos', undefined, { ...fields, file: clip });
-  const entries = async () => (await send('GET', `/collections/${id}/videos`)).items;
-  const stored = async () => (await entries()).map(({ title }) => title);
-  const button = (name, within = owner.page) => within.getByRole('button', { name, exact: true });
-  const heading = (name, within = owner.page) => within.getByRole('heading', { name, exact: true });
-  const clipboard = () => owner.page.evaluate(() => navigator.clipboard.readText());
-
-  async function pick(menu, entry) {
-    await button(menu).click();
-    await owner.page.getByRole('menuitem', { name: entry, exact: true }).click();
-  }
-
-  async function share(tab) {
-    await owner.visit(`/c/${id}?share`);
-    const dialog = owner.page.getByRole('dialog');
-    await dialog.getByRole('tab', { name: tab }).click();
-    return dialog;
-  }
-
-  test('a new collection gets videos, and a public one that moves in becomes private', async () => {
-    const { page } = owner;
+  const id = await test.step('the owner creates the collection', async () => {
     await owner.visit('/collections');
-    await button('New collection').click();
+    await button(page, 'New collection').click();
     await page.getByLabel('Title').fill('Last summer');
-    await button('Create').click();
-    await heading('There are no videos here yet').waitFor();
-    id = new URL(page.url()).pathname.split('/').pop();
-
-    for (const [i, title] of TITLES.entries()) {
-      const fields = { title, recorded_at: `2025-0${i < 5 ? 7 : 8}-1${i}T11:00:00Z`, tags: i % 5 === 0 ? 'Beach' : '' };
-      const home = i < 9 ? { collection: id } : { visibility: 'public' };
-      videos[title] = (await upload({ ...fields, ...home })).id;
-    }
-    await owner.visit('/videos');
-    await pick('More: Clip 10', 'Add to a collection');
-    await page.getByLabel('Collection', { exact: true }).selectOption({ label: 'Last summer' });
-    await page.getByText('1 video stays visible to more people than the collection').waitFor();
-    await owner.picture('collection-move');
-    await button('Move').click();
-    await page.getByText('“Clip 10” is in “Last summer” now.').waitFor();
-    assert.deepEqual(await stored(), TITLES);
-    assert.equal((await entries())[9].visibility, 'private');
-    await untilEqual(async () => (await entries()).every(({ state }) => state === 'ready'), true);
+    await button(page, 'Create').click();
+    await expect(heading(page, 'There are no videos here yet')).toBeVisible();
+    return new URL(page.url()).pathname.split('/').pop();
   });
 
-  test('the order changes with the keyboard, a mouse and a finger', async () => {
-    const { page } = owner;
-    const handle = (number) => button(`Move Clip ${number}`);
-    const centre = async (number) => {
-      const { x, y, width, height } = await handle(number).boundingBox();
-      return { x: x + width / 2, y: y + height / 2 };
-    };
-    const firstThree = async () => (await stored()).slice(0, 3).map((title) => Number(title.slice(5)));
+  async function expectOrder(...numbers) {
+    const titles = numbers.map((number) => `Clip ${number}`);
+    await expect.poll(async () => (await entriesOf(owner, id)).map(({ title }) => title)).toEqual(titles);
+  }
+
+  await test.step('a public video that moves in becomes private', async () => {
+    await moveInto(owner, id, clips.slice(0, 3));
+    await owner.send('PATCH', `/videos/${clips[3]}`, { visibility: 'public' });
+    await owner.visit('/videos');
+    await pick(page, 'More: Clip 4', 'Add to a collection');
+    await page.getByLabel('Collection', { exact: true }).selectOption({ label: 'Last summer' });
+    await expect(page.getByText('1 video stays visible to more people than the collection')).toBeVisible();
+    await owner.picture('collection-move');
+    await button(page, 'Move').click();
+    await expect(page.getByText('“Clip 4” is in “Last summer” now.')).toBeVisible();
+    await expectOrder(1, 2, 3, 4);
+    expect((await entriesOf(owner, id))[3].visibility).toBe('private');
+  });
+
+  await test.step('the keyboard', async () => {
     await owner.visit(`/c/${id}`);
-    await button('Change the order').click();
+    await button(page, 'Change the order').click();
     await handle(1).focus();
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
-    await untilEqual(firstThree, [2, 3, 1]);
+    await expectOrder(2, 3, 1, 4);
+  });
 
-    const [from, to] = [await centre(1), await centre(2)];
-    await page.mouse.move(from.x, from.y);
+  await test.step('a mouse', async () => {
+    const to = await centreOf(handle(3));
+    await handle(1).hover();
     await page.mouse.down();
-    await page.mouse.move(to.x, to.y + 60, { steps: 3 });
+    await page.mouse.move(to.x, to.y, { steps: 3 });
     await page.mouse.up();
-    await untilEqual(firstThree, [2, 1, 3]);
+    await expectOrder(2, 1, 3, 4);
     await owner.picture('collection-order');
+  });
 
+  await test.step('a finger', async () => {
     await page.setViewportSize(WIDTHS.phone);
     await handle(1).evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    const from = await centreOf(handle(1));
+    const to = await centreOf(handle(2));
     const touch = await owner.context.newCDPSession(page);
-    await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [await centre(1)] });
-    await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [await centre(2)] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [from] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [to] });
     await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    await untilEqual(stored, TITLES);
-    await page.setViewportSize(WIDTHS.desktop);
+    await expectOrder(1, 2, 3, 4);
   });
+});
 
-  test('three clicks share it with a class, and its videos say why people can watch', async () => {
-    const { page } = owner;
+test('three clicks share a collection with a class, whose pupils watch it in a row', async ({
+  summer: { owner, clips, id },
+  openSession,
+}) => {
+  const { page } = owner;
+  await owner.send('POST', '/users', { ...PUPIL, role: 'viewer', groups: ['Biology 101'] });
+
+  await test.step('the owner shares and pins it', async () => {
     await owner.visit(`/c/${id}`);
-    await button('Share').click();
+    await button(page, 'Share').click();
     await page.getByLabel('Add a person or group').click();
     await page.getByRole('option', { name: /Biology 101/ }).click();
-    await page.getByText('Who can watch: You and Biology 101').waitFor();
+    await expect(page.getByText('Who can watch: You and Biology 101')).toBeVisible();
     await owner.picture('collection-share');
-    await button('Done').click();
-    await pick('More', 'Pin');
-    await page.getByRole('navigation').getByRole('link', { name: 'Last summer' }).waitFor();
+    await button(page, 'Done').click();
+    await pick(page, 'More', 'Pin');
+    await expect(page.getByRole('navigation').getByRole('link', { name: 'Last summer' })).toBeVisible();
     await owner.picture('collection');
     await owner.audit('a collection');
-
-    await page.getByLabel('Search in this collection').fill('beach');
-    await untilEqual(async () => (await page.locator('.result h2').allInnerTexts()).sort(), ['Clip 1', 'Clip 6']);
-    await page.addInitScript(() => localStorage.setItem('collection-autoplay', 'off'));
-    await owner.visit(`/v/${videos['Clip 6']}`);
-    await page.getByText('You, and Biology 101 through the collection').waitFor();
-    await page.getByText('Recorded on 15 August 2025').waitFor();
-    await button('Save').click();
-    await button('Saved').waitFor();
-    await owner.picture('collection-watch');
-
-    await page.getByRole('link', { name: 'Beach' }).click();
-    await page.getByLabel('Order').selectOption('recorded');
-    const headings = () => page.locator('main :is(h2, h3)').allInnerTexts();
-    await untilEqual(headings, ['August 2025', 'Clip 6', 'July 2025', 'Clip 1']);
-    await owner.picture('videos-by-month');
-    await page.getByRole('link', { name: 'Saved' }).click();
-    await untilEqual(headings, ['Clip 6']);
   });
 
-  test('ten clips reach a guest on a phone through one link, and play in a row', async () => {
-    const dialog = await share('Guest links');
-    await dialog.getByLabel('Password').fill('summer 2025');
-    await button('Create and copy').click();
-    await dialog.getByText('The new link is copied.').waitFor();
-    await button('Done').click();
-    await owner.page.getByText('You and Biology 101, and guests with a link').waitFor();
+  await test.step('the search finds a tag, and a video says why people can watch it', async () => {
+    await page.getByLabel('Search in this collection').fill('beach');
+    await expect.poll(async () => (await page.locator('.result h2').allInnerTexts()).sort()).toEqual(['Clip 1', 'Clip 3']);
+    await stopAutoplay(page);
+    await owner.visit(`/v/${clips[2]}`);
+    await expect(page.getByText('You, and Biology 101 through the collection')).toBeVisible();
+    await expect(page.getByText('Recorded on 15 August 2025')).toBeVisible();
+    await button(page, 'Save').click();
+    await expect(button(page, 'Saved')).toBeVisible();
+    await owner.picture('collection-watch');
+  });
 
-    const { page } = visitor;
+  await test.step('the lists of a tag and of the saved videos have it', async () => {
+    const headings = page.locator('main :is(h2, h3)');
+    await page.getByRole('link', { name: 'Beach' }).click();
+    await page.getByLabel('Order').selectOption('recorded');
+    await expect(headings).toHaveText(['August 2025', 'Clip 3', 'July 2025', 'Clip 1']);
+    await owner.picture('videos-by-month');
+    await page.getByRole('link', { name: 'Saved' }).click();
+    await expect(headings).toHaveText(['Clip 3']);
+  });
+
+  const pupil = await openSession();
+  const resume = pupil.page.getByRole('link', { name: 'Continue: Clip 3' });
+
+  await test.step('the collection continues after the video that a pupil has finished', async () => {
+    await pupil.signIn(PUPIL);
+    await stopAutoplay(pupil.page);
+    await pupil.visit('/');
+    await pupil.page.getByRole('link', { name: 'Clip 2' }).click();
+    await expect(pupil.page.locator('aside .title')).toHaveText(['Clip 3', 'Clip 4']);
+    await expect(pupil.page.locator('video')).toHaveJSProperty('ended', true);
+    // The next page waits only a moment for the server to store the position.
+    await expect.poll(async () => (await pupil.send('GET', `/collections/${id}`)).last_watched).toBe(clips[1]);
+    await pupil.page.getByRole('link', { name: 'From Last summer' }).click();
+    await expect(resume).toBeVisible();
+    await expect(button(pupil.page, 'Change the order')).toHaveCount(0);
+  });
+
+  await test.step('autoplay goes on to the last video', async () => {
+    await resume.click();
+    await pupil.page.getByRole('switch', { name: 'Autoplay' }).click();
+    await expect(heading(pupil.page.locator('article'), 'Clip 4')).toBeVisible();
+    await expect(pupil.page.getByText('This is the last video.')).toBeVisible();
+  });
+});
+
+test('the clips play in a row for a guest on a phone, and on another website', async ({ summer, openSession }) => {
+  const { owner, clips, id } = summer;
+  const guest = await openSession();
+  const { page } = guest;
+  await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
+  await owner.send('PATCH', `/collections/${id}`, { shared_with: { groups: ['Biology 101'] } });
+
+  await test.step('the owner creates one link', async () => {
+    const dialog = await openShareDialog(summer, 'Guest links');
+    await dialog.getByLabel('Password').fill('summer 2025');
+    await button(dialog, 'Create and copy').click();
+    await expect(dialog.getByText('The new link is copied.')).toBeVisible();
+    await button(dialog, 'Done').click();
+    await expect(owner.page.getByText('You and Biology 101, and guests with a link')).toBeVisible();
+  });
+
+  await test.step('one tap plays all clips', async () => {
     await page.setViewportSize(WIDTHS.phone);
-    await page.goto(await clipboard());
-    await page.getByLabel('Password', { exact: true }).fill('summer 2025');
-    await button('Watch', page).click();
-    await heading('Clip 1', page).waitFor();
+    await page.goto(await readClipboard(owner.page));
+    await passwordField(page).fill('summer 2025');
+    await button(page, 'Watch').click();
+    await expect(heading(page, 'Clip 1')).toBeVisible();
     await page.evaluate(() => {
       window.played = new Set();
       addEventListener('playing', () => window.played.add(document.querySelector('.about h2').textContent), true);
     });
     await page.locator('.big-play').click();
-    await untilEqual(() => page.evaluate(() => [...window.played]), TITLES);
-    await visitor.picture('collection-guest');
-    await visitor.audit('a guest link of a collection');
+    await expect.poll(() => page.evaluate(() => [...window.played])).toEqual(TITLES);
+    await guest.picture('collection-guest');
+    await guest.audit('a guest link of a collection');
   });
 
-  test('another website plays the collection in a row', async (t) => {
-    const dialog = await share('Website');
-    await button('Create the code').click();
-    const code = await dialog.getByLabel('HTML code').inputValue();
-    const website = createServer((_, response) => response.setHeader('content-type', 'text/html').end(code));
-    await once(website.listen(0, '127.0.0.1'), 'listening');
-    t.after(() => website.close().closeAllConnections());
-    await visitor.page.goto(`http://127.0.0.1:${website.address().port}/`);
-    const frame = visitor.page.frameLocator('iframe');
-    await frame.getByLabel('Videos', { exact: true }).selectOption({ label: '9. Clip 9' });
-    await untilEqual(() => frame.getByLabel('Videos', { exact: true }).inputValue(), videos['Clip 10']);
-    await visitor.screenshot('collection-embed');
-
-    await visitor.visit(`/embed/c/${id}`);
-    await visitor.page.getByText('These videos are not available.').waitFor();
+  await test.step('another website goes on to the next clip', async () => {
+    const dialog = await openShareDialog(summer, 'Website');
+    await button(dialog, 'Create the code').click();
+    await visitOtherWebsite(guest, await dialog.getByLabel('HTML code').inputValue());
+    const choice = page.frameLocator('iframe').getByLabel('Videos', { exact: true });
+    await choice.selectOption({ label: '3. Clip 3' });
+    await expect(choice).toHaveValue(clips[3]);
+    await guest.screenshot('collection-embed');
   });
 
-  test('for a pupil, clip 7 is followed by 8, 9 and 10, and the collection continues where they stopped', async () => {
-    const { page } = visitor;
-    await visitor.context.request.post(`${visitor.base}/api/v1/session`, { data: PUPIL });
-    await visitor.visit('/');
-    await page.evaluate(() => localStorage.setItem('collection-autoplay', 'off'));
-    await page.getByRole('link', { name: 'Clip 7' }).click();
-    await untilEqual(() => page.locator('aside .title').allInnerTexts(), TITLES.slice(7));
-    await page.waitForFunction(() => window.triton?.video.ended);
-    await page.getByRole('link', { name: 'From Last summer' }).click();
-    await page.getByRole('link', { name: 'Continue: Clip 8' }).waitFor();
-    assert.equal(await button('Change the order', page).count(), 0);
+  await test.step('the player shows nothing without the link', async () => {
+    await guest.visit(`/embed/c/${id}`);
+    await expect(page.getByText('These videos are not available.')).toBeVisible();
+  });
+});
 
-    await page.getByRole('link', { name: 'Continue: Clip 8' }).click();
-    await page.getByRole('switch', { name: 'Autoplay' }).click();
-    await heading('Clip 10', page.locator('article')).waitFor();
-    await page.getByText('This is the last video.').waitFor();
+/** Uploads the short clip through a hand-in link, as a Ben who is not signed in. */
+async function handIn(request, link) {
+  const clip = await readFile(prepared('short.mp4'));
+  const headers = { 'tus-resumable': '1.0.0', 'hand-in-token': link.pathname.split('/').pop() };
+  const metadata = `filename ${btoa('Homework.mp4')},from ${btoa('Ben')}`;
+  const created = await request.post(`${link.origin}/api/v1/uploads`, {
+    headers: { ...headers, 'upload-length': String(clip.length), 'upload-metadata': metadata },
+  });
+  await expect(created).toBeOK();
+  const sent = await request.patch(new URL(created.headers().location, link).href, {
+    headers: { ...headers, 'upload-offset': '0', 'content-type': 'application/offset+octet-stream' },
+    data: clip,
+  });
+  await expect(sent).toBeOK();
+}
+
+test('a handed-in video waits for its release', async ({ summer: { owner, id }, request }) => {
+  const { page } = owner;
+  await owner.send('POST', '/users', { name: PUPIL.name, groups: ['Biology 101'] });
+  await owner.send('PATCH', `/collections/${id}`, { shared_with: { groups: ['Biology 101'] } });
+  await owner.visit(`/c/${id}`);
+  await pick(page, 'More', 'Collect videos');
+  await page.getByLabel('Show in the collection').check();
+  await button(page, 'Create the link').click();
+  await expect(page.getByRole('img', { name: /QR code/ })).toBeVisible();
+  await owner.picture('collection-hand-in');
+  const link = new URL(await page.getByLabel('Hand-in link', { exact: true }).inputValue());
+  await handIn(request, link);
+
+  await button(page, 'Who is missing').click();
+  await expect(page.getByText('so not counted: Ben')).toBeVisible();
+  await owner.picture('collection-missing');
+  await page.reload();
+  await expect(page.getByText('Not released')).toBeVisible();
+  await expect(page.getByText('“Ben” (not signed in)')).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Hand in', exact: true })).toHaveAttribute('href', link.pathname);
+  await owner.picture('collection-release');
+  await button(page, 'Release all').click();
+  await expect(page.getByText('1 video is released.')).toBeVisible();
+  const released = (await entriesOf(owner, id)).at(-1);
+  expect(released.hand_in).toEqual({ from: 'Ben', was_signed_in: false, released: true });
+  expect(released.allow_download).toBe(false);
+});
+
+test('a collection marks videos that reach further, and deleting it keeps them', async ({ summer, openSession }) => {
+  const { owner, clips, id } = summer;
+  const { page } = owner;
+  const marks = page.locator('.card .audience');
+
+  await test.step('a public video in a private collection can be made private, with undo', async () => {
+    const publicMarks = marks.filter({ hasText: 'Everyone' });
+    const makePrivate = button(page, 'Make it private, so that the collection decides');
+    await owner.send('PATCH', `/videos/${clips[0]}`, { visibility: 'public' });
+    await openShareDialog(summer, 'People');
+    await expect(publicMarks).toHaveCount(1);
+    await makePrivate.click();
+    await expect(publicMarks).toHaveCount(0);
+    await button(page.locator('.notice', { hasText: '1 video is private now.' }), 'Undo').click();
+    await expect(publicMarks).toHaveCount(1);
+    await makePrivate.click();
+    await expect(publicMarks).toHaveCount(0);
+    await expect.poll(async () => (await entriesOf(owner, id))[0].visibility).toBe('private');
   });
 
-  test('a handed-in video waits for its release', async () => {
-    const { page } = owner;
-    await owner.visit(`/c/${id}`);
-    await pick('More', 'Collect videos');
-    await page.getByLabel('Show in the collection').check();
-    await button('Create the link').click();
-    await page.getByRole('img', { name: /QR code/ }).waitFor();
-    await owner.picture('collection-hand-in');
-    const token = (await page.getByLabel('Hand-in link', { exact: true }).inputValue()).split('/').pop();
-    const headers = { 'tus-resumable': '1.0.0', 'hand-in-token': token };
-    const metadata = `filename ${btoa('Homework.mp4')},from ${btoa('Ben')}`;
-    const created = await fetch(`${owner.base}/api/v1/uploads`, {
-      method: 'POST',
-      headers: { ...headers, 'upload-length': String(clip.buffer.length), 'upload-metadata': metadata },
-    });
-    await fetch(new URL(created.headers.get('location'), owner.base), {
-      method: 'PATCH',
-      headers: { ...headers, 'upload-offset': '0', 'content-type': 'application/offset+octet-stream' },
-      body: clip.buffer,
-    });
-
-    await button('Who is missing').click();
-    await page.getByText('so not counted: Ben').waitFor();
-    await owner.picture('collection-missing');
-    await page.reload();
-    await page.getByText('Not released').waitFor();
-    await page.getByText('“Ben” (not signed in)').waitFor();
-    assert.equal(await page.getByRole('link', { name: 'Hand in', exact: true }).getAttribute('href'), `/hand-in/${token}`);
-    await owner.picture('collection-release');
-    await button('Release all').click();
-    await page.getByText('1 video is released.').waitFor();
-    assert.deepEqual((await entries()).at(-1).hand_in, { from: 'Ben', was_signed_in: false, released: true });
-    assert.equal((await entries()).at(-1).allow_download, false);
-  });
-
-  test('a video that reaches further than its collection is marked, and can be made private', async () => {
-    await send('PATCH', `/videos/${videos['Clip 1']}`, { visibility: 'public' });
-    await share('People');
-    const mark = owner.page.locator('.card .audience', { hasText: 'Everyone' });
-    await mark.waitFor({ state: 'attached' });
-    await button('Make it private, so that the collection decides').click();
-    await mark.waitFor({ state: 'detached' });
-    await owner.page.locator('.notice', { hasText: '1 video is private now.' }).getByRole('button', { name: 'Undo' }).click();
-    await mark.waitFor({ state: 'attached' });
-    await button('Make it private, so that the collection decides').click();
-    await mark.waitFor({ state: 'detached' });
-    assert.equal((await entries())[0].visibility, 'private');
-  });
-
-  test('a public collection has no locks, and deleting it keeps its videos', async () => {
-    const { page } = owner;
-    await send('PATCH', `/collections/${id}`, { visibility: 'public' });
+  await test.step('a public collection has no locks', async () => {
+    await owner.send('PATCH', `/collections/${id}`, { visibility: 'public' });
     await owner.visit('/videos');
-    await heading('Clip 1').waitFor();
-    assert.equal(await page.locator('.card .audience').count(), 0);
-    await visitor.context.clearCookies();
+    await expect(heading(page, 'Clip 1')).toBeVisible();
+    await expect(marks).toHaveCount(0);
+    const visitor = await openSession();
     await visitor.visit(`/embed/c/${id}`);
-    await visitor.page.locator('.big-play').waitFor();
-    await owner.visit('/collections');
-    await heading('Last summer').waitFor();
-    await owner.picture('collections');
+    await expect(visitor.page.locator('.big-play')).toBeVisible();
+  });
 
-    await heading('Last summer').click();
-    await button('More').click();
-    const downloading = page.waitForEvent('download');
-    await page.getByRole('menuitem', { name: 'Download as ZIP' }).click();
-    assert.match((await downloading).suggestedFilename(), /^Last.summer\.zip$/);
-    await pick('More', 'Delete the collection');
-    await button('Delete the collection').click();
-    await heading('There are no collections yet').waitFor();
-    assert.equal((await send('GET', `/videos/${videos['Clip 1']}`)).collection, null);
-    assert.deepEqual([...owner.pageErrors, ...visitor.pageErrors, ...owner.foreignRequests], []);
+  await test.step('the owner downloads and deletes the collection', async () => {
+    await owner.visit('/collections');
+    await expect(heading(page, 'Last summer')).toBeVisible();
+    await owner.picture('collections');
+    await heading(page, 'Last summer').click();
+    const [download] = await Promise.all([page.waitForEvent('download'), pick(page, 'More', 'Download as ZIP')]);
+    expect(download.suggestedFilename()).toMatch(/^Last.summer\.zip$/);
+    await pick(page, 'More', 'Delete the collection');
+    await button(page, 'Delete the collection').click();
+    await expect(heading(page, 'There are no collections yet')).toBeVisible();
+    expect((await owner.send('GET', `/videos/${clips[0]}`)).collection).toBeNull();
   });
 });

@@ -1,70 +1,56 @@
 /** The end of a school year. */
 
-import assert from 'node:assert/strict';
-import { afterEach, beforeEach, test } from 'node:test';
-import { Installation } from './support/installation.mjs';
-import { ADMIN, Session, WIDTHS } from './support/session.mjs';
+import { heading } from './support/everyday-steps.mjs';
+import { expect, test } from './support/fixtures.mjs';
+import { WIDTHS } from './support/session.mjs';
 
-let installation;
-/** @type {Session} */
-let admin;
+const YEARS = [5, 6, 7, 8, 9];
+const LETTERS = ['a', 'b', 'c', 'd'];
 
-beforeEach(async () => {
-  installation = await Installation.start();
-  admin = await Session.open(installation.url);
-  await send('POST', '/setup', ADMIN);
-});
-
-afterEach(async () => {
-  await admin?.close();
-  await installation.close();
-});
-
-async function send(method, path, data) {
-  const answer = await admin.context.request.fetch(`${installation.url}/api/v1${path}`, { method, data });
-  assert.ok(answer.ok(), `${method} ${path}: ${await answer.text()}`);
-  return answer.json();
-}
-
-for (const [width, viewport] of Object.entries(WIDTHS)) {
-  test(`the year ends for 20 classes in at most 12 clicks on a ${width}`, async () => {
+for (const [device, viewport] of Object.entries(WIDTHS)) {
+  test(`the year ends for 20 classes in at most 12 clicks on a ${device}`, async ({ installation, openSession }) => {
+    await installation.startWeb();
+    const admin = await openSession();
     const { page } = admin;
-    const school = width === 'phone' ? '' : 'Class ';
-    const classes = [5, 6, 7, 8, 9].flatMap((year) => [...'abcd'].map((letter) => `${school}${year}${letter}`));
-    for (const name of classes) await send('POST', '/users', { name: `pupil of ${name}`, role: 'viewer', groups: [name] });
-    const course = await send('POST', '/collections', { title: 'Biology', shared_with: { users: [], groups: [classes[0]] } });
-    const look = async (name) => {
-      if (width === 'phone') return;
-      await admin.picture(name);
-      await admin.audit(name);
-    };
+    await admin.setUp();
+    const isPhone = device === 'phone';
+    const prefix = isPhone ? '' : 'Class ';
+    const classes = YEARS.flatMap((year) => LETTERS.map((letter) => `${prefix}${year}${letter}`));
+    for (const name of classes) await admin.send('POST', '/users', { name: `pupil of ${name}`, role: 'viewer', groups: [name] });
+    const course = await admin.send('POST', '/collections', { title: 'Biology', shared_with: { users: [], groups: [classes[0]] } });
+
     let clicks = 0;
-    const click = async (role, name) => {
+    async function click(role, name) {
       await page.getByRole(role, { name, exact: true }).click();
       clicks += 1;
-    };
+    }
+
+    /** Pictures and audits try all widths, so one device is enough. */
+    async function inspect(name) {
+      if (isPhone) return;
+      await admin.picture(name);
+      await admin.audit(name);
+    }
 
     await page.setViewportSize(viewport);
     await admin.visit('/');
-    if (width === 'phone') await click('button', /mira/);
-    await click(width === 'phone' ? 'menuitem' : 'link', 'People');
+    if (isPhone) await click('button', /mira/);
+    await click(isPhone ? 'menuitem' : 'link', 'People');
     await click('link', 'End of the year');
     await page.getByLabel('Their accounts').selectOption('remove');
     clicks += 2;
-    await look('year-plan');
+    await inspect('year-plan');
     await click('button', 'Preview');
-    await page.getByRole('heading', { name: 'People who are removed for good (4)' }).waitFor();
-    await look('year-preview');
+    await expect(heading(page, 'People who are removed for good (4)')).toBeVisible();
+    await inspect('year-preview');
     await click('button', 'End the year');
-    await page.getByText('The year has ended').waitFor();
+    await expect(page.getByText('The year has ended')).toBeVisible();
 
-    assert.ok(clicks <= 12, `${clicks} clicks`);
-    const groups = new Map((await send('GET', '/users')).items.map((user) => [user.name, user.groups[0]]));
-    assert.deepEqual(
-      classes.map((name) => groups.get(`pupil of ${name}`)),
-      classes.map((_, index) => classes[index + 4]),
-    );
-    assert.equal((await send('GET', `/collections/${course.id}`)).archived, true);
-    assert.deepEqual(admin.pageErrors, []);
+    expect(clicks).toBeLessThanOrEqual(12);
+    const { items } = await admin.send('GET', '/users');
+    const groupOf = new Map(items.map((user) => [user.name, user.groups[0]]));
+    const nextClasses = classes.map((_, index) => classes[index + LETTERS.length]);
+    expect(classes.map((name) => groupOf.get(`pupil of ${name}`))).toEqual(nextClasses);
+    expect((await admin.send('GET', `/collections/${course.id}`)).archived).toBe(true);
   });
 }
