@@ -1,95 +1,111 @@
-/** A Chromium that has installed only the site's own authority. Both test names lead to 127.0.0.1. */
+/** A Chromium that has installed only the site's own authority. All test names lead to 127.0.0.1. */
 
-import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import https from 'node:https';
-import net from 'node:net';
+import { createServer } from 'node:https';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { Installation } from './support/installation.mjs';
-import { ALLOW_DEVICES, button, FAKE_DEVICES, preview, PROCESSING_MS, recordUntil, shrinkDevices, start } from './support/recording-steps.mjs';
-import { ADMIN, Session } from './support/session.mjs';
+import { button, excuseRequests, fillSignIn } from './support/everyday-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { ENCODING_MS } from './support/installation.mjs';
+import { freePort, readSetupToken } from './support/public-site.mjs';
+import { ALLOW_DEVICES, FAKE_DEVICES, preview, recordUntil, shrinkDevices, start } from './support/recording-steps.mjs';
+import { ADMIN } from './support/session.mjs';
 
-let installation;
-let session;
-let cookie;
+const FLAGS = [FAKE_DEVICES, ALLOW_DEVICES, '--host-resolver-rules=MAP *.test 127.0.0.1', '--no-proxy-server'];
 
-const file = (name) => path.join(installation.dir, name);
-const run = (program, words) => promisify(execFile)(program, words.split(' '), { cwd: installation.dir });
+const test = base.extend({
+  /** A browser that trusts the site, and the administrator's cookie for requests from outside the browser. */
+  site: async ({ installation, openSession, request }, use) => {
+    const origin = `https://videos.test:${await freePort()}`;
+    await installation.startWeb('--tls', 'local', '--public-url', origin);
+    const data = { ...ADMIN, token: await readSetupToken(installation) };
+    const created = await request.post(`${installation.url}/api/v1/setup`, { data });
+    await expect(created).toBeOK();
+    const [cookie] = created.headers()['set-cookie'].split(';');
 
-async function listen(server) {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return server.address().port;
+    const authority = await request.get(`${installation.url}/ca.pem`);
+    await writeFile(path.join(installation.dir, 'ca.pem'), await authority.body());
+    await mkdir(path.join(installation.dir, '.pki/nssdb'), { recursive: true });
+    await run(installation, 'certutil', '-d sql:.pki/nssdb -A -t C,, -n site -i ca.pem');
+    const session = await withHome(installation.dir, () => openSession({ origin, flags: FLAGS }));
+    await use({ session, cookie });
+  },
+});
+
+const run = ({ dir }, program, words) => promisify(execFile)(program, words.split(' '), { cwd: dir });
+
+/** Chromium reads the installed authorities from the home folder with which it starts. */
+async function withHome(folder, launch) {
+  const { HOME } = process.env;
+  process.env.HOME = folder;
+  try {
+    return await launch();
+  } finally {
+    process.env.HOME = HOME;
+  }
 }
 
-before(async () => {
-  const probe = net.createServer();
-  const site = `https://videos.test:${await listen(probe)}`;
-  await once(probe.close(), 'close');
-  installation = await Installation.start('--tls', 'local', '--public-url', site);
-  const [token] = /(?<=#token=)\w+/.exec(await readFile(file('web.log'), 'utf8'));
-  const [headers, body] = [{ 'content-type': 'application/json' }, JSON.stringify({ ...ADMIN, token })];
-  [cookie] = (await fetch(`${installation.url}/api/v1/setup`, { method: 'POST', headers, body })).headers.getSetCookie()[0].split(';');
-
-  await writeFile(file('ca.pem'), await (await fetch(`${installation.url}/ca.pem`)).text());
-  await mkdir(file('.pki/nssdb'), { recursive: true });
-  await run('certutil', '-d sql:.pki/nssdb -A -t C,, -n site -i ca.pem');
-  process.env.HOME = installation.dir;
-  session = await Session.open(site, [], [FAKE_DEVICES, ALLOW_DEVICES, '--host-resolver-rules=MAP *.test 127.0.0.1', '--no-proxy-server']);
-});
-
-after(async () => {
-  await session?.close();
-  await installation?.close();
-});
-
-test('people sign in, record and watch under the name of the site', async () => {
+test('people sign in, record and watch under the name of the site, and can compare its fingerprint', async ({ site: { session } }) => {
   const { page } = session;
-  await shrinkDevices(page);
-  await session.visit('/login');
-  await page.getByLabel('User name').fill(ADMIN.name);
-  await page.getByLabel('Password', { exact: true }).fill(ADMIN.password);
-  await page.keyboard.press('Enter');
-  await page.waitForURL(`${session.base}/`);
-  await session.visit('/record');
-  assert.equal(await page.evaluate(() => performance.getEntriesByType('navigation')[0].nextHopProtocol), 'h2');
-  await preview(page, 'Camera');
-  await start(page);
-  await recordUntil(page, 2);
-  await button(page, 'Stop').click();
-  await page.waitForURL(/\/v\//, { timeout: PROCESSING_MS });
-  await page.waitForFunction(() => document.querySelector('video')?.readyState >= 2, null, { timeout: PROCESSING_MS });
+
+  await test.step('a recording plays', async () => {
+    await shrinkDevices(page);
+    await session.visit('/login');
+    await fillSignIn(page, ADMIN);
+    await expect(page).toHaveURL(`${session.base}/`);
+    await session.visit('/record');
+    expect(await page.evaluate(() => performance.getEntriesByType('navigation')[0].nextHopProtocol)).toBe('h2');
+    await preview(page, 'Camera');
+    await start(page);
+    await recordUntil(page, 2);
+    await button(page, 'Stop').click();
+    await expect(page).toHaveURL(/\/v\//, { timeout: ENCODING_MS });
+    const hasPicture = () => document.querySelector('video')?.readyState >= HTMLMediaElement.HAVE_CURRENT_DATA;
+    await expect.poll(() => page.evaluate(hasPicture), { timeout: ENCODING_MS }).toBe(true);
+  });
+
+  await test.step('the Machines page and the instructions show the same fingerprint', async () => {
+    await session.visit('/machines');
+    await expect(page.getByText(/^Valid until/)).toBeVisible();
+    const fingerprint = await page.locator('code', { hasText: /^(\w\w:){31}\w\w$/ }).textContent();
+    await session.picture('machines-certificate');
+    await session.visit('/trust');
+    await page.getByText('iPhone and iPad').click();
+    await expect(page.getByText(fingerprint)).toBeVisible();
+    await session.picture('trust');
+    await session.audit('trust');
+  });
 });
 
-test('the Machines page and the instructions show the same fingerprint', async () => {
-  await session.visit('/machines');
-  await session.page.getByText(/^Valid until/).waitFor();
-  const fingerprint = await session.page.locator('code', { hasText: /^(\w\w:){31}\w\w$/ }).textContent();
-  await session.picture('machines-certificate');
-  await session.visit('/trust');
-  await session.page.getByText('iPhone and iPad').click();
-  await session.page.getByText(fingerprint).waitFor();
-  await session.picture('trust');
-  await session.audit('trust');
-  assert.deepEqual([session.foreignRequests, session.pageErrors], [[], []]);
-});
+test('a thief of the key cannot sign for another site', async ({ installation, request, site: { session, cookie } }) => {
+  const read = (name) => readFile(path.join(installation.dir, name), 'utf8');
+  const backup = await request.get(`${installation.url}/api/v1/admin/backups/records?keys=true`, { headers: { cookie } });
+  const records = (await backup.text()).split('\n');
+  const { value: authority } = JSON.parse(records.find((line) => line.includes('access/authority/')));
+  await writeFile(path.join(installation.dir, 'issuer.pem'), authority.intermediate_pem + authority.intermediate_key_pem);
 
-test('a thief of the key cannot sign for another site', async () => {
-  const records = await (await fetch(`${installation.url}/api/v1/admin/backups/records?keys=true`, { headers: { cookie } })).text();
-  const { value } = JSON.parse(records.split('\n').find((line) => line.includes('access/authority/')));
-  await writeFile(file('issuer.pem'), value.intermediate_pem + value.intermediate_key_pem);
-  const open = async (name) => {
-    const request = 'req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /O=thief -CA issuer.pem';
-    await run('openssl', `${request} -addext subjectAltName=DNS:${name} -addext extendedKeyUsage=serverAuth -keyout key.pem -out cert.pem`);
-    const forged = { key: await readFile(file('key.pem')), cert: (await readFile(file('cert.pem'))) + value.intermediate_pem };
-    const server = https.createServer(forged, (_, response) => response.end('forged'));
+  /** Opens a server on loopback whose certificate for this name is signed with the key of the site. */
+  async function openForgedSite(name) {
+    const signing = 'req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /O=thief -CA issuer.pem';
+    const extensions = `-addext subjectAltName=DNS:${name} -addext extendedKeyUsage=serverAuth`;
+    await run(installation, 'openssl', `${signing} ${extensions} -keyout key.pem -out cert.pem`);
+    const forged = { key: await read('key.pem'), cert: (await read('cert.pem')) + authority.intermediate_pem };
+    const server = createServer(forged, (_, response) => response.end('forged'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const origin = `https://${name}:${server.address().port}`;
     const page = await session.context.newPage();
-    return page.goto(`https://${name}:${await listen(server)}`).finally(() => server.close().closeAllConnections());
-  };
-  assert.equal((await open('videos.test')).status(), 200);
-  await assert.rejects(open('bank.test'), /ERR_CERT_/);
-  await assert.rejects(open('mail.videos.test'), /ERR_CERT_/);
+    try {
+      return await page.goto(origin);
+    } finally {
+      await page.close();
+      server.close().closeAllConnections();
+      excuseRequests(session, origin);
+    }
+  }
+
+  expect((await openForgedSite('videos.test')).status()).toBe(200);
+  await expect(openForgedSite('bank.test')).rejects.toThrow(/ERR_CERT_/);
+  await expect(openForgedSite('mail.videos.test')).rejects.toThrow(/ERR_CERT_/);
 });

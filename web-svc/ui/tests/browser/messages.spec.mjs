@@ -1,91 +1,87 @@
 /** The bell, and the page of webhooks. */
 
-import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { after, before, test } from 'node:test';
-import { Installation } from './support/installation.mjs';
-import { ADMIN, Session, WIDTHS } from './support/session.mjs';
+import { button } from './support/everyday-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { ADMIN } from './support/session.mjs';
 
 const TITLE = 'Biology <b>7b</b>';
+const NARROW_PHONE = { width: 320, height: 640 };
 
-let installation;
-/** @type {Session} */
-let session;
-const receiver = createServer((_, answer) => answer.writeHead(204).end());
-
-before(async () => {
-  await once(receiver.listen(0, '127.0.0.1'), 'listening');
-  installation = await Installation.start('--webhook-allow', '127.0.0.1');
-  session = await Session.open(installation.url);
-  await post('/setup', ADMIN);
+const test = base.extend({
+  /** The address of a server on loopback that accepts every webhook. */
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads the needs of a fixture from this pattern
+  receiver: async ({}, use) => {
+    const server = createServer((_, answer) => answer.writeHead(204).end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    await use(`http://127.0.0.1:${server.address().port}/hook`);
+    server.close().closeAllConnections();
+  },
 });
 
-after(async () => {
-  receiver.close();
-  await session?.close();
-  await installation?.close();
-});
-
-async function post(path, data) {
-  const answer = await session.context.request.post(`${installation.url}/api/v1${path}`, { data });
-  assert.ok(answer.ok(), await answer.text());
-  return answer.json();
-}
-
-test('the bell counts a notice, shows it in the language of the page, and leads to its subject', async () => {
+test('the bell counts a notice, leads to its subject, and shows it in the language of the page', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const session = await openSession();
   const { page } = session;
   const teacher = { name: 'jonas', password: ADMIN.password };
-  await post('/users', { ...teacher, role: 'creator' });
-  await post('/session', teacher);
-  const course = await post('/collections', { title: TITLE, shared_with: { users: [ADMIN.name], groups: [] } });
-  await post('/session', ADMIN);
-
-  await session.visit('/');
-  await page.setViewportSize({ width: 320, height: 640 });
-  const bell = page.getByRole('button', { name: /^Notices, \d unread/ });
-  await bell.waitFor();
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
-  await session.screenshot('bell-320');
-  await bell.click();
+  await session.setUp();
+  await session.send('POST', '/users', { ...teacher, role: 'creator' });
+  await session.signIn(teacher);
+  const course = await session.send('POST', '/collections', { title: TITLE, shared_with: { users: [ADMIN.name], groups: [] } });
+  await session.signIn(ADMIN);
   const notice = page.getByRole('dialog').getByRole('link', { name: TITLE });
-  await page.locator('.bell[aria-label="Notices"]').waitFor();
-  const english = await notice.locator('.text').textContent();
-  assert.match(await notice.textContent(), /New\s*$/, 'it stays highlighted');
-  await session.picture('notices');
-  await session.audit('notices');
-  await notice.click();
-  await page.waitForURL(`**/c/${course.id}`);
 
-  await page.setViewportSize(WIDTHS.desktop);
-  await page.getByRole('button', { name: /mira/ }).click();
-  await page.getByRole('menuitemradio', { name: 'Deutsch' }).click();
-  await page.keyboard.press('Escape');
-  await page.getByRole('button', { name: 'Mitteilungen', exact: true }).click();
-  assert.notEqual(await notice.locator('.text').textContent(), english);
-  assert.doesNotMatch(await notice.textContent(), /Neu\s*$/);
-  await page.evaluate(() => localStorage.clear());
+  await test.step('the bell fits a narrow phone', async () => {
+    await page.setViewportSize(NARROW_PHONE);
+    await session.visit('/');
+    await expect(page.locator('.bell')).toHaveAccessibleName(/^Notices, \d unread/);
+    await expect(page.locator('html')).toHaveJSProperty('scrollWidth', NARROW_PHONE.width);
+    await session.screenshot('bell-320');
+  });
+
+  await test.step('opening the list marks the notice as read, but it stays highlighted', async () => {
+    await page.locator('.bell').click();
+    await expect(page.locator('.bell')).toHaveAccessibleName('Notices');
+    await expect(notice).toHaveText(/shared.*New\s*$/s);
+    await session.picture('notices');
+    await session.audit('notices');
+    await notice.click();
+    await expect(page).toHaveURL(`${session.base}/c/${course.id}`);
+  });
+
+  await test.step('the next list is in German, and has no highlight', async () => {
+    await page.getByRole('button', { name: /mira/ }).click();
+    await page.getByRole('menuitemradio', { name: 'Deutsch' }).click();
+    await page.keyboard.press('Escape');
+    await button(page, 'Mitteilungen').click();
+    await expect(notice).toContainText('geteilt');
+    await expect(notice).not.toHaveText(/Neu\s*$/);
+  });
 });
 
-test('an administrator adds, tests, pauses and deletes a webhook', async () => {
+test('an administrator adds, tests, pauses and deletes a webhook', async ({ installation, openSession, receiver }) => {
+  await installation.startWeb('--webhook-allow', '127.0.0.1');
+  const session = await openSession();
   const { page } = session;
-  const click = (name, within = page) => within.getByRole('button', { name, exact: true }).click();
+  await session.setUp();
   await session.visit('/webhooks');
-  await click('Add webhook');
-  await page.getByLabel('Address of the receiver').fill(`http://127.0.0.1:${receiver.address().port}/hook`);
+  await button(page, 'Add webhook').click();
+  await page.getByLabel('Address of the receiver').fill(receiver);
   await page.getByLabel('A broadcast has begun').check();
   await session.picture('webhook-form');
-  await click('Create');
-  assert.match(await page.getByLabel('Secret').inputValue(), /^whsec_/);
-  await click('Done');
-  await click('Send a test');
-  await page.getByRole('listitem').getByText('Delivered (204)').waitFor();
-  await click('Pause');
-  await page.getByText('Paused', { exact: true }).waitFor();
+  await button(page, 'Create').click();
+  await expect(page.getByLabel('Secret')).toHaveValue(/^whsec_/);
+  await button(page, 'Done').click();
+
+  await button(page, 'Send a test').click();
+  await expect(page.getByRole('listitem').getByText('Delivered (204)')).toBeVisible();
+  await button(page, 'Pause').click();
+  await expect(page.getByText('Paused', { exact: true })).toBeVisible();
   await session.picture('webhooks');
   await session.audit('webhooks');
-  await click('Delete');
-  await click('Delete', page.getByRole('dialog'));
-  await page.getByText('No webhooks yet').waitFor();
-  assert.deepEqual(session.pageErrors, []);
+
+  await button(page, 'Delete').click();
+  await button(page.getByRole('dialog'), 'Delete').click();
+  await expect(page.getByText('No webhooks yet')).toBeVisible();
 });
