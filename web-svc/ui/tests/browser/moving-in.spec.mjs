@@ -1,218 +1,217 @@
 /** Lectures go from a folder to a class in a few clicks, and pupils hand videos in. */
 
-import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
-import { Installation, prepared } from './support/installation.mjs';
-import { ADMIN, Session, WIDTHS } from './support/session.mjs';
+import { countClicks } from './support/clicks.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { ENCODING_MS } from './support/installation.mjs';
+import { WIDTHS } from './support/session.mjs';
+import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/upload-steps.mjs';
 
 const CLICKS_MAX = 10;
+/** The system's dialog for files needs one click to select, and one to confirm. */
+const SYSTEM_CLICKS = 2;
 /** The server checks each file with a low priority, which takes long on a busy machine. */
-const UPLOADS_MS = 300_000;
-const SLOW_SAVE_MS = 1_500;
+const CHECKED = { timeout: ENCODING_MS };
 const CLASS = 'Class 7b';
 const PUPIL = { name: 'ada', password: 'a long password of ada' };
 const SRT = '1\n00:00:00,100 --> 00:00:00,900\nHello\n';
 
-describe('moving in', () => {
-  let installation, teacher, pupil, clip;
-  let fileCount = 0;
-
-  before(async () => {
-    installation = await Installation.create();
+const test = base.extend({
+  teacher: async ({ installation, openSession }, use) => {
     // Nothing has to play here.
     await installation.startWeb('--transcode-slots', '0');
-    [teacher, pupil] = await Promise.all([Session.open(installation.url), Session.open(installation.url)]);
-    await send(teacher, 'POST', '/setup', ADMIN);
-    await send(teacher, 'POST', '/users', { ...PUPIL, role: 'viewer', groups: [CLASS] });
-    await send(pupil, 'POST', '/session', PUPIL);
-    clip = await readFile(prepared('short.mp4'));
-  });
+    const teacher = await openSession();
+    await teacher.setUp();
+    await use(teacher);
+  },
 
-  after(async () => {
-    await Promise.all([teacher?.close(), pupil?.close()]);
-    await installation.close();
-  });
+  pupil: async ({ teacher, openSession }, use) => {
+    await teacher.send('POST', '/users', { ...PUPIL, role: 'viewer', groups: [CLASS] });
+    const pupil = await openSession();
+    await pupil.signIn(PUPIL);
+    await use(pupil);
+  },
 
-  async function send(person, method, address, data) {
-    const answer = await person.context.request.fetch(`${person.base}/api/v1${address}`, { method, data });
-    assert.ok(answer.ok(), `${method} ${address}: ${await answer.text()}`);
-    return answer.status() === 204 ? null : answer.json();
-  }
-
-  const videosOf = async (person, id) => (await send(person, 'GET', `/collections/${id}/videos`)).items;
-  const button = (person, name) => person.page.getByRole('button', { name, exact: true });
-
-  /** Writes a video that differs from all others in its size, unless it gets a content. */
-  async function write(name, content) {
-    const padding = Buffer.alloc(8 + (fileCount += 1));
-    padding.writeUInt32BE(padding.length);
-    padding.write('free', 4);
-    const file = path.join(installation.dir, name);
-    await mkdir(path.dirname(file), { recursive: true });
-    await writeFile(file, content ?? Buffer.concat([clip, padding]));
-    return file;
-  }
-
-  async function choose(person, control, files) {
-    const chooser = person.page.waitForEvent('filechooser');
-    await control.click();
-    await (await chooser).setFiles(files);
-  }
+  /** Writes a file and returns its path. Without a content, it is a video that differs from all others in its size. */
+  write: async ({ installation }, use) => {
+    let padding_bytes = 8;
+    await use(async (name, content) => {
+      const file = path.join(installation.dir, name);
+      await mkdir(path.dirname(file), { recursive: true });
+      await writeFile(file, content ?? (await paddedClip(padding_bytes++)));
+      return file;
+    });
+  },
 
   /** Takes `count` lectures to the class. `start` leads from the upload page to the dialog for sharing. */
-  async function shareLectures(name, count, viewport, start) {
-    const { page } = teacher;
-    const titles = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
-    const files = await Promise.all(titles.toSorted().map((title) => write(`${name}/${title}.mp4`)));
-    files.push(await write(`${name}/${name} 2.de.srt`, SRT));
-    await page.setViewportSize(viewport);
-    await teacher.visit('/');
-    await page.evaluate(() => {
-      window.clicks = 0;
-      addEventListener('pointerdown', () => (window.clicks += 1), true);
-    });
-    await page.getByRole('link', { name: 'Upload', exact: true }).filter({ visible: true }).first().click();
-    await start(files);
-    // A busy server saves the audience after the next page has opened.
-    const late = async (route) => {
-      if (route.request().method() === 'PATCH') await setTimeout(SLOW_SAVE_MS);
-      await route.continue();
-    };
-    await page.route(/\/api\/v1\/collections\/[^/]+$/, late);
-    const dialog = page.getByRole('dialog');
-    await dialog.getByRole('combobox').click();
-    await page.getByRole('option', { name: CLASS }).click();
-    await dialog.getByRole('button', { name: `Remove ${CLASS}` }).waitFor();
-    await dialog.getByRole('button', { name: 'Done' }).click();
-    // The system's own dialog needs two more: one to select, and one to confirm.
-    const clicks = (await page.evaluate(() => window.clicks)) + 2;
-    assert.ok(clicks <= CLICKS_MAX, `${clicks} clicks`);
-    const id = new URL(page.url()).pathname.split('/').pop();
-    await page.locator('a[href="/upload"]').filter({ visible: true }).first().click();
-    await page.getByRole('heading', { name: `${count} videos uploaded` }).waitFor({ timeout: UPLOADS_MS });
-    await page.getByText(new RegExp(`Who can watch: .*${CLASS}`)).waitFor();
-    await page.unrouteAll();
-    const videos = await videosOf(teacher, id);
-    assert.deepEqual([...new Set(videos.map((video) => video.visibility))], ['private']);
-    assert.equal(videos[1].captions[0]?.language, 'de');
-    await pupil.page.setViewportSize(viewport);
-    await pupil.visit(`/c/${id}`);
-    await pupil.page.getByRole('heading', { name, exact: true }).waitFor();
-    const links = pupil.page.getByRole('main').getByText(new RegExp(`^${name} \\d+$`));
-    await links.nth(count - 1).waitFor();
-    assert.deepEqual(await links.allInnerTexts(), titles);
-    return clicks;
-  }
+  shareLectures: async ({ teacher, pupil, write }, use) => {
+    await use(async ({ name, count, viewport, start }) => {
+      const { page } = teacher;
+      const titles = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
+      const files = await Promise.all(titles.toSorted().map((title) => write(`${name}/${title}.mp4`)));
+      files.push(await write(`${name}/${name} 2.de.srt`, SRT));
+      await page.setViewportSize(viewport);
+      await teacher.visit('/');
+      const clicks = await countClicks(page);
+      await page.getByRole('link', { name: 'Upload', exact: true }).filter({ visible: true }).first().click();
+      await start(files);
 
-  test('25 lectures go from a folder to a class on a desktop', async (context) => {
-    await write('Biology/notes.pdf', 'notes');
-    const clicks = await shareLectures('Biology', 25, WIDTHS.desktop, async ([first]) => {
-      await choose(teacher, button(teacher, 'Choose a folder'), path.dirname(first));
-      await teacher.page.getByRole('link', { name: 'Share the collection' }).click();
-    });
-    context.diagnostic(`${clicks} clicks`);
-    await teacher.picture('upload-folder');
-  });
+      const dialog = page.getByRole('dialog');
+      await dialog.getByRole('combobox').click();
+      // A busy server saves the audience after the next page has opened.
+      const saveAudience = await holdPatches(page, /\/api\/v1\/collections\/[^/]+$/);
+      await page.getByRole('option', { name: CLASS }).click();
+      await expect(dialog.getByRole('button', { name: `Remove ${CLASS}` })).toBeVisible();
+      await dialog.getByRole('button', { name: 'Done' }).click();
+      expect((await clicks()) + SYSTEM_CLICKS).toBeLessThanOrEqual(CLICKS_MAX);
+      const id = new URL(page.url()).pathname.split('/').pop();
+      await page.locator('a[href="/upload"]').filter({ visible: true }).first().click();
+      await expect(page.getByLabel('Video files')).toBeAttached();
+      saveAudience();
+      await expect(page.getByText(new RegExp(`Who can watch: .*${CLASS}`))).toBeVisible();
+      await expect(page.getByRole('heading', { name: `${count} videos uploaded` })).toBeVisible(CHECKED);
+      const expected = titles.map((title) => ({ title, visibility: 'private' }));
+      expected[1].captions = [{ language: 'de' }];
+      await expect.poll(() => videosOf(teacher, id)).toMatchObject(expected);
 
-  test('10 chosen files go to a class on a phone', async (context) => {
-    const clicks = await shareLectures('Physics', 10, WIDTHS.phone, async (files) => {
-      await choose(teacher, button(teacher, 'Choose files'), files);
-      await teacher.page.getByText('Share these 10 videos together').waitFor();
-      await teacher.screenshot('upload-offer');
-      await button(teacher, 'Create and share').click();
+      await pupil.page.setViewportSize(viewport);
+      await pupil.visit(`/c/${id}`);
+      await expect(pupil.page.getByRole('heading', { name, exact: true })).toBeVisible();
+      await expect(pupil.page.getByRole('main').getByText(new RegExp(`^${name} \\d+$`))).toHaveText(titles);
     });
-    context.diagnostic(`${clicks} clicks`);
-  });
+  },
+});
 
-  test('a dropped folder becomes a collection, takes more files, and says which are there already', async () => {
-    const { page } = teacher;
-    const first = await write('Trip/Day 1.mp4');
-    await write('Trip/Day 1.srt', 'no captions');
-    await teacher.page.setViewportSize(WIDTHS.desktop);
-    await teacher.visit('/upload');
-    await button(teacher, 'Choose files').waitFor();
-    await teacher.picture('upload-empty');
-    const devtools = await teacher.context.newCDPSession(page);
-    const data = { items: [], files: [path.dirname(first)], dragOperationsMask: 1 };
-    for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 600, y: 300, data });
-    await page.getByText('The captions Day 1.srt were not added.').waitFor({ timeout: UPLOADS_MS });
-    const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
+const videosOf = async (person, id) => (await person.send('GET', `/collections/${id}/videos`)).items;
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+
+test('25 lectures go from a folder to a class on a desktop', async ({ teacher, write, shareLectures }) => {
+  const { page } = teacher;
+  const folder = path.dirname(await write('Biology/notes.pdf', 'notes'));
+  const start = async () => {
+    await chooseWith(button(page, 'Choose a folder'), folder);
+    await page.getByRole('link', { name: 'Share the collection' }).click();
+  };
+  await shareLectures({ name: 'Biology', count: 25, viewport: WIDTHS.desktop, start });
+  await teacher.picture('upload-folder');
+});
+
+test('10 chosen files go to a class on a phone', async ({ teacher, shareLectures }) => {
+  const { page } = teacher;
+  const start = async (files) => {
+    await chooseWith(button(page, 'Choose files'), files);
+    await expect(page.getByText('Share these 10 videos together')).toBeVisible();
+    await teacher.screenshot('upload-offer');
+    await button(page, 'Create and share').click();
+  };
+  await shareLectures({ name: 'Physics', count: 10, viewport: WIDTHS.phone, start });
+});
+
+test('a dropped folder becomes a collection, takes more files, and says which are there already', async ({ teacher, write }) => {
+  const { page } = teacher;
+  const first = await write('Trip/Day 1.mp4');
+  await write('Trip/Day 1.srt', 'no captions');
+  await teacher.visit('/upload');
+  await expect(button(page, 'Choose files')).toBeVisible();
+  await teacher.picture('upload-empty');
+  await dropFromDisk(teacher, path.dirname(first));
+  await expect(page.getByText('The captions Day 1.srt were not added.')).toBeVisible(CHECKED);
+  const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
+
+  await test.step('the same file is skipped, and its copy can be deleted', async () => {
     await teacher.visit(`/upload?collection=${id}`);
-    await page.getByText('In the collection Trip').waitFor();
-    await choose(teacher, button(teacher, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
-    await page.getByText('1 file is already in the collection.').waitFor();
-    await page.getByText('This file is already there.').waitFor({ timeout: UPLOADS_MS });
-    const described = (await videosOf(teacher, id)).map(({ title, visibility }) => `${title} ${visibility}`);
-    assert.deepEqual(described, ['Day 1 private', 'Copy private']);
+    await expect(page.getByText('In the collection Trip')).toBeVisible();
+    await chooseWith(button(page, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
+    await expect(page.getByText('1 file is already in the collection.')).toBeVisible();
+    await expect(page.getByText('This file is already there.')).toBeVisible(CHECKED);
+    expect(await videosOf(teacher, id)).toMatchObject([
+      { title: 'Day 1', visibility: 'private' },
+      { title: 'Copy', visibility: 'private' },
+    ]);
     await teacher.picture('upload-duplicate');
     await teacher.audit('uploads into a collection');
-    await button(teacher, 'Delete this copy').click();
-    await page.getByText('The copy is in the trash.').waitFor();
-    assert.equal((await videosOf(teacher, id)).length, 1);
-
-    await teacher.visit(`/c/${id}`);
-    await page.getByRole('link', { name: 'Add videos' }).waitFor();
-    data.files = [await write('Day 2.mp4')];
-    for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 600, y: 300, data });
-    await page.getByRole('heading', { name: '1 video uploaded' }).waitFor({ timeout: UPLOADS_MS });
-    assert.equal((await videosOf(teacher, id)).at(-1).title, 'Day 2');
+    await button(page, 'Delete this copy').click();
+    await expect(page.getByText('The copy is in the trash.')).toBeVisible();
+    expect(await videosOf(teacher, id)).toHaveLength(1);
   });
 
-  test('pupils hand videos in with and without an account, also after the page was closed', async () => {
-    const { page } = pupil;
-    const { id } = await send(teacher, 'POST', '/collections', { title: 'Experiments', visibility: 'public' });
-    const link = await send(teacher, 'POST', `/collections/${id}/hand-in-links`, { name: 'Homework 3', quota_bytes: 500_000 });
-    const address = new URL(link.url).pathname;
-    await pupil.visit(address);
-    await page.getByText('You hand in as ada.').waitFor();
-    await choose(pupil, button(pupil, 'Choose videos'), await write('Seeds.mp4'));
-    await button(pupil, 'Hand in 1 video').click();
-    await page.getByText('Your video has arrived').waitFor({ timeout: UPLOADS_MS });
+  await test.step('a file that is dropped on the collection joins it', async () => {
+    await teacher.visit(`/c/${id}`);
+    await expect(page.getByRole('link', { name: 'Add videos' })).toBeVisible();
+    await dropFromDisk(teacher, await write('Day 2.mp4'));
+    await expect(page.getByRole('heading', { name: '1 video uploaded' })).toBeVisible(CHECKED);
+    expect(await videosOf(teacher, id)).toMatchObject([{ title: 'Day 1' }, { title: 'Day 2' }]);
+  });
+});
 
+test('pupils hand videos in', async ({ teacher, pupil, write }) => {
+  const { page } = pupil;
+  const { id } = await teacher.send('POST', '/collections', { title: 'Experiments', visibility: 'public' });
+  const link = await teacher.send('POST', `/collections/${id}/hand-in-links`, { name: 'Homework 3', quota_bytes: 500_000 });
+  const address = new URL(link.url).pathname;
+  const volcano = await write('Volcano.mp4');
+
+  await test.step('a pupil with an account needs no name', async () => {
+    await pupil.visit(address);
+    await expect(page.getByText('You hand in as ada.')).toBeVisible();
+    await chooseWith(button(page, 'Choose videos'), await write('Seeds.mp4'));
+    await button(page, 'Hand in 1 video').click();
+    await expect(page.getByText('Your video has arrived')).toBeVisible(CHECKED);
+  });
+
+  await test.step('without an account, the name comes first', async () => {
     await pupil.context.clearCookies();
     await pupil.visit(address);
-    const volcano = await write('Volcano.mp4');
-    const wrong = [await write('Large.mp4', Buffer.alloc(600_000)), await write('Letter.mp4', 'A letter.\n'.repeat(300))];
-    await choose(pupil, button(pupil, 'Choose videos'), [wrong[0], wrong[1], volcano]);
-    await page.getByText('there is only room for').waitFor();
-    await button(pupil, 'Hand in 2 videos').click();
-    assert.equal(await page.locator('li[data-stage="chosen"]').count(), 3, 'the name comes first');
+    const large = await write('Large.mp4', Buffer.alloc(600_000));
+    const letter = await write('Letter.mp4', 'A letter.\n'.repeat(300));
+    await chooseWith(button(page, 'Choose videos'), [large, letter, volcano]);
+    await expect(page.getByText('there is only room for')).toBeVisible();
+    await button(page, 'Hand in 2 videos').click();
+    await expect(page.getByLabel('Your name')).toBeFocused();
+    await expect(page.locator('li[data-stage="chosen"]')).toHaveCount(3);
     await pupil.picture('hand-in');
     await pupil.audit('the page for handing in');
+  });
+
+  await test.step('an upload without a connection continues after the page was closed', async () => {
     await page.setViewportSize(WIDTHS.phone);
     await page.getByLabel('Your name').fill('Ben Öz');
-    await page.route('**/api/v1/uploads/*', (route) =>
-      route.request().postDataBuffer()?.includes('A letter') || route.request().method() === 'HEAD' ? route.continue() : route.abort(),
-    );
-    await button(pupil, 'Hand in 2 videos').click();
-    await page.getByText('This file cannot be used').waitFor({ timeout: UPLOADS_MS });
-    await page.getByText('No connection').waitFor();
+    await page.route(UPLOAD_ADDRESS, (route) => {
+      const request = route.request();
+      const getsThrough = request.method() === 'HEAD' || request.postDataBuffer()?.includes('A letter');
+      return getsThrough ? route.continue() : route.abort();
+    });
+    await button(page, 'Hand in 2 videos').click();
+    await expect(page.getByText('This file cannot be used')).toBeVisible(CHECKED);
+    await expect(page.getByText('No connection')).toBeVisible();
     await pupil.screenshot('hand-in-offline');
     page.once('dialog', (dialog) => void dialog.accept());
     await pupil.visit(address);
     await page.unrouteAll();
-    await choose(pupil, button(pupil, 'Choose file'), volcano);
-    await page.getByText('Your video has arrived').waitFor({ timeout: UPLOADS_MS });
+    await chooseWith(button(page, 'Choose file'), volcano);
+    await expect(page.getByText('Your video has arrived')).toBeVisible(CHECKED);
     await pupil.picture('hand-in-done');
-
-    const senders = (await videosOf(teacher, id)).map(({ title, hand_in }) => [title, hand_in.from, hand_in.was_signed_in]);
-    assert.deepEqual(senders, [
-      ['Seeds', 'ada', true],
-      ['Volcano', 'Ben Öz', false],
-    ]);
-    assert.deepEqual(await videosOf(pupil, id), []);
-    await send(teacher, 'DELETE', `/collections/${id}/hand-in-links/${link.id}`);
-    await pupil.visit(address);
-    await page.getByRole('heading', { name: 'This link takes no more videos' }).waitFor();
   });
 
-  test('no page asked another host for anything, and none failed', () => {
-    assert.deepEqual(
-      [teacher, pupil].flatMap((person) => [...person.foreignRequests, ...person.pageErrors]),
-      [],
-    );
+  await test.step('only the teacher sees the videos, with their senders', async () => {
+    expect(await videosOf(teacher, id)).toMatchObject([
+      { title: 'Seeds', hand_in: { from: 'ada', was_signed_in: true } },
+      { title: 'Volcano', hand_in: { from: 'Ben Öz', was_signed_in: false } },
+    ]);
+    expect(await videosOf(pupil, id)).toEqual([]);
+  });
+
+  await test.step('a deleted link says so', async () => {
+    await teacher.send('DELETE', `/collections/${id}/hand-in-links/${link.id}`);
+    await pupil.visit(address);
+    await expect(page.getByRole('heading', { name: 'This link takes no more videos' })).toBeVisible();
   });
 });
+
+/** Drops a real file or folder on the page. A script of the page could not make a folder. */
+async function dropFromDisk({ context, page }, file) {
+  const devtools = await context.newCDPSession(page);
+  const data = { items: [], files: [file], dragOperationsMask: 1 };
+  for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 600, y: 300, data });
+}

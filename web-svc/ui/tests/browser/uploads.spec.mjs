@@ -1,320 +1,292 @@
 /** Uploads as they happen: strange files, closed browsers, lost connections, and people who change their mind. */
 
-import assert from 'node:assert/strict';
-import { readFile, utimes, writeFile } from 'node:fs/promises';
+import { utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { after, before, beforeEach, test } from 'node:test';
-import { Installation, prepared } from './support/installation.mjs';
-import { Session, WIDTHS } from './support/session.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { ENCODING_MS } from './support/installation.mjs';
+import { WIDTHS } from './support/session.mjs';
+import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/upload-steps.mjs';
 
-const DEADLINE_MS = 180_000;
+const LETTER = 'This is a letter, not a video.\n'.repeat(200);
+/** The server checks each file with a low priority, which takes long on a busy machine. */
+const CHECKED = { timeout: ENCODING_MS };
 
-let installation;
-/** @type {Session} */
-let session;
-/** @type {import('@playwright/test').CDPSession} */
-let network;
+const test = base.extend({
+  session: async ({ installation, openSession }, use) => {
+    await installation.startWeb();
+    const session = await openSession();
+    // Leaving the page during an upload asks first.
+    session.page.on('dialog', (dialog) => void dialog.accept());
+    await use(session);
+  },
 
-before(async () => {
-  installation = await Installation.start();
-  session = await Session.open(installation.url);
-  network = await session.context.newCDPSession(session.page);
-  // Closing the tab during an upload asks first.
-  session.page.on('dialog', (dialog) => void dialog.accept());
+  /** Writes a file, by default a video, and returns its path. */
+  write: async ({ installation }, use) => {
+    await use(async (name, content) => {
+      const file = path.join(installation.dir, name);
+      await writeFile(file, content ?? (await paddedClip(100_000)));
+      return file;
+    });
+  },
 });
 
-beforeEach(async () => {
-  // The page of the previous test could store its uploads again.
-  await session.visit('/healthz');
-  await session.page.evaluate(() => localStorage.clear());
+const row = (page, name) => page.locator('li[data-stage]', { hasText: name });
+const choose = (page, ...files) => page.getByLabel('Video files').setInputFiles(files);
+
+test('of a heap of strange files, the videos arrive and the others say what is wrong', async ({ session, write }) => {
+  const { page } = session;
+  const party = await write('Party 🎬.mp4');
   await session.visit('/upload');
-});
-
-after(async () => {
-  await session?.close();
-  await installation?.close();
-});
-
-/** Limits the bytes per second that the page can send; -1 is no limit. @param {number} uploadThroughput */
-async function limitTo(uploadThroughput, offline = false) {
-  await network.send('Network.emulateNetworkConditions', { offline, latency: 0, downloadThroughput: -1, uploadThroughput });
-}
-
-/** @param {string} name @param {string | Buffer} content */
-async function file(name, content) {
-  const at = path.join(installation.dir, name);
-  await writeFile(at, content);
-  return at;
-}
-
-/** A real clip with a box behind it that players skip, so that there is time to do something. @param {string} name */
-async function longFile(name, padding_bytes = 16 << 20) {
-  const box = Buffer.alloc(padding_bytes);
-  box.writeUInt32BE(box.length);
-  box.write('free', 4);
-  return file(name, Buffer.concat([await readFile(prepared('short.mp4')), box]));
-}
-
-/** @param {string[]} files */
-async function choose(...files) {
-  await session.page.getByLabel('Video files').setInputFiles(files);
-}
-
-/** @param {string} name */
-function row(name) {
-  return session.page.locator('li[data-stage]', { hasText: name });
-}
-
-/** @param {string} name */
-async function received(name) {
-  const found = session.page.locator('li[data-stage=received]', { hasText: name });
-  await found.waitFor({ timeout: DEADLINE_MS });
-  return (await found.getAttribute('data-video')) ?? assert.fail('a received file has a video');
-}
-
-/** Drops a file onto the page. @param {string} name @param {string} content */
-async function drop(name, content) {
-  await session.page.evaluate(([name = '', content = '']) => {
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([content], name));
-    for (const type of ['dragover', 'drop']) document.body.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
-  }, [name, content]);
-}
-
-/**
- * Lets the page believe that an earlier visit has begun this upload.
- * @param {{ id: string, name: string, size_bytes: number }} upload
- */
-async function remember(upload) {
-  await session.page.evaluate(async (begun) => {
-    const { user } = await (await fetch('/api/v1/session')).json();
-    localStorage.setItem(`upload:${begun.id}`, JSON.stringify({ ...begun, person: user?.id ?? null }));
-  }, upload);
-}
-
-async function untilHalfSent() {
-  await session.page.waitForFunction(() => {
-    const share = Number(document.querySelector('li [role=progressbar]')?.getAttribute('aria-valuenow'));
-    return share > 30 && share < 95;
-  });
-}
-
-test('of a heap of strange files, the videos arrive and the others say what is wrong', { timeout: DEADLINE_MS }, async () => {
-  const clip = await readFile(prepared('short.mp4'));
-  const party = await file('Party 🎬.mp4', clip);
-  await choose(
-    party,
-    await file('nothing.mp4', ''),
-    await file('letter.mp4', 'This is a letter, not a video.\n'.repeat(200)),
-  );
-  await drop('Plan.pptx', 'slides');
-  // The page knows a file only after the server has given it an id.
-  await session.page.locator('li[data-video]', { hasText: 'Party 🎬' }).waitFor();
-  await choose(party);
-  await session.page.getByText('1 file is already in the list.').waitFor();
-  await row('nothing.mp4').getByText('This file is empty').waitFor();
-  await row('letter.mp4').getByText('This file cannot be used').waitFor();
-  await row('Plan.pptx').getByText('Export the slides as MP4 first.').waitFor();
-  const id = await received('Party 🎬');
-  assert.equal(await session.page.locator('li[data-stage]').count(), 4);
+  await choose(page, party, await write('nothing.mp4', ''), await write('letter.mp4', LETTER));
+  await drop(page, 'Plan.pptx', 'slides');
+  await expect(row(page, 'nothing.mp4')).toContainText('This file is empty');
+  await expect(row(page, 'letter.mp4')).toContainText('This file cannot be used', CHECKED);
+  await expect(row(page, 'Plan.pptx')).toContainText('Export the slides as MP4 first.', CHECKED);
+  const id = await idAtStage(page, 'Party 🎬', 'received');
+  await choose(page, party);
+  await expect(page.getByText('1 file is already in the list.')).toBeVisible();
+  await expect(page.locator('li[data-stage]')).toHaveCount(4);
   await session.picture('upload-strange-files');
   await session.audit('the list of uploads');
-  const { page } = session;
-  await page.setViewportSize(WIDTHS.phone);
-  await page.getByRole('button', { name: 'Party 🎬', exact: true }).click();
-  await page.getByRole('dialog').getByRole('link', { name: 'Watch' }).waitFor({ timeout: DEADLINE_MS });
-  await session.picture('upload-details');
-  await page.keyboard.press('Escape');
-  await page.setViewportSize(WIDTHS.desktop);
-  await session.forget(id);
-  await choose(party);
-  await page.locator(`li[data-video="${id}"]`).waitFor({ state: 'detached' });
-  assert.notEqual(await received('Party 🎬'), id, 'the file of a deleted video can be uploaded again');
-  await session.forget((await row('Party 🎬').getAttribute('data-video')) ?? '');
+
+  await test.step('a phone shows the details in a dialog', async () => {
+    await page.setViewportSize(WIDTHS.phone);
+    await page.getByRole('button', { name: 'Party 🎬', exact: true }).click();
+    await expect(page.getByRole('dialog').getByRole('link', { name: 'Watch' })).toBeVisible({ timeout: ENCODING_MS });
+    await session.picture('upload-details');
+    await page.keyboard.press('Escape');
+  });
+
+  await test.step('the file of a deleted video can be uploaded again', async () => {
+    await session.ready(id);
+    await session.send('DELETE', `/videos/${id}?now=true`);
+    await choose(page, party);
+    await expect(page.locator(`li[data-video="${id}"]`)).toHaveCount(0);
+    expect(await idAtStage(page, 'Party 🎬', 'received')).not.toBe(id);
+  });
 });
 
-test('a cancelled upload comes back with Undo, and otherwise leaves nothing behind', { timeout: DEADLINE_MS }, async () => {
+test('people change their mind about uploads', async ({ session, write }) => {
   const { page } = session;
-  await limitTo(500_000);
-  await choose(await longFile('Regretted.mp4'));
-  const cancel = page.getByRole('button', { name: 'Cancel the upload: Regretted' });
-  await cancel.click();
-  assert.equal(await row('Regretted').count(), 0);
-  await page.getByRole('button', { name: 'Undo' }).click();
-  await page.locator('li[data-stage=sending][data-video]').waitFor();
-  const id = await row('Regretted').getAttribute('data-video');
-  await cancel.click();
-  const deleted = page.waitForResponse((answer) => answer.request().method() === 'DELETE' && answer.url().includes(`${id}`));
-  await page.locator('.toast').getByRole('button', { name: 'Close' }).click();
-  assert.equal((await deleted).status(), 204);
-  await limitTo(-1);
-  assert.equal((await fetch(`${session.base}/api/v1/videos/${id}`)).status, 404);
 
-  const headers = { 'tus-resumable': '1.0.0', 'upload-length': '5' };
-  const { headers: created } = await fetch(`${session.base}/api/v1/uploads`, { method: 'POST', headers });
-  const interrupted = page.locator(`li[data-video="${created.get('location')?.split('/').at(-1)}"]`);
-  await session.visit('/');
-  await interrupted.getByRole('button').click();
-  await page.getByRole('menuitem', { name: 'Delete' }).click();
-  await page.getByText(/^Upload of .* cancelled/).waitFor();
-  await page.reload();
-  await page.getByRole('heading', { level: 1, name: 'Home' }).waitFor();
-  assert.equal(await interrupted.count(), 0, 'an interrupted upload can be deleted on the home page');
+  await test.step('a cancelled upload comes back with Undo, and otherwise leaves nothing behind', async () => {
+    await session.visit('/upload');
+    await holdPatches(page);
+    await choose(page, await write('Regretted.mp4'));
+    const cancel = page.getByRole('button', { name: 'Cancel the upload: Regretted' });
+    await cancel.click();
+    await expect(row(page, 'Regretted')).toHaveCount(0);
+    await page.getByRole('button', { name: 'Undo' }).click();
+    const id = await idAtStage(page, 'Regretted', 'sending');
+    await cancel.click();
+    const deleted = page.waitForResponse((answer) => answer.request().method() === 'DELETE' && answer.url().includes(id));
+    await page.locator('.toast').getByRole('button', { name: 'Close' }).click();
+    expect((await deleted).status()).toBe(204);
+    expect((await fetch(`${session.base}/api/v1/videos/${id}`)).status).toBe(404);
+  });
+
+  await test.step('an interrupted upload can be deleted on the home page', async () => {
+    const id = await createUpload(session, 5);
+    await session.visit('/');
+    await page.locator(`li[data-video="${id}"]`).getByRole('button').click();
+    await page.getByRole('menuitem', { name: 'Delete' }).click();
+    await expect(page.getByText(/^Upload of .* cancelled/)).toBeVisible();
+    await page.reload();
+    await expect(page.getByText('Your videos will appear here')).toBeVisible();
+  });
 });
 
-test('after a reload, the page lists the upload and sends only the missing bytes', { timeout: DEADLINE_MS }, async () => {
+test('after a reload, the page lists the upload and sends only the missing bytes', async ({ session, write }) => {
   const { page } = session;
-  const at = await longFile('Resumed.mp4');
-  const content = await readFile(at);
-  await limitTo(content.length / 5);
-  await choose(at);
-  await untilHalfSent();
+  const content = await paddedClip(100_000);
+  const half_bytes = Math.ceil(content.length / 2);
+  const file = await write('Resumed.mp4', content);
+  await session.visit('/upload');
+  // The first request delivers only half of the file, and the second one hangs.
+  await holdPatches(page);
+  await page.route(UPLOAD_ADDRESS, async (route) => {
+    if (route.request().headers()['upload-offset'] !== '0') return route.fallback();
+    await route.fulfill({ response: await route.fetch({ postData: content.subarray(0, half_bytes) }) });
+  });
+  await choose(page, file);
+  await expect(row(page, 'Resumed').getByRole('progressbar')).toHaveAttribute('aria-valuenow', '50');
   await page.reload();
-  await row('Resumed').getByText(/^The browser was closed\. Choose the file again to continue at \d+ %$/).waitFor();
+  await expect(row(page, 'Resumed').getByText('The browser was closed. Choose the file again to continue at 50 %')).toBeVisible();
   await session.picture('upload-interrupted');
   await session.audit('an interrupted upload');
-  await limitTo(-1);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
 
   // Like an iPhone, which gives a video a new date each time somebody chooses it.
-  await utimes(at, new Date(), new Date('2020-01-01'));
-  /** @type {import('@playwright/test').Request[]} */
+  await utimes(file, new Date(), new Date('2020-01-01'));
   const sent = [];
-  page.on('request', (request) => request.url().includes('/api/v1/uploads') && sent.push(request));
-  const chooser = page.waitForEvent('filechooser');
-  await page.getByRole('button', { name: 'Choose file: Resumed' }).click();
-  await (await chooser).setFiles(at);
-  const id = await received('Resumed');
-  const headers = await Promise.all(sent.filter((request) => request.method() === 'PATCH').map((request) => request.allHeaders()));
-  const sent_bytes = headers.reduce((sum, header) => sum + Number(header['content-length']), 0);
-  assert.equal(sent_bytes, content.length - Number(headers[0]?.['upload-offset']));
-  assert.ok(sent_bytes < content.length * 0.9, `${sent_bytes} of ${content.length} bytes were sent again`);
-  assert.deepEqual(sent.filter((request) => request.method() === 'POST'), [], 'no new upload was begun');
+  page.on('request', (request) => request.url().includes('/api/v1/uploads') && request.method() !== 'HEAD' && sent.push(request));
+  await chooseWith(page.getByRole('button', { name: 'Choose file: Resumed' }), file);
+  const id = await idAtStage(page, 'Resumed', 'received');
+  expect(
+    sent.map((request) => request.method()),
+    'no new upload has begun',
+  ).toEqual(['PATCH']);
+  const rest = { 'upload-offset': String(half_bytes), 'content-length': String(content.length - half_bytes) };
+  expect(await sent[0].allHeaders()).toMatchObject(rest);
   const download = await fetch(`${session.base}/api/v1/videos/${id}/download`);
-  assert.ok(content.equals(new Uint8Array(await download.arrayBuffer())), 'the original is the file');
+  expect(content.equals(new Uint8Array(await download.arrayBuffer())), 'the original is the file').toBe(true);
 
-  // The tab was closed while the server checked the file. Meanwhile, the server has forgotten the upload.
-  await remember({ id, name: 'Resumed.mp4', size_bytes: content.length });
-  await page.route(/\/api\/v1\/uploads\//, (route) => route.fulfill({ status: 404 }));
-  await page.reload();
-  assert.equal(await received('Resumed'), id);
-  await page.unrouteAll();
-  await session.forget(id);
+  await test.step('a tab that was closed during the check finds the video, although the server has forgotten the upload', async () => {
+    await remember(session, { id, name: 'Resumed.mp4', size_bytes: content.length });
+    await page.route(UPLOAD_ADDRESS, (route) => route.fulfill({ status: 404 }));
+    await page.reload();
+    expect(await idAtStage(page, 'Resumed', 'received')).toBe(id);
+  });
 });
 
-test('an interrupted upload continues if its file is dropped on another page', async () => {
+test('files can be dropped on every page', async ({ session }) => {
   const { page } = session;
-  const content = 'This is a letter, not a video.\n'.repeat(200);
-  const headers = { 'tus-resumable': '1.0.0', 'upload-length': String(content.length) };
-  const { headers: created } = await fetch(`${session.base}/api/v1/uploads`, { method: 'POST', headers });
-  const id = created.get('location')?.split('/').at(-1) ?? assert.fail('no upload');
-  await remember({ id, name: 'Dropped.mp4', size_bytes: content.length });
+  const id = await createUpload(session, LETTER.length);
+  await session.visit('/healthz');
+  await remember(session, { id, name: 'Dropped.mp4', size_bytes: LETTER.length });
   await session.visit('/');
-  await page.getByRole('link', { name: 'Upload' }).first().waitFor();
-  const continued = page.waitForRequest((request) => request.method() === 'PATCH' && request.url().endsWith(`/uploads/${id}`));
-  await drop('Dropped.mp4', content);
-  await continued;
-  await row('Dropped').getByText('This file cannot be used').waitFor();
-  assert.equal(await page.locator('li[data-stage]').count(), 1);
+  await expect(page.getByRole('link', { name: 'Upload', exact: true }).first()).toBeVisible();
+
+  await test.step('the page takes files of others, but not its own pictures', async () => {
+    await expect.poll(() => page.evaluate(acceptsFileAfter, [])).toBe(true);
+    expect(await page.evaluate(acceptsFileAfter, ['dragstart'])).toBe(false);
+  });
+
+  await test.step('a dropped file continues its interrupted upload', async () => {
+    const continued = page.waitForRequest((request) => request.method() === 'PATCH' && request.url().endsWith(`/uploads/${id}`));
+    await drop(page, 'Dropped.mp4', LETTER);
+    await continued;
+    await expect(row(page, 'Dropped')).toContainText('This file cannot be used', CHECKED);
+    await expect(page.locator('li[data-stage]')).toHaveCount(1);
+  });
 });
 
-test('details are saved during the upload, which survives a lost connection and other pages', { timeout: DEADLINE_MS }, async () => {
+test('a video is described and shared during its upload', async ({ session, write }) => {
   const { page } = session;
-  const at = await longFile('Edited.mp4', 4 << 20);
-  await limitTo(50_000);
-  await choose(at);
-  // Before, the details would be a part of the request that creates the upload.
-  await page.locator('li[data-stage=sending][data-video]').waitFor();
-  const id = (await row('Edited').getAttribute('data-video')) ?? '';
-  await page.getByLabel('Title').fill('Summer concert');
-  const saved = page.waitForResponse((answer) => answer.request().method() === 'PATCH' && answer.url().endsWith(`/videos/${id}`) && answer.ok());
-  await page.getByRole('radio', { name: /^Anyone with the link/ }).check();
-  await saved;
-  await page.getByRole('complementary').getByText('Saved').waitFor();
-  const video = await (await fetch(`${session.base}/api/v1/videos/${id}`)).json();
-  assert.deepEqual([video.state, video.title, video.visibility], ['uploading', 'Summer concert', 'unlisted']);
+  const details = page.getByRole('complementary');
+  // The code of the home page has to load before the connection is lost.
+  await session.visit('/');
+  await page.getByRole('link', { name: 'Upload the first video' }).click();
+  const release = await holdPatches(page);
+  await choose(page, await write('Edited.mp4'));
+  // Without an id, the details would be a part of the request that creates the upload.
+  const id = await idAtStage(page, 'Edited', 'sending');
 
-  await page.setViewportSize({ width: 1280, height: 640 });
-  const choices = (await page.getByRole('group', { name: 'Who can watch' }).boundingBox()) ?? assert.fail('no choices');
-  assert.ok(choices.y + choices.height < 640, 'a small window cuts off who can watch');
-  const hasScrollBar = await page.getByRole('complementary').evaluate((details) => details.scrollHeight > details.clientHeight);
-  assert.ok(!hasScrollBar, 'the details scroll with the page');
-  await page.setViewportSize(WIDTHS.desktop);
+  await test.step('details are saved without a button, and fit a small window', async () => {
+    await page.getByLabel('Title').fill('Summer concert');
+    await page.getByRole('radio', { name: /^Anyone with the link/ }).check();
+    const saved = { state: 'uploading', title: 'Summer concert', visibility: 'unlisted' };
+    await expect.poll(() => session.send('GET', `/videos/${id}`)).toMatchObject(saved);
+    await expect(details.getByText('Saved')).toBeVisible();
 
-  await page.getByRole('button', { name: 'Copy link: Summer concert' }).click();
-  await page.getByText('Link copied. The link works only on this computer.').waitFor();
-  await page.getByRole('button', { name: 'Share: Summer concert' }).click();
-  const dialog = page.getByRole('dialog', { name: 'Share “Summer concert”' });
-  await dialog.getByRole('radio', { name: /^Everyone/ }).check();
-  await dialog.getByText('Saved', { exact: true }).waitFor();
-  await page.keyboard.press('Escape');
-  assert.ok(await page.getByRole('complementary').getByRole('radio', { name: /^Everyone/ }).isChecked(), 'the details show the change');
+    await page.setViewportSize({ width: 1280, height: 640 });
+    await expect(async () => {
+      const { y, height } = await page.getByRole('group', { name: 'Who can watch' }).boundingBox();
+      expect(y + height, 'the end of the choices').toBeLessThan(640);
+      const hidden_px = await details.evaluate((panel) => panel.scrollHeight - panel.clientHeight);
+      expect(hidden_px, 'the details scroll with the page').toBe(0);
+    }).toPass();
+    await page.setViewportSize(WIDTHS.desktop);
+  });
 
-  await limitTo(-1, true);
-  await row('Summer concert').getByText('No connection. Continues by itself').waitFor();
-  await session.picture('upload-offline');
-  await page.getByRole('link', { name: 'Home', exact: true }).first().click();
-  await page.getByRole('link', { name: /^\d+ %/ }).first().waitFor();
-  await limitTo(-1);
-  await page.getByRole('link', { name: /^(\d+ %|Upload)/ }).first().click();
-  assert.equal(await received('Summer concert'), id);
-  await session.forget(id);
+  await test.step('the details show a change from the dialog for sharing', async () => {
+    await page.getByRole('button', { name: 'Copy link: Summer concert' }).click();
+    await expect(page.getByText('Link copied. The link works only on this computer.')).toBeVisible();
+    await page.getByRole('button', { name: 'Share: Summer concert' }).click();
+    const dialog = page.getByRole('dialog', { name: 'Share “Summer concert”' });
+    await dialog.getByRole('radio', { name: /^Everyone/ }).check();
+    await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
+    await page.keyboard.press('Escape');
+    await expect(details.getByRole('radio', { name: /^Everyone/ })).toBeChecked();
+  });
+
+  await test.step('the upload survives a lost connection and other pages', async () => {
+    await session.context.setOffline(true);
+    release();
+    await expect(row(page, 'Summer concert')).toContainText('No connection. Continues by itself');
+    await session.picture('upload-offline');
+    await page.getByRole('link', { name: 'Home', exact: true }).first().click();
+    await expect(page.getByRole('heading', { level: 1, name: 'Home' })).toBeVisible();
+    await expect(page.getByRole('link', { name: /^\d+ %/ }).first()).toBeVisible();
+    await session.context.setOffline(false);
+    await page
+      .getByRole('link', { name: /^(\d+ %|Upload)/ })
+      .first()
+      .click();
+    expect(await idAtStage(page, 'Summer concert', 'received')).toBe(id);
+  });
 });
 
-test('the screen stays on until everything is sent', { timeout: DEADLINE_MS }, async () => {
+test('several files get their audience together, and the screen stays on until everything is sent', async ({ session, write }) => {
   const { page } = session;
   await page.addInitScript(() => {
-    /** @type {string[]} */
-    const calls = [];
-    const release = async () => void calls.push('release');
+    window.lockCalls = [];
     const request = async () => {
-      calls.push('request');
-      return { release };
+      window.lockCalls.push('request');
+      return { release: async () => void window.lockCalls.push('release') };
     };
     Object.defineProperty(navigator, 'wakeLock', { value: { request } });
-    Object.assign(window, { screenLock: calls });
   });
-  await page.reload();
-  await choose(await file('Awake.mp4', await readFile(prepared('short.mp4'))));
-  const id = await received('Awake');
-  await page.waitForFunction(() => /** @type {any} */ (window).screenLock.join() === 'request,release');
-  await session.forget(id);
-});
-
-test('several files get their audience together', { timeout: DEADLINE_MS }, async () => {
-  const { page } = session;
-  await limitTo(100_000);
+  const lockCalls = () => page.evaluate(() => window.lockCalls);
   const names = ['Overture', 'Dance', 'Encore'];
-  await choose(...(await Promise.all(names.map((name) => longFile(`${name}.mp4`, 2 << 20)))));
+  await session.visit('/upload');
+  const release = await holdPatches(page);
+  await choose(page, ...(await Promise.all(names.map((name) => write(`${name}.mp4`)))));
   await page.getByRole('button', { name: 'Select all' }).click();
-  await page.getByRole('heading', { name: '3 videos', exact: true }).waitFor();
+  await expect(page.getByRole('heading', { name: '3 videos', exact: true })).toBeVisible();
   await page.getByRole('radio', { name: /^Anyone with the link/ }).check();
   await session.audit('details of several uploads');
-  await limitTo(-1);
+  await expect.poll(lockCalls).toEqual(['request']);
+
+  release();
   for (const name of names) {
-    const id = await received(name);
-    await page.getByRole('complementary').getByText('Saved').waitFor();
-    const video = await (await fetch(`${session.base}/api/v1/videos/${id}`)).json();
-    assert.equal(video.visibility, 'unlisted');
-    await session.forget(id);
+    const id = await idAtStage(page, name, 'received');
+    await expect(page.getByRole('complementary').getByText('Saved')).toBeVisible();
+    expect(await session.send('GET', `/videos/${id}`)).toMatchObject({ visibility: 'unlisted' });
   }
+  await expect.poll(lockCalls).toEqual(['request', 'release']);
 });
 
-test('files can be dropped on every page, but pictures of the page itself cannot', async () => {
-  await session.visit('/');
-  await session.page.getByRole('link', { name: 'Upload' }).first().waitFor();
-  const [own, others] = await session.page.evaluate(() =>
-    [true, false].map((isOwn) => {
+/** Waits until an upload is at this stage and has a video, and returns the id of that video. */
+async function idAtStage(page, name, stage) {
+  const found = page.locator(`li[data-stage=${stage}][data-video]`, { hasText: name });
+  await expect(found).toBeVisible(CHECKED);
+  return found.getAttribute('data-video');
+}
+
+/** Begins an upload without sending a byte, and returns its id. */
+async function createUpload(session, size_bytes) {
+  const headers = { 'tus-resumable': '1.0.0', 'upload-length': String(size_bytes) };
+  const answer = await fetch(`${session.base}/api/v1/uploads`, { method: 'POST', headers });
+  expect(answer.status).toBe(201);
+  return answer.headers.get('location').split('/').pop();
+}
+
+/** Lets the page believe that an earlier visit has begun this upload. */
+async function remember(session, upload) {
+  const { user } = await session.send('GET', '/session');
+  const begun = { ...upload, person: user?.id ?? null };
+  await session.page.evaluate((stored) => localStorage.setItem(`upload:${stored.id}`, JSON.stringify(stored)), begun);
+}
+
+function drop(page, name, content) {
+  return page.evaluate(
+    (file) => {
       const dataTransfer = new DataTransfer();
-      dataTransfer.items.add(new File([], 'logo.svg'));
-      const drag = (/** @type {string} */ type) => document.body.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
-      if (isOwn) drag('dragstart');
-      // The page accepts a file by preventing the browser's reaction.
-      return !drag('dragover');
-    }));
-  assert.deepEqual({ own, others }, { own: false, others: true });
-});
+      dataTransfer.items.add(new File([file.content], file.name));
+      for (const type of ['dragover', 'drop'])
+        document.body.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    { name, content },
+  );
+}
 
-test('no page asked another host for anything, and none failed', () => {
-  assert.deepEqual(session.foreignRequests, []);
-  assert.deepEqual(session.pageErrors, []);
-});
+/** Runs in the page. Returns true if the page would take a file whose drag has begun with these events. */
+function acceptsFileAfter(types) {
+  const dataTransfer = new DataTransfer();
+  dataTransfer.items.add(new File([], 'logo.svg'));
+  const send = (type) => document.body.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
+  types.forEach(send);
+  // The page accepts a file by preventing the browser's reaction.
+  return !send('dragover');
+}
