@@ -1,37 +1,62 @@
-/** Counts the frames that a hidden tab records in real time. scripts/browser.sh runs nothing else meanwhile. */
+/** Browsers throttle the timers of a hidden tab, but a recording must not depend on them. */
 
-import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { Installation } from './support/installation.mjs';
-import { button, changeTimes, elapsed, eventually, openPlainBrowser, preview, recordUntil, start } from './support/recording-steps.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { button, changeTimes, elapsed, openPlainBrowser, preview, recordUntil, start } from './support/recording-steps.mjs';
 
-/** A third of the devices' frame rate. The timers of a hidden page would draw one frame per second. */
-const HIDDEN_FPS_MIN = 10;
+/**
+ * A throttled timer fires once per second, so no second would have more than two frames. The devices give 30. A busy machine drops many
+ * of them and stalls at times, so only the best second counts.
+ */
+const FRAMES_MIN = 4;
 const HIDDEN_S = 4;
+const CROPS = { screen: 'iw/2:ih/2', camera: 'ih/5:ih/5:iw-ih*0.27:ih*0.73' };
 
-test('screen and camera both keep moving while the tab is hidden', async (t) => {
-  const installation = await Installation.start('--transcode-slots', '0');
-  t.after(() => installation.close());
-  const browser = await openPlainBrowser();
-  t.after(() => browser.close());
-  const { page, context } = browser;
+const test = base.extend({
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads the needs of a fixture from this pattern
+  plainBrowser: async ({}, use) => {
+    const browser = await openPlainBrowser();
+    await use(browser);
+    await browser.close();
+  },
+});
+
+test('screen and camera both keep moving while the tab is hidden', async ({ installation, plainBrowser: { page, context } }) => {
+  await installation.startWeb('--transcode-slots', '0');
   const otherTab = await context.newPage();
   await page.bringToFront();
+  await throttleHiddenTimers(page);
   await page.goto(`${installation.url}/record`);
   await preview(page, 'Both');
   const video = `${installation.url}/api/v1/videos/${await start(page)}`;
   await otherTab.bringToFront();
-  await eventually('the tab is hidden', () => page.evaluate(() => document.hidden));
-  const from_s = (await elapsed(page)) + 1;
+  await expect.poll(() => page.evaluate(() => document.hidden)).toBe(true);
+  // The page's clock rounds down, and may be a moment behind.
+  const from_s = (await elapsed(page)) + 2;
   await recordUntil(page, from_s + HIDDEN_S);
-  await page.bringToFront();
-  await button(page, 'Stop').click();
-  await eventually('the recording has become a video', async () => (await (await fetch(video)).json()).state !== 'uploading');
+  // The tab stays hidden, so that no later frame can count.
+  await button(page, 'Stop').dispatchEvent('click');
+  await expect.poll(async () => (await (await fetch(video)).json()).state).not.toBe('uploading');
 
-  for (const [name, crop] of Object.entries({ screen: 'iw/2:ih/2', camera: 'ih/5:ih/5:iw-ih*0.27:ih*0.73' })) {
-    const times = await changeTimes(`${video}/download`, crop);
-    const count = times.filter((time) => time >= from_s && time < from_s + HIDDEN_S).length;
-    t.diagnostic(`${count} different frames of the ${name} in ${HIDDEN_S} hidden seconds`);
-    assert.ok(count >= HIDDEN_S * HIDDEN_FPS_MIN, `${count} frames of the ${name}`);
+  for (const [name, crop] of Object.entries(CROPS)) {
+    const times_s = (await changeTimes(`${video}/download`, crop)).filter((time_s) => time_s >= from_s);
+    const counts = times_s.map((first_s) => times_s.filter((time_s) => time_s >= first_s && time_s < first_s + 1).length);
+    expect(Math.max(0, ...counts), `the best second of the ${name}, which changes at [${times_s}]`).toBeGreaterThanOrEqual(FRAMES_MIN);
   }
 });
+
+/** Chromium spares a tab that captures, so the test applies the usual limit for hidden tabs itself. Workers keep their pace. */
+function throttleHiddenTimers(page) {
+  return page.addInitScript(() => {
+    const period_ms = 1000;
+    const { setInterval, setTimeout } = window;
+    window.setTimeout = (action, delay_ms = 0) => setTimeout(action, document.hidden ? Math.max(delay_ms, period_ms) : delay_ms);
+    window.setInterval = (action, delay_ms) => {
+      let last_ms = 0;
+      return setInterval(() => {
+        if (document.hidden && performance.now() - last_ms < period_ms) return;
+        last_ms = performance.now();
+        action();
+      }, delay_ms);
+    };
+  });
+}

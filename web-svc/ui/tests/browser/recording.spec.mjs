@@ -1,15 +1,15 @@
-/** Recording with Chromium's fake devices. The server's short timers end a silent recording after 30 seconds instead of five minutes. */
+/** Recording with Chromium's fake devices. */
 
-import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { after, afterEach, before, test } from 'node:test';
-import { Installation } from './support/installation.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { expectStart, untilLoaded } from './support/playback.mjs';
 import {
   ALLOW_DEVICES,
   button,
+  changeTimes,
   countBytes,
+  counts,
   elapsed,
-  eventually,
   FAKE_DEVICES,
   openPlainBrowser,
   preview,
@@ -19,259 +19,310 @@ import {
   shrinkDevices,
   start,
 } from './support/recording-steps.mjs';
-import { Session } from './support/session.mjs';
 
 /** The manual says that a closed tab loses about the last three seconds. */
-const LOSS_MAX_S = 3;
-/** Shortly before the third piece is sent, when the loss is large. */
-const KILLED_AT_S = 8;
+const LOSS_MAX_MS = 3_000;
+/** The server ends a recording after this time of silence. */
+const SILENCE_S = 300;
+/** A paused recording sends an empty chunk this often. */
+const HEARTBEAT_S = 10;
+const JANITOR = 'empty the trash';
 
-let installation;
-let session;
-/** These recordings wait for the server's timer while other tests run. */
-const waiting = {};
-
-const videoUrl = (id) => `${installation.url}/api/v1/videos/${id}`;
-const getVideo = async (id) => (await fetch(videoUrl(id))).json();
-const original = async (id) => Buffer.from(await (await fetch(`${videoUrl(id)}/download`)).arrayBuffer());
-
-function whenChecked(id) {
-  return eventually('the recording has become a video', async () => {
-    const video = await getVideo(id);
-    assert.ok(video.state && video.state !== 'failed', JSON.stringify(video));
-    return video.duration_ms && video;
-  });
-}
-
-/** Begins a recording in a new tab. */
-async function record(source, fps) {
-  const page = await session.context.newPage();
-  await shrinkDevices(page, fps);
-  await countBytes(page);
-  await page.goto(`${installation.url}/record`);
-  await preview(page, source);
-  return { page, id: await start(page) };
-}
-
-async function pauseAndSend(page) {
-  await button(page, 'Pause').click();
-  await page.waitForFunction(() => window.isAllSent());
-}
-
-/** Returns the id of the video, to which the page leads. */
-async function stop(page) {
-  await button(page, 'Stop').click();
-  await page.waitForURL(/\/v\//, { timeout: PROCESSING_MS });
-  const id = page.url().split('/').pop();
-  await page.close();
-  return id;
-}
-
-before(async () => {
-  installation = await Installation.create();
-  installation.variables.TRITON_SHORT_TIMERS = '1';
-  await installation.startWeb();
-  session = await Session.open(installation.url, [], [FAKE_DEVICES, ALLOW_DEVICES]);
+const test = base.extend({
+  /** The browser of somebody who has cameras, microphones and a screen. */
+  session: async ({ installation, openSession }, use) => {
+    await installation.startWeb();
+    await use(await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] }));
+  },
 });
 
-afterEach(() => assert.deepEqual([session.pageErrors, session.foreignRequests], [[], []]));
-
-after(async () => {
-  await session?.close();
-  await installation?.close();
-});
-
-test('recordings begin that will be silent for long: paused, without a connection, and in a killed tab', async () => {
-  for (const name of ['paused', 'offline']) {
-    const { page } = (waiting[name] = await record('Camera', 5));
-    await recordUntil(page, 2);
-    await pauseAndSend(page);
-  }
-  await waiting.offline.page.route('**/api/**', (route) => route.abort());
-
-  const browser = await openPlainBrowser();
-  try {
-    await browser.page.goto(`${installation.url}/record`);
-    await preview(browser.page, 'Camera');
-    waiting.killed = { id: await start(browser.page), pieces: 0 };
-    browser.page.on('request', (request) => (waiting.killed.pieces += Number('upload-offset' in request.headers())));
-    await recordUntil(browser.page, KILLED_AT_S);
-    await browser.killTabs();
-  } finally {
-    await browser.close();
-  }
-  assert.equal((await getVideo(waiting.killed.id)).state, 'uploading');
-});
-
-test('bytes from a short outage can be saved as a file, and are sent afterwards', async () => {
-  const { page, id } = await record('Screen');
-  const began_ms = performance.now();
-  await page.route('**/api/**', (route) => route.abort());
-  await page.getByText('No connection').waitFor();
-  await button(page, 'Stop').click();
-  await page.getByRole('link', { name: 'Recording: Saving' }).waitFor();
-  const download = page.waitForEvent('download');
-  await button(page, 'Save as a file').click();
-  const saved = await readFile(await (await download).path());
-  await page.unrouteAll();
-  await page.waitForURL(/\/v\//, { timeout: PROCESSING_MS });
-  const last = page.url().split('/').pop();
-  // On a very slow machine, the outage is a long one.
-  if (performance.now() - began_ms < 25_000) assert.equal(last, id);
-  await page.close();
-  await whenChecked(last);
-  const stored = await original(last);
-  assert.ok(saved.length > 10_000 && saved.equals(stored.subarray(0, saved.length)), `${saved.length} and ${stored.length} bytes`);
-  await session.forget(last);
-});
-
-test('the recording of the killed tab becomes a video that lacks at most the last three seconds', async (t) => {
-  const { id, pieces } = waiting.killed;
-  const { duration_ms, audience } = await whenChecked(id);
-  assert.equal(audience.withheld, 'draft');
-  t.diagnostic(`the video has ${duration_ms} ms`);
-  assert.ok(duration_ms >= (KILLED_AT_S - LOSS_MAX_S) * 1000, `${duration_ms} ms`);
-  assert.ok(pieces >= Math.floor(KILLED_AT_S / LOSS_MAX_S), `only ${pieces} pieces were sent, so a later kill would lose more`);
-  await session.visit(`/v/${id}`);
-  await session.page.waitForFunction(() => window.triton?.video.readyState >= 2, null, { timeout: PROCESSING_MS });
-  await session.visit('/');
-  await session.forget(id);
-});
-
-test('a pause that is longer than the server waits ends nothing, and is not in the video', async () => {
-  const { page, id } = waiting.paused;
-  assert.equal((await getVideo(id)).state, 'uploading');
-  const before_s = await elapsed(page);
-  await button(page, 'Continue').click();
-  await recordUntil(page, before_s + 3);
-  const video = await whenChecked(await stop(page));
-  assert.equal(video.id, id);
-  assert.ok(video.duration_ms > (before_s + 1) * 1000 && video.duration_ms < (before_s + 25) * 1000, `${video.duration_ms} ms`);
-});
-
-test('after a long outage, the beginning is a video until the whole recording has a new link', async () => {
-  const { page, id } = waiting.offline;
-  const beginning = await whenChecked(id);
-  const first = await original(id);
-  await page.unrouteAll();
-  await page.getByText('The recording has a new link').waitFor();
-  assert.notEqual(await shownId(page), id);
-  await button(page, 'Continue').click();
-  await recordUntil(page, (await elapsed(page)) + 2);
-  const whole = await whenChecked(await stop(page));
-  assert.ok(whole.duration_ms > beginning.duration_ms);
-  assert.ok(first.equals((await original(whole.id)).subarray(0, first.length)));
-  const { deleted_at, status } = await getVideo(id);
-  assert.ok(deleted_at || status === 404, 'the beginning is in the trash');
-});
-
-test('closing the tab finishes its recording without waiting for the timer', async () => {
-  const { page, id } = await record('Camera');
-  await recordUntil(page, 1);
-  await pauseAndSend(page);
-  await page.close();
-  assert.equal((await whenChecked(id)).audience.withheld, 'draft');
-  const log = await readFile(`${installation.dir}/web.log`, 'utf8');
-  const abandoned = log.split('\n').filter((line) => line.includes('abandoned recording'));
-  assert.deepEqual(
-    [waiting.killed.id, id].map((one) => abandoned.some((line) => line.includes(one))),
-    [true, false],
-  );
-});
-
-test('a recording in full size has its link at once, goes on at other pages, and plays after Stop', async (t) => {
+test('a recording in full size has its link at once, goes on at other pages, and plays after Stop', async ({ session }) => {
   const { page } = session;
+  await countBytes(page);
   await session.visit('/');
   await button(page, 'Ways to add a video').click();
   await page.getByRole('menuitem', { name: 'Record a video' }).click();
   await preview(page, 'Camera');
   await page.getByRole('combobox', { name: 'Camera' }).selectOption({ label: 'fake_device_1' });
-  await page.waitForFunction(() => document.querySelector('video')?.srcObject.getVideoTracks()[0].label === 'fake_device_1');
+  await expect.poll(() => page.locator('video').evaluate((video) => video.srcObject?.getVideoTracks()[0].label)).toBe('fake_device_1');
+  // The beeps of the microphone are so short that only the page itself looks often enough.
   await page.waitForFunction(() => document.querySelector('[role=meter]')?.ariaValueNow > 20);
   await session.picture('record-preview');
   const id = await start(page);
-  assert.equal((await getVideo(id)).state, 'uploading');
+  expect((await getVideo(session, id)).state).toBe('uploading');
   await page.getByRole('textbox', { name: 'Title' }).fill('Fractions');
 
   await page.getByRole('link', { name: 'Collections' }).first().click();
-  await page.getByRole('heading', { name: 'Collections', exact: true }).waitFor();
+  await expect(page.getByRole('heading', { name: 'Collections', exact: true })).toBeVisible();
   await page.getByRole('link', { name: /^Recording: \d/ }).click();
   const warning = page.waitForEvent('dialog');
   await page.close({ runBeforeUnload: true });
   await (await warning).dismiss();
 
-  await recordUntil(page, 4);
-  const recorded_s = await elapsed(page);
-  await button(page, 'Stop').click();
-  const stopped_ms = performance.now();
-  await page.waitForFunction(() => window.triton?.video.currentTime > 0, null, { timeout: PROCESSING_MS });
-  t.diagnostic(`the recording played ${((performance.now() - stopped_ms) / 1000).toFixed(1)} s after Stop`);
-  assert.equal(page.url(), `${installation.url}/v/${id}`);
-  const video = await getVideo(id);
-  assert.equal(video.title, 'Fractions');
-  assert.ok(video.duration_ms > (recorded_s - 2) * 1000, `${video.duration_ms} ms of ${recorded_s} s`);
+  await recordMore(page);
+  expect(await stop(page)).toBe(id);
+  await expect(page.locator('media-controller')).toBeVisible({ timeout: PROCESSING_MS });
+  await expectStart(page, 'the recording');
+  expect((await expectWhole(session, page, id)).title).toBe('Fractions');
   await button(page, 'Release').click();
-  await button(page, 'Who can watch: Everyone. Change').waitFor();
-  await session.visit('/');
-  await session.forget(id);
+  await expect(button(page, 'Who can watch: Everyone. Change')).toBeVisible();
 });
 
-test('discarding asks first, and deletes the video', async () => {
-  const { page } = session;
-  await shrinkDevices(page, 5);
-  await session.visit('/upload');
-  await page.getByRole('link', { name: 'Record a video' }).click();
-  await preview(page, 'Camera');
-  const id = await start(page);
-  await button(page, 'Pause').click();
-  await session.audit('a paused recording');
-  await session.picture('record-paused');
-  await button(page, 'Discard').click();
-  await button(page, 'Keep it').click();
-  assert.equal((await getVideo(id)).state, 'uploading');
-  await button(page, 'Discard').click();
-  await button(page, 'Discard recording').click();
-  await button(page, 'Turn on the camera').waitFor();
-  assert.equal((await fetch(videoUrl(id))).status, 404);
+test('bytes from a short outage can be saved as a file, and are sent afterwards', async ({ session }) => {
+  const { page, id } = await record(session, 'Screen');
+  await page.route('**/api/**', (route) => route.abort());
+  await expect(page.getByText('No connection')).toBeVisible();
+  await expect.poll(async () => (await counts(page)).recorded_bytes).toBeGreaterThan(10_000);
+  await button(page, 'Stop').click();
+  await expect(page.getByRole('link', { name: 'Recording: Saving' })).toBeVisible();
+  const download = page.waitForEvent('download');
+  await button(page, 'Save as a file').click();
+  const saved = await readFile(await (await download).path());
+  expect(saved.length).toBeGreaterThan(10_000);
+
+  await page.unrouteAll();
+  await expect(page).toHaveURL(`${session.base}/v/${id}`);
+  await checkedVideo(session, id);
+  expect(beginsWith(await original(session, id), saved)).toBe(true);
 });
 
-test('the page says what is missing: HTTPS, a permission, a device or a browser that can record', async (t) => {
+test('the server ends a recording during a long outage, but not during a long pause', async ({ installation, session }) => {
+  const paused = await record(session, 'Camera', 5);
+  await pauseAndSend(paused.page);
+  const offline = await record(session, 'Camera', 5);
+  await pauseAndSend(offline.page);
+  await offline.page.route('**/api/**', (route) => route.abort());
+
+  await test.step('the time passes for both, and only the paused one is heard', async () => {
+    await expect(offline.page.getByText('No connection')).toBeVisible();
+    await installation.round(JANITOR);
+    await installation.pass(SILENCE_S / 2);
+    const heartbeat = await paused.page.waitForRequest((request) => request.method() === 'PATCH');
+    await heartbeat.response();
+    await installation.pass(SILENCE_S / 2);
+    await installation.round(JANITOR);
+  });
+
+  await test.step('after the outage, the beginning is a video until the whole recording has a new link', async () => {
+    const { page, id } = offline;
+    const beginning = await checkedVideo(session, id);
+    const firstBytes = await original(session, id);
+    await page.unrouteAll();
+    await expect(page.getByText('The recording has a new link')).toBeVisible();
+    await expect.poll(() => shownId(page)).not.toBe(id);
+    await button(page, 'Continue').click();
+    await recordMore(page);
+    const whole = await checkedVideo(session, await stop(page));
+    await page.close();
+    expect(whole.duration_ms).toBeGreaterThan(beginning.duration_ms);
+    expect(beginsWith(await original(session, whole.id), firstBytes)).toBe(true);
+    const trash = await session.send('GET', '/videos?deleted=true');
+    expect(trash.items.map((video) => video.id)).toEqual([id]);
+  });
+
+  await test.step('the pause has ended nothing, and is not in the video', async () => {
+    const { page, id } = paused;
+    expect((await getVideo(session, id)).state).toBe('uploading');
+    await button(page, 'Continue').click();
+    await recordMore(page);
+    await button(page, 'Pause').click();
+    const recorded_s = await elapsed(page);
+    expect(await stop(page)).toBe(id);
+    const { duration_ms } = await expectWhole(session, page, id);
+    // The pause has lasted for more than one heartbeat.
+    expect(duration_ms / 1000).toBeLessThan(recorded_s + HEARTBEAT_S / 2);
+  });
+});
+
+test('the recording of a killed tab becomes a video that lacks at most the last three seconds', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const { id, sent } = await recordUntilKilled(installation);
+  expect(sent.piece_ms).toBeLessThanOrEqual(LOSS_MAX_MS);
+  const session = await openSession();
+  expect((await getVideo(session, id)).state).toBe('uploading');
+
+  // A last piece may still arrive, and then the silence begins anew.
+  await expect(async () => {
+    await installation.round(JANITOR);
+    await installation.pass(SILENCE_S);
+    await installation.round(JANITOR);
+    expect((await getVideo(session, id)).state).not.toBe('uploading');
+  }).toPass();
+  expect((await checkedVideo(session, id)).audience.withheld).toBe('draft');
+  expect((await original(session, id)).length).toBeGreaterThanOrEqual(sent.confirmed_bytes);
+  await session.visit(`/v/${id}`);
+  await untilLoaded(session.page);
+});
+
+test('a recording also ends without Stop', async ({ session }) => {
+  await test.step('discarding asks first, and deletes the video', async () => {
+    const { page } = session;
+    await shrinkDevices(page, 5);
+    await session.visit('/upload');
+    await page.getByRole('link', { name: 'Record a video' }).click();
+    await preview(page, 'Camera');
+    const id = await start(page);
+    await button(page, 'Pause').click();
+    await session.audit('a paused recording');
+    await session.picture('record-paused');
+    await button(page, 'Discard').click();
+    await button(page, 'Keep it').click();
+    expect((await getVideo(session, id)).state).toBe('uploading');
+    await button(page, 'Discard').click();
+    await button(page, 'Discard recording').click();
+    await expect(button(page, 'Turn on the camera')).toBeVisible();
+    await expect(getVideo(session, id)).rejects.toThrow('answered 404');
+  });
+
+  // The test would time out before the janitor ends the recording.
+  await test.step('closing the tab finishes its recording at once', async () => {
+    const { page, id } = await record(session, 'Camera', 5);
+    await pauseAndSend(page);
+    await page.close();
+    expect((await checkedVideo(session, id)).audience.withheld).toBe('draft');
+  });
+});
+
+test('the page says what is missing: HTTPS, a permission, a device or a browser that can record', async ({ installation, openSession }) => {
+  await installation.startWeb();
   const ownName = `--host-resolver-rules=MAP videos.test ${new URL(installation.url).host}`;
-  const other = await Session.open(installation.url, [], ['--use-fake-device-for-media-stream=device-count=0', ownName]);
-  t.after(() => other.close());
-  const { page } = other;
-  const tryToOpen = async (source, text) => {
-    await other.visit('/record');
-    await button(page, source).click();
-    await button(page, source === 'Camera' ? 'Turn on the camera' : 'Choose a screen').click();
-    await page.getByRole('alert').getByText(text).waitFor();
-  };
-  await tryToOpen('Camera', 'No camera was found');
-  await other.picture('record-no-camera');
+  const session = await openSession({ flags: ['--use-fake-device-for-media-stream=device-count=0', ownName] });
+  const { page } = session;
 
-  // A proxy in front of the server adds the header.
-  await page.route('**/record', async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, headers: { ...response.headers(), 'permissions-policy': 'display-capture=()' } });
+  await test.step('a camera', async () => {
+    await expectRefusal(session, 'Camera', 'No camera was found');
+    await session.picture('record-no-camera');
   });
-  await tryToOpen('Screen', 'Permissions-Policy');
 
-  // Browsers trust 127.0.0.1 without HTTPS, but no other name of the same server.
-  await page.route('http://videos.test/**', async (route) => {
-    const address = route.request().url().replace('http://videos.test', installation.url);
-    await route.fulfill({ response: await other.context.request.get(address) });
+  await test.step('the permission of a proxy in front of the server', async () => {
+    await page.route('**/record', async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, headers: { ...response.headers(), 'permissions-policy': 'display-capture=()' } });
+    });
+    await expectRefusal(session, 'Screen', 'Permissions-Policy');
   });
-  await page.goto('http://videos.test/record');
-  await page.getByRole('heading', { name: 'Recording needs HTTPS' }).waitFor();
 
-  await page.addInitScript(() => delete window.MediaRecorder);
-  await other.visit('/record');
-  await page.getByRole('heading', { name: 'This browser cannot record' }).waitFor();
+  await test.step('HTTPS', async () => {
+    // Browsers trust 127.0.0.1 without HTTPS, but no other name of the same server.
+    const otherName = 'http://videos.test';
+    await page.route(`${otherName}/**`, async (route) => {
+      const address = route.request().url().replace(otherName, installation.url);
+      await route.fulfill({ response: await session.context.request.get(address) });
+    });
+    await page.goto(`${otherName}/record`);
+    await expect(page.getByRole('heading', { name: 'Recording needs HTTPS' })).toBeVisible();
+    await page.goto('about:blank');
+    session.foreignRequests = session.foreignRequests.filter((address) => !address.startsWith(`${otherName}/`));
+  });
 
-  const refusing = await Session.open(installation.url, [], [FAKE_DEVICES, '--deny-permission-prompts']);
-  t.after(() => refusing.close());
-  await refusing.visit('/record');
-  await button(refusing.page, 'Camera').click();
-  await button(refusing.page, 'Turn on the camera').click();
-  await refusing.page.getByText('This page may not use the camera').waitFor();
+  await test.step('a browser that can record', async () => {
+    await page.addInitScript(() => delete window.MediaRecorder);
+    await session.visit('/record');
+    await expect(page.getByRole('heading', { name: 'This browser cannot record' })).toBeVisible();
+  });
+
+  await test.step('the permission of the person', async () => {
+    const refusing = await openSession({ flags: [FAKE_DEVICES, '--deny-permission-prompts'] });
+    await expectRefusal(refusing, 'Camera', 'This page may not use the camera');
+  });
 });
+
+/** Begins a recording in a new tab. */
+async function record(session, source, fps) {
+  const page = await session.context.newPage();
+  await shrinkDevices(page, fps);
+  await countBytes(page);
+  await page.goto(`${session.base}/record`);
+  await preview(page, source);
+  return { page, id: await start(page) };
+}
+
+/** Waits until the recorder delivers another piece. The page's clock does not tell whether a slow machine has recorded anything. */
+async function recordMore(page) {
+  const { pieces } = await counts(page);
+  await recordUntil(page, (await elapsed(page)) + 2);
+  await expect.poll(async () => (await counts(page)).pieces).toBeGreaterThan(pieces);
+}
+
+async function pauseAndSend(page) {
+  await recordMore(page);
+  await button(page, 'Pause').click();
+  await expect(async () => {
+    const { isPaused, recorded_bytes, confirmed_bytes } = await counts(page);
+    expect(isPaused).toBe(true);
+    expect(confirmed_bytes).toBe(recorded_bytes);
+  }).toPass();
+}
+
+/** Returns the id of the video, to which the page leads. */
+async function stop(page) {
+  await button(page, 'Stop').click();
+  await expect(page).toHaveURL(/\/v\//, { timeout: PROCESSING_MS });
+  return page.url().split('/').pop();
+}
+
+/** Kills a recording tab after the server has confirmed two pieces. Returns the id of the video, and the counts of that moment. */
+async function recordUntilKilled(installation) {
+  const browser = await openPlainBrowser();
+  try {
+    const { page } = browser;
+    await countBytes(page);
+    await page.goto(`${installation.url}/record`);
+    await preview(page, 'Camera');
+    const id = await start(page);
+    let sent;
+    await expect(async () => {
+      sent = await counts(page);
+      expect(sent.pieces).toBeGreaterThanOrEqual(2);
+      expect(sent.confirmed_bytes).toBe(sent.recorded_bytes);
+    }).toPass();
+    await browser.killTabs();
+    return { id, sent };
+  } finally {
+    await browser.close();
+  }
+}
+
+async function expectRefusal(session, source, text) {
+  const { page } = session;
+  await session.visit('/record');
+  await button(page, source).click();
+  await button(page, source === 'Camera' ? 'Turn on the camera' : 'Choose a screen').click();
+  await expect(page.getByRole('alert').getByText(text)).toBeVisible();
+}
+
+/** Asserts that the video has every byte that the page has recorded, and lasts until its last frame. Returns the video. */
+async function expectWhole(session, page, id) {
+  const video = await checkedVideo(session, id);
+  expect((await original(session, id)).length).toBe((await counts(page)).recorded_bytes);
+  const frames_s = await changeTimes(downloadUrl(session, id), 'iw/4:ih/4');
+  expect(video.duration_ms / 1000).toBeGreaterThan(frames_s.at(-1) - 0.5);
+  return video;
+}
+
+/** Waits until the server has read the recording, and returns its video. */
+async function checkedVideo(session, id) {
+  const isChecked = ({ duration_ms, state }) => duration_ms > 0 || state === 'failed';
+  await expect.poll(async () => isChecked(await getVideo(session, id)), { timeout: PROCESSING_MS }).toBe(true);
+  const video = await getVideo(session, id);
+  expect(video.state, video.reason).not.toBe('failed');
+  return video;
+}
+
+function getVideo(session, id) {
+  return session.send('GET', `/videos/${id}`);
+}
+
+function downloadUrl(session, id) {
+  return `${session.base}/api/v1/videos/${id}/download`;
+}
+
+async function original(session, id) {
+  const answer = await session.context.request.get(downloadUrl(session, id));
+  await expect(answer).toBeOK();
+  return answer.body();
+}
+
+function beginsWith(bytes, beginning) {
+  return beginning.equals(bytes.subarray(0, beginning.length));
+}

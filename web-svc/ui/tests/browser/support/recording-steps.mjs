@@ -1,15 +1,13 @@
 /** The steps of somebody who records, and a Chromium whose tabs can really be hidden and killed. */
 
-import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { chromium } from '@playwright/test';
+import { chromium, expect } from '@playwright/test';
 import { CHROMIUM, FLAGS } from './chromium.mjs';
 
 /** Two cameras, three microphones and a screen, all with moving test pictures or beeps. */
@@ -36,18 +34,20 @@ export function shrinkDevices(page, fps = 30) {
 export async function preview(page, source) {
   await button(page, source).click();
   await button(page, source === 'Camera' ? 'Turn on the camera' : 'Choose a screen').click();
-  await button(page, 'Start recording').waitFor();
+  await expect(button(page, 'Start recording')).toBeVisible();
 }
 
 /** Returns the id of the video, from the link that the page shows. */
 export async function start(page) {
   await button(page, 'Start recording').click();
-  await page.getByRole('timer').waitFor();
+  await expect(page.getByRole('timer')).toBeVisible();
   return shownId(page);
 }
 
 export async function shownId(page) {
-  return (await page.getByRole('textbox', { name: 'Link' }).inputValue()).split('/').pop();
+  const link = page.getByRole('textbox', { name: 'Link' });
+  await expect(link).toHaveValue(/\/v\/./);
+  return (await link.inputValue()).split('/').pop();
 }
 
 /** The seconds on the page's clock. */
@@ -57,37 +57,35 @@ export async function elapsed(page) {
 }
 
 export async function recordUntil(page, seconds) {
-  await eventually(`${seconds} s are recorded`, async () => (await elapsed(page)) >= seconds);
+  await expect.poll(() => elapsed(page), { message: 'the recorded seconds', intervals: [250] }).toBeGreaterThanOrEqual(seconds);
 }
 
-/** Gives the page `isAllSent()`, which returns true if the recording is paused and the server has confirmed all its bytes. */
+/** Makes the page count the output of its recorder, and the bytes that the server confirms. `counts` returns the result. */
 export function countBytes(page) {
   return page.addInitScript(() => {
-    let [recorded_bytes, confirmed_bytes, isPaused] = [0, 0, false];
-    const [start, send] = [MediaRecorder.prototype.start, fetch];
+    const counts = { piece_ms: 0, pieces: 0, recorded_bytes: 0, confirmed_bytes: 0, isPaused: false };
+    const { start } = MediaRecorder.prototype;
     MediaRecorder.prototype.start = function (piece_ms) {
-      this.addEventListener('dataavailable', ({ data }) => (recorded_bytes += data.size));
-      this.addEventListener('pause', () => (isPaused = true));
+      counts.piece_ms = piece_ms;
+      this.addEventListener('dataavailable', ({ data }) => {
+        if (data.size > 0) counts.pieces += 1;
+        counts.recorded_bytes += data.size;
+      });
+      this.addEventListener('pause', () => (counts.isPaused = true));
       start.call(this, piece_ms);
     };
+    const send = fetch;
     window.fetch = async (...request) => {
       const answer = await send(...request);
-      confirmed_bytes = Number(answer.headers.get('upload-offset') ?? confirmed_bytes);
+      counts.confirmed_bytes = Number(answer.headers.get('upload-offset') ?? counts.confirmed_bytes);
       return answer;
     };
-    window.isAllSent = () => isPaused && recorded_bytes > 0 && confirmed_bytes === recorded_bytes;
+    window.recorderCounts = counts;
   });
 }
 
-/** Returns the first result of `check` that is not falsy. */
-export async function eventually(what, check) {
-  const end = Date.now() + PROCESSING_MS;
-  for (;;) {
-    const result = await check();
-    if (result) return result;
-    assert.ok(Date.now() < end, `${what}: not within ${PROCESSING_MS} ms`);
-    await sleep(200);
-  }
+export function counts(page) {
+  return page.evaluate(() => window.recorderCounts);
 }
 
 /** The times in seconds of the frames that differ from the one before, in a part of the picture that `crop` names as ffmpeg does. */
@@ -119,10 +117,11 @@ export async function openPlainBrowser() {
     async killTabs() {
       const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
       const tabs = processInfo.filter(({ type }) => type === 'renderer');
-      assert.ok(tabs.length > 0);
+      expect(tabs).not.toHaveLength(0);
       for (const { id } of tabs) process.kill(id, 'SIGKILL');
     },
     async close() {
+      await browser.close();
       child.kill();
       await exited;
       await rm(profile, { recursive: true, force: true, maxRetries: 10 });
