@@ -1,53 +1,220 @@
 /** Broadcasts from ffmpeg and from the browser, watched while they are sent. */
 
-import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { after, before, test } from 'node:test';
-import { eventually, Installation } from './support/installation.mjs';
-import { playing, until, untilLoaded } from './support/playback.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
+import { expectPlayer, expectProgress, markPlayer, pauseAt, playing, setSpeed, untilLoaded } from './support/playback.mjs';
 import { ALLOW_DEVICES, button, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
-import { ADMIN, Session } from './support/session.mjs';
+import { Sender } from './support/sender.mjs';
 
 const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.light.min.js');
-/** The player jumps before it is further than this from the last segment. */
+/** The player joins 1.8 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
 const LEAD_MAX_S = 6;
+/** Even after many stalls, a player at this distance has left the edge. */
+const BEHIND_S = 10;
 
-let installation, owner, guest, sender;
-let [address, streamId, videoId] = ['', '', ''];
-
-before(async () => {
-  installation = await Installation.start('--rtmp-listen', '127.0.0.1:0');
-  [owner, guest] = await Promise.all([Session.open(installation.url, [], [FAKE_DEVICES, ALLOW_DEVICES]), Session.open(installation.url)]);
-  const answer = await owner.context.request.post(`${owner.base}/api/v1/setup`, { data: ADMIN });
-  assert.ok(answer.ok(), await answer.text());
+const test = base.extend({
+  /** Starts the server with a port for encoders, and gives an encoder that does not send yet. */
+  sender: async ({ installation }, use) => {
+    await installation.startWeb('--rtmp-listen', '127.0.0.1:0');
+    const sender = new Sender({ size: '320x180', fps: 10 });
+    await use(sender);
+    await sender.stop();
+  },
 });
 
-after(async () => {
-  await stopSender();
-  await Promise.all([owner?.close(), guest?.close()]);
-  await installation?.close();
-});
-
-const get = async (path) => (await owner.context.request.get(`${owner.base}/api/v1/${path}`)).json();
 const liveButton = (page) => page.locator('media-controller').getByRole('button', { name: 'Live', exact: true });
-const lead_s = (page) => page.evaluate(() => window.triton.player.seekRange().end - window.triton.video.currentTime);
+const videoOf = (page) => page.locator('media-controller video');
 
-function startSender() {
-  const sources = ['testsrc2=size=320x180:rate=25', 'sine'].flatMap((source) => ['-re', '-f', 'lavfi', '-i', source]);
-  const encoding = ['-c:v', 'libx264', '-preset', 'ultrafast', '-tune', 'zerolatency', '-g', '25', '-c:a', 'aac'];
-  sender = spawn('ffmpeg', ['-v', 'error', ...sources, ...encoding, '-f', 'flv', address], { stdio: 'ignore' });
+test('the broadcast of a new stream starts by itself for a guest who waits', async ({ sender, openSession }) => {
+  const owner = await openSession();
+  const guest = await openSession();
+  const { page } = owner;
+  await owner.setUp();
+
+  const stream = await test.step('a new stream shows its key once', async () => {
+    await owner.visit('/streams');
+    await button(page, 'New stream').click();
+    await page.getByLabel('Title').fill('Assembly hall');
+    await button(page, 'Create stream').click();
+    const field = (name) => page.getByRole('textbox', { name, exact: true }).inputValue();
+    const address = `${await field('Server')}/${await field('Stream key')}`;
+    await page.getByLabel('Works for').selectOption('All broadcasts');
+    await button(page, 'Create and copy').click();
+    await expect(button(page, 'End Guest link')).toBeVisible();
+    await owner.picture('stream-setup');
+    await owner.audit('the set-up of a stream');
+    await page.reload();
+    await expect(page.getByText('The key was shown only once')).toBeVisible();
+    return { id: page.url().split('/').pop(), address };
+  });
+
+  await test.step('a guest needs the link, and waits', async () => {
+    await guest.visit(`/live/${stream.id}`);
+    await expect(guest.page.getByText('This stream is not available')).toBeVisible();
+    const [link] = (await owner.send('GET', `/streams/${stream.id}/links`)).items;
+    await guest.visit(new URL(link.url).pathname);
+    await expect(guest.page.getByText('The broadcast has not begun yet')).toBeVisible();
+    await guest.picture('stream-waiting');
+  });
+
+  await test.step('the broadcast starts by itself, and the owner has a silent preview', async () => {
+    sender.start(stream.address);
+    await owner.visit(`/live/${stream.id}`);
+    await untilLoaded(guest.page);
+    await expectProgress(guest.page);
+    await expect(liveButton(guest.page)).toHaveAttribute('aria-pressed', 'true');
+    await untilLoaded(page);
+    await expectPlayer(page, 'a silent preview', (now) => now.muted);
+    await expect(page.getByText(/\d viewers?$/)).toBeVisible();
+    await owner.picture('stream-live');
+    await guest.page.close();
+  });
+
+  await test.step('the list marks the broadcast, and hls.js plays it', async () => {
+    const { video } = await owner.send('GET', `/streams/${stream.id}`);
+    const { playback } = await owner.send('GET', `/videos/${video}`);
+    await owner.visit('/videos');
+    await expect(page.locator(`[data-video="${video}"]`).getByText('Live', { exact: true })).toBeVisible();
+    await expectHlsJsToPlay(page, playback.hls);
+  });
+});
+
+test('a viewer goes back, returns to live, and watches through an interruption and the end', async ({ sender, openSession }) => {
+  const owner = await openSession();
+  const guest = await openSession();
+  const { page } = guest;
+  const stream = await addStream(owner);
+  sender.start(stream.address);
+  await guest.visit(stream.guestPath);
+  await untilLoaded(page);
+  await markPlayer(page);
+  const { video } = await owner.send('GET', `/streams/${stream.id}`);
+
+  await test.step('the viewer goes back to the beginning', async () => {
+    await expectPlayer(page, 'enough to go back', (now) => now.time_s > BEHIND_S);
+    const moments = await noteMoments(page);
+    await page.keyboard.press('0');
+    await expect(async () => {
+      const all = await moments();
+      const jump = all.findIndex(({ time_s }) => time_s < 0.5);
+      expect(jump).toBeGreaterThanOrEqual(0);
+      expect(all.slice(jump).find(({ time_s }) => time_s > 0.5)).toMatchObject({ isSeeking: false, isAtEdge: false });
+    }).toPass();
+    await page.locator('media-controller').hover();
+    await guest.screenshot('stream-behind');
+  });
+
+  await test.step('the viewer returns to live', async () => {
+    // Otherwise, the player could catch up with a slow encoder before the click.
+    await pauseAt(page, 1);
+    const moments = await noteMoments(page);
+    const jump = async () => (await moments()).find(({ isSeeking }) => isSeeking);
+    await liveButton(page).click();
+    await expect.poll(jump).toBeDefined();
+    expect((await jump()).lead_s).toBeLessThan(LEAD_MAX_S);
+    await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'true');
+  });
+
+  await test.step('the player continues when the sender returns', async () => {
+    const note = page.getByText('The signal is interrupted');
+    await sender.stop();
+    await expect(note).toBeVisible();
+    await guest.screenshot('stream-interrupted');
+    sender.start(stream.address);
+    await expectProgress(page, 2);
+    await expect(note).toHaveCount(0);
+    const lead_s = () => page.evaluate(() => window.triton.player.seekRange().end - window.triton.video.currentTime);
+    await expect.poll(lead_s).toBeLessThan(LEAD_MAX_S);
+    expect((await owner.send('GET', `/streams/${stream.id}`)).video).toBe(video);
+  });
+
+  await test.step('the viewer watches on through the end and the final encoding, without a new load', async () => {
+    await page.keyboard.press('0');
+    await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'false');
+    await setSpeed(page, 0.1);
+    await owner.visit(`/v/${video}`);
+    const [lastManifest] = await Promise.all([page.waitForResponse(isLastManifest), endBroadcast(owner.page)]);
+    await expect(liveButton(page)).toHaveCount(0);
+    await owner.page.close();
+    await expectProgress(page, 0.1);
+    await owner.ready(video);
+    await page.waitForResponse(async (answer) => answer.url().includes('/stream-links/') && (await answer.json()).video.state === 'ready');
+
+    // The final video can be longer, because the server cuts off a live encoder that lags behind.
+    const length_s = Number(/mediaPresentationDuration="PT([\d.]+)S"/.exec(await lastManifest.text())[1]);
+    await expectPlayer(page, `a length of ${length_s} s`, (now) => Math.abs(now.duration_s - length_s) < 0.5);
+    await setSpeed(page, 1);
+    await page.keyboard.press('9');
+    await expect(videoOf(page)).toHaveJSProperty('ended', true);
+    expect((await playing(page)).isMarked, 'the video was loaded once').toBe(true);
+    await page.reload();
+    await expect(page.getByRole('button', { name: 'Watch the recording of' })).toBeVisible();
+    await guest.picture('stream-ended');
+  });
+});
+
+test('people broadcast from the browser, with and without a stream', async ({ sender, openSession }) => {
+  const owner = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
+  const guest = await openSession();
+  const { page } = owner;
+  const stream = await addStream(owner);
+  await shrinkDevices(page, 10);
+
+  await test.step('a guest waits after an earlier broadcast', async () => {
+    sender.start(stream.address);
+    const video = await playableBroadcast(owner, stream.id);
+    await owner.send('POST', `/videos/${video}/end`);
+    await sender.stop();
+    await guest.visit(stream.guestPath);
+    await expect(guest.page.getByRole('button', { name: 'Watch the recording of' })).toBeVisible();
+  });
+
+  await test.step('the next broadcast comes from a camera, and starts for the guest', async () => {
+    await owner.visit(`/record?stream=${stream.id}`);
+    await button(page, 'Camera').click();
+    await button(page, 'Turn on the camera').click();
+    await button(page, 'Go live').click();
+    await untilLoaded(guest.page);
+    await expectProgress(guest.page);
+    await endBroadcast(page);
+    await expect(page).toHaveURL(/\/v\//);
+    await expect(videoOf(guest.page)).toHaveJSProperty('ended', true);
+  });
+
+  await test.step('a shared screen needs no stream, and the tab offers its copy if somebody else ends the broadcast', async () => {
+    await owner.visit('/record');
+    await preview(page, 'Screen');
+    await page.getByRole('radio', { name: /^Anyone with the link/ }).click();
+    await button(page, 'Go live').click();
+    const id = await shownId(page);
+    await expect(button(page, 'End broadcast')).toBeVisible();
+    await expect(button(page, 'Pause')).toHaveCount(0);
+    await guest.visit(`/embed/${id}?autoplay=1`);
+    await untilLoaded(guest.page);
+    await expectProgress(guest.page, 0.5);
+    await owner.picture('record-live');
+    await owner.send('POST', `/videos/${id}/end`);
+    await expect(page.getByText('Somebody has ended the broadcast')).toBeVisible();
+    await expect(button(page, 'Save as a file')).toBeVisible();
+  });
+});
+
+/** Makes this person the administrator, and gives her a stream with a guest link. */
+async function addStream(owner) {
+  await owner.setUp();
+  const { id, rtmp_url, key } = await owner.send('POST', '/streams', { title: 'Assembly hall' });
+  const link = await owner.send('POST', `/streams/${id}/links`, { all_broadcasts: true });
+  return { id, address: `${rtmp_url}/${key}`, guestPath: new URL(link.url).pathname };
 }
 
-async function stopSender() {
-  if (sender?.kill('SIGKILL')) await once(sender, 'exit');
-}
-
-async function playsOn(page, seconds = 1) {
-  const { time_s } = await playing(page);
-  return until(page, 'playing on', (now) => now.time_s > time_s + seconds);
+/** Waits until people can watch the broadcast of a stream, and returns the id of its video. */
+async function playableBroadcast(owner, stream) {
+  const current = async () => (await owner.send('GET', `/streams/${stream}`)).video;
+  await expect.poll(current).toBeTruthy();
+  const id = await current();
+  await expect.poll(() => owner.send('GET', `/videos/${id}`)).toMatchObject({ playable: true });
+  return id;
 }
 
 async function endBroadcast(page) {
@@ -55,140 +222,39 @@ async function endBroadcast(page) {
   await button(page.getByRole('dialog'), 'End broadcast').click();
 }
 
-test('a new stream shows its key once, and its guest waits', async () => {
-  const { page } = owner;
-  await owner.visit('/streams');
-  await button(page, 'New stream').click();
-  await page.getByLabel('Title').fill('Assembly hall');
-  await button(page, 'Create stream').click();
-  const field = (name) => page.getByRole('textbox', { name, exact: true }).inputValue();
-  address = `${await field('Server')}/${await field('Stream key')}`;
-  streamId = page.url().split('/').pop();
-  await page.getByLabel('Works for').selectOption('All broadcasts');
-  await button(page, 'Create and copy').click();
-  await button(page, 'End Guest link').waitFor();
-  await owner.picture('stream-setup');
-  await owner.audit('the set-up of a stream');
-  await page.reload();
-  await page.getByText('The key was shown only once').waitFor();
+async function isLastManifest(answer) {
+  return answer.url().includes('manifest.mpd?broadcast') && answer.ok() && (await answer.text()).includes('type="static"');
+}
 
-  await guest.visit(`/live/${streamId}`);
-  await guest.page.getByText('This stream is not available').waitFor();
-  const [link] = (await get(`streams/${streamId}/links`)).items;
-  await guest.visit(new URL(link.url).pathname);
-  await guest.page.getByText('The broadcast has not begun yet').waitFor();
-  await guest.picture('stream-waiting');
-});
+/** Notes the state at each jump and each step of playback, because a test would read it too late. Returns a function that gives them. */
+async function noteMoments(page) {
+  const noted = await liveButton(page).evaluateHandle((live) => {
+    const { player, video } = window.triton;
+    const moments = [];
+    const note = ({ type }) =>
+      moments.push({
+        isSeeking: type === 'seeking',
+        time_s: video.currentTime,
+        lead_s: player.getManifest().presentationTimeline.getMaxSegmentEndTime() - video.currentTime,
+        isAtEdge: live.ariaPressed === 'true',
+      });
+    for (const name of ['seeking', 'timeupdate']) video.addEventListener(name, note);
+    return moments;
+  });
+  return () => noted.jsonValue();
+}
 
-test('the broadcast starts by itself, and the owner has a silent preview', async () => {
-  startSender();
-  await owner.visit(`/live/${streamId}`);
-  await untilLoaded(guest.page);
-  await playsOn(guest.page);
-  await liveButton(guest.page).and(guest.page.locator('[aria-pressed=true]')).waitFor({ state: 'attached' });
-  // A new load of the video or of the page would remove this mark.
-  await guest.page.evaluate(() => void (window.triton.isFirst = true));
-  await untilLoaded(owner.page);
-  assert.ok((await playing(owner.page)).muted);
-  await owner.page.getByText(/\d viewers?$/).waitFor();
-  await owner.picture('stream-live');
-  videoId = (await get(`streams/${streamId}`)).video;
-});
-
-test('hls.js plays the broadcast', async () => {
-  const { page } = owner;
-  const { playback } = await get(`videos/${videoId}`);
-  await owner.visit('/videos');
-  await page.locator(`[data-video="${videoId}"]`).getByText('Live', { exact: true }).waitFor();
+async function expectHlsJsToPlay(page, playlist) {
   await page.evaluate(await readFile(HLS_JS, 'utf8'));
-  await page.evaluate((playlist) => {
+  const began_s = await page.evaluate(async (playlist) => {
     window.other = Object.assign(document.createElement('video'), { muted: true });
     window.hls = new window.Hls();
     window.hls.loadSource(playlist);
     window.hls.attachMedia(window.other);
-    return window.other.play();
-  }, playback.hls);
-  const began_s = await page.evaluate(() => window.other.currentTime);
-  await page.waitForFunction((time_s) => window.other.currentTime > time_s + 1.5 && window.other.videoWidth > 0, began_s);
-  assert.ok(await page.evaluate(() => window.hls.latestLevelDetails.live));
-  await page.evaluate(() => window.hls.destroy());
-});
-
-test('people go back to the beginning, and return to live', async () => {
-  const { page } = guest;
-  await until(page, 'enough to go back', (now) => now.time_s > 5);
-  await page.keyboard.press('0');
-  await until(page, 'the beginning', (now) => now.time_s > 0.5 && now.time_s < 3);
-  assert.equal(await liveButton(page).getAttribute('aria-pressed'), 'false');
-  await page.locator('media-controller').hover();
-  await guest.screenshot('stream-behind');
-  await liveButton(page).click();
-  assert.ok((await lead_s(page)) < 4);
-  assert.equal(await liveButton(page).getAttribute('aria-pressed'), 'true');
-});
-
-test('viewers play on when the sender returns', async () => {
-  const { page } = guest;
-  await stopSender();
-  await page.getByText('The signal is interrupted').waitFor();
-  await guest.screenshot('stream-interrupted');
-  startSender();
-  await playsOn(page, 2);
-  assert.equal(await page.getByText('The signal is interrupted').count(), 0);
-  assert.ok((await lead_s(page)) < LEAD_MAX_S);
-  assert.equal((await get(`streams/${streamId}`)).video, videoId);
-});
-
-test('viewers watch on through the end and the final encoding, without a new load', async () => {
-  const { page } = guest;
-  await owner.visit(`/v/${videoId}`);
-  await page.keyboard.press('0');
-  await endBroadcast(owner.page);
-  await liveButton(page).waitFor({ state: 'detached' });
-  await playsOn(page);
-  await eventually('the video is ready', async () => (await get(`videos/${videoId}`)).state === 'ready');
-  await page.waitForResponse(async (answer) => answer.url().includes('/stream-links/') && (await answer.json()).video.state === 'ready');
-  const { duration_ms } = await get(`videos/${videoId}`);
-  const { duration_s, paused } = await playing(page);
-  assert.ok(Math.abs(duration_s - duration_ms / 1000) < 2, `the player has a length of ${duration_s} s, and the video ${duration_ms} ms`);
-  await page.keyboard.press('9');
-  if (paused) await page.keyboard.press('k');
-  await page.waitForFunction(() => window.triton.video.ended);
-  assert.ok(await page.evaluate(() => window.triton.isFirst), 'the video was loaded once');
-  await page.reload();
-  await page.getByRole('button', { name: 'Watch the recording of' }).waitFor();
-  await guest.picture('stream-ended');
-});
-
-test('a broadcast from the browser starts for a guest who waits for the next one', async () => {
-  const { page } = owner;
-  await stopSender();
-  await shrinkDevices(page);
-  await owner.visit(`/record?stream=${streamId}`);
-  await button(page, 'Camera').click();
-  await button(page, 'Turn on the camera').click();
-  await button(page, 'Go live').click();
-  await untilLoaded(guest.page);
-  await playsOn(guest.page);
-  await endBroadcast(page);
-  await page.waitForURL(/\/v\//);
-  await guest.page.waitForFunction(() => window.triton.video.ended);
-});
-
-test('a shared screen goes live without a stream, and the tab offers its copy if the broadcast is ended elsewhere', async () => {
-  const { page } = owner;
-  await owner.visit('/record');
-  await preview(page, 'Screen');
-  await page.getByRole('radio', { name: /^Anyone with the link/ }).click();
-  await button(page, 'Go live').click();
-  const id = await shownId(page);
-  assert.equal(await button(page, 'Pause').count(), 0);
-  await guest.visit(`/embed/${id}?autoplay=1`);
-  await untilLoaded(guest.page);
-  await playsOn(guest.page, 0.5);
-  await owner.picture('record-live');
-  assert.ok((await owner.context.request.post(`${owner.base}/api/v1/videos/${id}/end`)).ok());
-  await page.getByText('Somebody has ended the broadcast').waitFor();
-  await button(page, 'Save as a file').waitFor();
-  assert.deepEqual([owner.pageErrors, guest.pageErrors, owner.foreignRequests, guest.foreignRequests].flat(), []);
-});
+    await window.other.play();
+    return window.other.currentTime;
+  }, playlist);
+  await expect.poll(() => page.evaluate(() => window.other.currentTime)).toBeGreaterThan(began_s + 1.5);
+  expect(await page.evaluate(() => window.other.videoWidth)).toBeGreaterThan(0);
+  expect(await page.evaluate(() => window.hls.latestLevelDetails.live)).toBe(true);
+}

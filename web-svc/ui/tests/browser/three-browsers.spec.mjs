@@ -1,18 +1,16 @@
 /** The same journey in Chromium, Firefox and WebKit, because each of them has its own code for media. */
 
-import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { appendFile, mkdtemp } from 'node:fs/promises';
 import path from 'node:path';
-import { test } from 'node:test';
 import { FIREFOX, openFirefox } from './drivers/firefox.mjs';
 import { openChromium } from './drivers/playwright.mjs';
 import { Visitor } from './drivers/visitor.mjs';
 import { openWebKit } from './drivers/webkit.mjs';
+import { test as base, expect } from './support/fixtures.mjs';
 import { startWithHeldEncoder } from './support/held-encoder.mjs';
-import { eventually, Installation, prepared } from './support/installation.mjs';
+import { ENCODING_MS, prepared } from './support/installation.mjs';
+import { Sender } from './support/sender.mjs';
 import { ADMIN } from './support/session.mjs';
 
 const BROWSERS = { Chromium: openChromium, Firefox: openFirefox, WebKit: openWebKit };
@@ -21,19 +19,27 @@ const CLIP = { seconds: 20, heights: [144, 288] };
 const CAPTION = 'The sun warms the sea.';
 const PLAYER = '//media-controller';
 
+const test = base.extend({
+  /** The state that the steps of a journey share. `request` keeps the cookie of the administrator. */
+  site: async ({ installation, request }, use) => {
+    const site = { installation, request, sender: new Sender({ size: '160x90', fps: 10 }) };
+    await use(site);
+    await site.sender.stop();
+    await site.visitor?.driver.close();
+  },
+});
+
 for (const [name, open] of Object.entries(BROWSERS)) {
-  test(`an upload and a broadcast play in ${name}`, { timeout: JOURNEY_MS }, async (t) => {
+  test(`an upload and a broadcast play in ${name}`, async ({ site }) => {
+    test.setTimeout(JOURNEY_MS);
     // Ubuntu has no package of Firefox.
-    if (name === 'Firefox' && !existsSync(FIREFOX)) return cannotTest(t, `the page in Firefox, because ${FIREFOX} is missing`);
-    const site = { installation: await Installation.create() };
-    t.after(() => close(site));
+    if (name === 'Firefox' && !existsSync(FIREFOX)) await cannotTest(`the page in Firefox, because ${FIREFOX} is missing`);
     await startServer(site);
-    site.visitor = new Visitor(await open(await mkdtemp(path.join(site.installation.dir, 'browser-'))));
+    const folder = await mkdtemp(path.join(site.installation.dir, 'browser-'));
+    site.visitor = new Visitor(await open(folder));
 
     for (const step of [signIn, upload, playWhileEncoded, seek, pickQualities, showCaptions, watchBroadcast]) {
-      const began = performance.now();
-      await step(site).catch((cause) => Promise.reject(new Error(`${step.name}: ${cause.message}`, { cause })));
-      t.diagnostic(`${step.name}: ${Math.round(performance.now() - began)} ms`);
+      await test.step(step.name, () => step(site));
     }
   });
 }
@@ -60,10 +66,11 @@ async function playWhileEncoded(site) {
   await visitor.until('the beginning', ({ time_s }) => time_s > 0.8);
   // On a slow machine, the clip would end before the journey does.
   await visitor.driver.evaluate(() => void (window.triton.video.loop = true));
-  assert.equal((await send(site, 'GET', site.video)).state, 'processing');
+  const state = async () => (await send(site, 'GET', site.video)).state;
+  expect(await state()).toBe('processing');
 
   await encoder.allowAll();
-  await eventually('the video is ready', async () => (await send(site, 'GET', site.video)).state === 'ready');
+  await expect.poll(state, { timeout: ENCODING_MS }).toBe('ready');
   await visitor.playsOn();
 }
 
@@ -74,10 +81,12 @@ async function seek({ visitor }) {
     video.addEventListener('seeking', () => window.seeks_s.push(video.currentTime));
   });
   await visitor.click(`${PLAYER}//media-time-range`);
+  await expect(async () => {
+    const seeks_s = await visitor.driver.evaluate(() => window.seeks_s);
+    const hasReachedMiddle = seeks_s.some((time_s) => Math.abs(time_s - CLIP.seconds / 2) < 1);
+    expect(hasReachedMiddle, `the middle of the bar leads to ${seeks_s}`).toBe(true);
+  }).toPass();
   await visitor.playsOn();
-  const seeks_s = await visitor.driver.evaluate(() => window.seeks_s);
-  const hasReachedMiddle = seeks_s.some((time_s) => Math.abs(time_s - CLIP.seconds / 2) < 1);
-  assert.ok(hasReachedMiddle, `the middle of the bar leads to ${seeks_s}`);
 }
 
 /** The player may have chosen one of them already, so only both together prove a change. */
@@ -102,11 +111,7 @@ async function showCaptions({ visitor }) {
 async function watchBroadcast(site) {
   const { installation, visitor } = site;
   const stream = await send(site, 'POST', 'streams', { title: 'Assembly hall' });
-  const sources = ['testsrc2=size=160x90:rate=10', 'sine'].flatMap((source) => ['-re', '-f', 'lavfi', '-i', source]);
-  const encoding = ['-c:v', 'libx264', '-preset', 'ultrafast', '-tune', 'zerolatency', '-g', '10', '-c:a', 'aac'];
-  site.sender = spawn('ffmpeg', ['-v', 'error', ...sources, ...encoding, '-f', 'flv', `${stream.rtmp_url}/${stream.key}`], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
+  site.sender.start(`${stream.rtmp_url}/${stream.key}`);
   await visitor.driver.visit(`${installation.url}/live/${stream.id}`);
   await visitor.find(`${PLAYER}//button[normalize-space()="Live"]`);
   // The second wait cannot be satisfied by the jump to the edge.
@@ -118,37 +123,20 @@ async function startServer(site) {
   const { installation } = site;
   installation.variables.TRITON_RTMP_LISTEN = '127.0.0.1:0';
   site.encoder = await startWithHeldEncoder(installation);
-  const headers = { 'content-type': 'application/json' };
-  const response = await fetch(`${installation.url}/api/v1/setup`, { method: 'POST', headers, body: JSON.stringify(ADMIN) });
-  assert.ok(response.ok, await response.text());
-  site.cookie = response.headers.get('set-cookie').split(';')[0];
+  await send(site, 'POST', 'setup', ADMIN);
 }
 
 /** Calls the API as the administrator. A text is sent as captions, and anything else as JSON. */
-async function send({ installation, cookie }, method, address, content) {
-  const isText = typeof content === 'string';
-  const headers = { cookie, origin: installation.url, 'content-type': isText ? 'text/vtt' : 'application/json' };
-  const response = await fetch(`${installation.url}/api/v1/${address}`, {
-    method,
-    headers,
-    body: isText ? content : JSON.stringify(content),
-  });
-  assert.ok(response.ok, `${method} ${address} answered ${response.status}: ${await response.clone().text()}`);
+async function send({ installation, request }, method, address, data) {
+  const headers = typeof data === 'string' ? { 'content-type': 'text/vtt' } : {};
+  const response = await request.fetch(`${installation.url}/api/v1/${address}`, { method, headers, data });
+  await expect(response).toBeOK();
   return response.json();
 }
 
-async function close({ installation, visitor, sender }) {
-  if (sender?.kill('SIGKILL')) await once(sender, 'exit');
-  try {
-    await visitor?.driver.close();
-  } finally {
-    await installation.close();
-  }
-}
-
 /** Skips a test, and lists it in the summary of the run. In CI, it fails. */
-async function cannotTest(t, what) {
-  assert.ok(!process.env.CI, `CI must test ${what}`);
-  t.skip(what);
+async function cannotTest(what) {
+  expect(process.env.CI, `CI must test ${what}`).toBeFalsy();
   if (process.env.TEST_REPORTS) await appendFile(path.join(process.env.TEST_REPORTS, 'not-tested.txt'), `NOT TESTED: ${what}\n`);
+  test.skip(true, what);
 }

@@ -1,10 +1,9 @@
 /** Drives Firefox by Marionette, its built-in server for the commands of WebDriver. Debian 12 has no geckodriver. */
 
-import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import path from 'node:path';
-import { eventually } from '../installation.mjs';
+import { expect } from '@playwright/test';
 import { STEP_MS } from './visitor.mjs';
 import { openSession } from './webdriver.mjs';
 
@@ -40,7 +39,7 @@ export function openFirefox(folder) {
     await start(FIREFOX, ['--headless', '--marionette', '--no-remote', '--profile', folder], variables);
 
     const readPort = () => readFile(path.join(folder, 'MarionetteActivePort'), 'utf8').then(Number, () => 0);
-    await eventually('Firefox listens', readPort);
+    await expect.poll(readPort, { message: 'the port of Firefox', timeout: STEP_MS * 2 }).toBeGreaterThan(0);
     const send = await connectTo(await readPort());
     await send('NewSession', {});
     return send;
@@ -60,9 +59,9 @@ async function connectTo(port) {
     const request = JSON.stringify([0, id, `WebDriver:${command}`, parameters]);
     socket.write(`${Buffer.byteLength(request)}:${request}`);
     const { value: response, done } = await messages.next();
-    assert.ok(!done, 'Firefox has closed the connection');
+    if (done) throw new Error('Firefox has closed the connection');
     const [, , error, result] = response;
-    assert.ok(!error, `${command} answered ${error?.message}`);
+    if (error) throw new Error(`${command} answered ${error.message}`);
     return result?.value;
   };
 }

@@ -1,12 +1,11 @@
 /** Drives WebKitGTK, which has the engine of Safari. It has no headless mode, so it gets a display of its own and ends with it. */
 
-import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { eventually } from '../installation.mjs';
+import { expect } from '@playwright/test';
 import { STEP_MS } from './visitor.mjs';
 import { openSession } from './webdriver.mjs';
 
@@ -34,7 +33,7 @@ export function openWebKit(folder) {
     await start('WebKitWebDriver', [`--host=${HOST}`, `--port=${port}`], variables);
 
     const server = `http://${HOST}:${port}`;
-    await eventually('WebKitWebDriver listens', () => fetch(`${server}/status`).catch(() => false));
+    await expect(() => fetch(`${server}/status`), 'WebKitWebDriver listens').toPass();
     const { sessionId } = await post(`${server}/session`, { capabilities: {} });
     return (command, parameters) => post(`${server}/session/${sessionId}/${PATHS[command](parameters)}`, parameters);
   });
@@ -42,9 +41,9 @@ export function openWebKit(folder) {
 
 async function post(url, body) {
   const request = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(STEP_MS) };
-  const response = await fetch(url, request).catch((error) => assert.fail(`${url} did not answer: ${error.message}`));
+  const response = await fetch(url, request).catch((cause) => Promise.reject(new Error(`${url} did not answer`, { cause })));
   const { value } = await response.json();
-  assert.ok(response.ok, `${url} answered ${JSON.stringify(value)}`);
+  if (!response.ok) throw new Error(`${url} answered ${JSON.stringify(value)}`);
   return value;
 }
 
