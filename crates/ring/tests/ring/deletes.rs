@@ -1,12 +1,10 @@
-use std::time::Duration;
-
 use tokio::time::{Instant, timeout};
 use triton_ring::{DegradedMark, RingError};
 use triton_testkit::Fault;
 
 use crate::{
     UNDELAYED_MAX,
-    ring_fixture::{Cluster, content, eventually, key},
+    ring_fixture::{Cluster, PATIENCE, content, eventually, impatient_limits, key},
 };
 
 #[tokio::test]
@@ -30,7 +28,7 @@ async fn delete_with_one_of_three_replicas_dead_is_safe_and_reported() {
     eventually("all copies are there", || cluster.ring.write_bytes_in_flight() == 0).await;
     cluster.nodes[0].proxy.kill().await;
     cluster.ring.delete(&key).await.unwrap();
-    timeout(Duration::from_secs(5), cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
+    timeout(PATIENCE, cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
     let degraded = cluster.ring.degraded().partitions;
     assert!(degraded[0].missing.contains(&cluster.nodes[0].id));
     assert_eq!(cluster.copies(&key).await, [cluster.nodes[0].id]);
@@ -49,10 +47,10 @@ async fn delete_needs_a_majority() {
 
 #[tokio::test]
 async fn stopped_replica_delays_a_delete_only_briefly() {
-    let cluster = Cluster::start(3, 3).await;
+    let cluster = Cluster::start_with(3, 3, impatient_limits()).await;
     cluster.nodes[0].proxy.fault(Fault::Stall);
     let started = Instant::now();
     cluster.ring.delete(&key("a/b")).await.unwrap();
     assert!(started.elapsed() < UNDELAYED_MAX, "{:?}", started.elapsed());
-    timeout(Duration::from_secs(5), cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
+    timeout(PATIENCE, cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
 }

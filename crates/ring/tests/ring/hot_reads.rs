@@ -11,7 +11,7 @@ use triton_ring::{
 };
 use triton_testkit::Fault;
 
-use crate::ring_fixture::{Cluster, MIB, content, eventually, key, limits};
+use crate::ring_fixture::{Cluster, MIB, content, eventually, impatient_limits, key, limits};
 
 const CACHE_BYTES: u64 = 64 * MIB as u64;
 
@@ -135,7 +135,7 @@ async fn very_slow_load_is_stopped_and_a_slow_one_is_completed() {
 
 #[tokio::test]
 async fn fast_beginning_gives_a_slow_load_no_extra_time() {
-    let cluster = Cluster::start(1, 1).await;
+    let cluster = Cluster::start_with(1, 1, impatient_limits()).await;
     let (blob, bytes) = (key("v/a/1/720p/seg"), content(1, 4 * MIB));
     cluster.put_everywhere(&blob, &bytes).await;
     let (cache, proxy) = (cache(&cluster), &cluster.nodes[0].proxy);

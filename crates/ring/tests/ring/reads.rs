@@ -8,7 +8,7 @@ use triton_testkit::Fault;
 
 use crate::{
     UNDELAYED_MAX,
-    ring_fixture::{Cluster, MIB, content, eventually, key, limits},
+    ring_fixture::{Cluster, MIB, content, eventually, impatient_limits, key, limits},
 };
 
 /// Delays the good nodes. The ring prefers the fastest node, and might otherwise never ask the faulty ones.
@@ -63,7 +63,7 @@ async fn reads_succeed_with_any_single_node_dead() {
 
 #[tokio::test]
 async fn stopped_node_delays_few_reads_and_is_used_again_afterwards() {
-    let cluster = Cluster::start(3, 3).await;
+    let cluster = Cluster::start_with(3, 3, impatient_limits()).await;
     let (blob, bytes) = (key("a/b"), content(1, 200_000));
     cluster.put_everywhere(&blob, &bytes).await;
     let stopped = &cluster.nodes[2];
@@ -108,7 +108,7 @@ async fn interrupted_stream_resumes_from_another_replica_with_the_right_bytes() 
 
 #[tokio::test]
 async fn silent_stream_resumes_from_another_replica_within_a_second() {
-    let cluster = Cluster::start(2, 2).await;
+    let cluster = Cluster::start_with(2, 2, impatient_limits()).await;
     let (key, content) = (key("a/b"), content(1, 4 * MIB));
     cluster.put_everywhere(&key, &content).await;
     cluster.nodes[1].proxy.fault(Fault::Delay(GOOD_NODE_DELAY));

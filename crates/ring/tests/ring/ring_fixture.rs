@@ -35,14 +35,28 @@ pub struct Cluster {
 
 pub const MIB: usize = 1024 * 1024;
 
-/// Limits for tests: timeouts of several seconds in production are shorter here. Streams do not hedge, because a busy
-/// test machine would trigger it.
+/// A time that no healthy node needs, also on a busy machine.
+pub const PATIENCE: Duration = Duration::from_secs(20);
+
+/// Limits that a busy machine does not reach by chance. Streams do not hedge, for the same reason.
 pub fn limits() -> RingLimits {
     RingLimits {
-        after_quorum_timeout: Duration::from_millis(300),
+        after_quorum_timeout: PATIENCE,
+        stale_layout_wait: PATIENCE,
+        delete_timeout: PATIENCE,
+        delete_grace: PATIENCE,
+        open_timeout: PATIENCE,
+        silence_max: PATIENCE,
+        degraded_save_timeout: PATIENCE,
         hedge_below_bytes_per_second: 0,
         ..RingLimits::default()
     }
+}
+
+/// The limits for a test with a silent node, which the ring has to give up on.
+pub fn impatient_limits() -> RingLimits {
+    let RingLimits { delete_grace, silence_max, .. } = RingLimits::default();
+    RingLimits { after_quorum_timeout: Duration::from_millis(300), delete_grace, silence_max, ..limits() }
 }
 
 impl Cluster {
@@ -186,9 +200,9 @@ pub fn content(seed: u8, len_bytes: usize) -> Bytes {
     content.into()
 }
 
-/// Waits until `condition` holds; panics after 10 s.
+/// Waits until `condition` holds; panics after [`PATIENCE`].
 pub async fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
-    let until = Instant::now() + Duration::from_secs(10);
+    let until = Instant::now() + PATIENCE;
     while !condition() {
         assert!(Instant::now() < until, "never: {what}");
         tokio::time::sleep(Duration::from_millis(5)).await;

@@ -9,7 +9,7 @@ use triton_api::BlobKey;
 use triton_ring::RingLimits;
 use triton_testkit::Fault;
 
-use crate::ring_fixture::{Cluster, MIB, TestNode, content, key, limits};
+use crate::ring_fixture::{Cluster, MIB, PATIENCE, TestNode, content, impatient_limits, key, limits};
 
 const KIB: usize = 1024;
 /// Delays the good nodes, because the ring would otherwise prefer them to the slow one.
@@ -61,12 +61,12 @@ async fn slow_stream_resumes_from_another_replica_and_its_node_is_avoided_afterw
 
 /// Limits with which streams may hedge, but opens may not.
 fn hedging_limits() -> RingLimits {
-    RingLimits { hedge_below_bytes_per_second: MIB as u64, hedge_delay_min: Duration::from_secs(20), ..limits() }
+    RingLimits { hedge_below_bytes_per_second: MIB as u64, hedge_delay_min: PATIENCE, ..impatient_limits() }
 }
 
 /// The same limits for a busy machine: every hedge is answered in time.
 fn long_answer_timeouts() -> RingLimits {
-    let timeout = Duration::from_secs(20);
+    let timeout = PATIENCE;
     RingLimits { answer_timeout_min: timeout, answer_timeout_max: timeout, ..hedging_limits() }
 }
 

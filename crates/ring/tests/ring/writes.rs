@@ -8,7 +8,7 @@ use triton_testkit::Fault;
 
 use crate::{
     UNDELAYED_MAX,
-    ring_fixture::{Cluster, MIB, content, eventually, key, limits},
+    ring_fixture::{Cluster, MIB, PATIENCE, content, eventually, impatient_limits, key, limits},
 };
 
 #[tokio::test]
@@ -22,7 +22,7 @@ async fn write_is_safe_and_read_back_with_one_of_three_nodes_dead() {
         assert_eq!(cluster.ring.read_all(&key, 100_000).await.unwrap(), content);
         assert_eq!(cluster.copies(&key).await, [cluster.nodes[0].id, cluster.nodes[2].id]);
     }
-    timeout(Duration::from_secs(5), cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
+    timeout(PATIENCE, cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
     let health = cluster.ring.health();
     let dead = health.iter().find(|peer| peer.node == cluster.nodes[1].id).unwrap();
     assert_eq!(dead.circuit, Circuit::Open);
@@ -213,21 +213,21 @@ async fn quorum_of_fallback_replicas_is_not_enough() {
 
 #[tokio::test]
 async fn stopped_replica_delays_no_write() {
-    let cluster = Cluster::start(3, 3).await;
+    let cluster = Cluster::start_with(3, 3, impatient_limits()).await;
     cluster.nodes[0].proxy.fault(Fault::Stall);
     for n in 0..3 {
         let started = Instant::now();
         cluster.ring.put(&key(&format!("a/{n}")), content(n, 500_000)).await.unwrap();
         assert!(started.elapsed() < UNDELAYED_MAX, "{:?}", started.elapsed());
     }
-    timeout(Duration::from_secs(5), cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
+    timeout(PATIENCE, cluster.ring.wait_degraded(DegradedMark::default())).await.unwrap();
     eventually("its circuit opens", || cluster.ring.health().iter().any(|peer| peer.circuit == Circuit::Open)).await;
     eventually("late copies release their permits", || cluster.ring.write_bytes_in_flight() == 0).await;
 }
 
 #[tokio::test]
 async fn two_stopped_replicas_are_replaced_by_fallbacks() {
-    let cluster = Cluster::start(5, 3).await;
+    let cluster = Cluster::start_with(5, 3, impatient_limits()).await;
     let key = key("v/x/1/seg");
     let replicas = cluster.replicas_of(&key);
     cluster.node(replicas[0]).proxy.fault(Fault::Stall);
