@@ -77,6 +77,8 @@ struct State {
     /// The time at which the bytes forwarded so far comply with the rate of a [`Fault::Throttle`].
     throttled_until: Mutex<Instant>,
     reads: AtomicU64,
+    /// The number of calls of [`Proxy::expire_connections`].
+    expiries: AtomicU64,
     /// The bytes of both directions. `None` until [`Proxy::record`].
     recording: Mutex<Option<Vec<u8>>>,
 }
@@ -108,6 +110,7 @@ impl Proxy {
             answer_bytes: AtomicU64::new(0),
             throttled_until: Mutex::new(Instant::now()),
             reads: AtomicU64::new(0),
+            expiries: AtomicU64::new(0),
             recording: Mutex::new(None),
         };
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, free_port())).await.unwrap();
@@ -125,6 +128,11 @@ impl Proxy {
     /// Forwards new connections to another address, for a service that was restarted there.
     pub fn redirect(&self, upstream: SocketAddr) {
         self.state.upstream.send_replace(upstream);
+    }
+
+    /// Closes each open connection when its next request arrives, like a server whose idle time ends at that moment.
+    pub fn expire_connections(&self) {
+        self.state.expiries.fetch_add(1, Ordering::SeqCst);
     }
 
     /// Blocks some local processes, including their open connections. This simulates a network that is cut only between
@@ -215,9 +223,10 @@ async fn forward_requests(
     mut to: OwnedWriteHalf,
 ) -> io::Result<()> {
     let mut chunk = vec![0; 64 * 1024];
+    let expiries = state.expiries.load(Ordering::SeqCst);
     loop {
         let len = from.read(&mut chunk).await?;
-        if len == 0 {
+        if len == 0 || state.expiries.load(Ordering::SeqCst) != expiries {
             return Ok(());
         }
         state.record(&chunk[..len]);

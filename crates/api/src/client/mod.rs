@@ -1,4 +1,7 @@
-//! Typed HTTP clients of our services. Every call has a time limit, and no call is retried automatically.
+//! Typed HTTP clients of our services. Every call has a time limit.
+//!
+//! A server may close an idle connection just when a request is sent into it. Such a request is repeated if that is harmless.
+//! No other failure is retried automatically.
 
 mod account_client;
 mod backup_client;
@@ -53,6 +56,8 @@ pub const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 const USER_AGENT: &str = concat!("tritontube/", env!("CARGO_PKG_VERSION"));
 /// Maximum length of an error response that is read, in bytes.
 const PROBLEM_BYTES_MAX: usize = 64 * 1024;
+/// The repeats of a request whose connection was closed. Connections that were opened together also expire together.
+const REPEATS_MAX: u32 = 2;
 
 /// The reason for a failed call.
 #[derive(Debug, Error)]
@@ -118,6 +123,26 @@ impl ClientError {
     }
 }
 
+/// The reason why a request has no response.
+enum Unanswered {
+    /// The connection existed, and ended before the head of a response.
+    Closed(ClientError),
+    Failed(ClientError),
+}
+
+impl Unanswered {
+    fn of(url: &str, error: &reqwest::Error) -> Self {
+        let cause = ClientError::transport(url, error);
+        if error.is_connect() || error.is_timeout() { Self::Failed(cause) } else { Self::Closed(cause) }
+    }
+}
+
+impl From<Unanswered> for ClientError {
+    fn from((Unanswered::Closed(error) | Unanswered::Failed(error)): Unanswered) -> Self {
+        error
+    }
+}
+
 /// The shared parts of all clients: connections, the signature and the tracing headers.
 #[derive(Debug, Clone)]
 pub struct Caller {
@@ -129,6 +154,7 @@ pub struct Caller {
     node_secrets: NodeSecrets,
     receivers: Receivers,
     node_tls: NodeTls,
+    is_for_node: bool,
     /// True in the client of a storage node that is reached with TLS.
     uses_node_tls: bool,
     trace: fn(&mut HeaderMap),
@@ -156,6 +182,7 @@ impl Caller {
             node_secrets,
             receivers,
             node_tls: NodeTls::default(),
+            is_for_node: false,
             uses_node_tls: false,
             trace,
         })
@@ -210,17 +237,26 @@ impl Caller {
     /// Signs and sends a request. Returns an error for every status other than 2xx.
     pub(crate) async fn send(&self, url: &str, request: RequestBuilder) -> Result<Response, ClientError> {
         let mut request = request.build().map_err(|error| ClientError::transport(url, &error))?;
-        // A streamed body cannot be sent twice. Nodes never get one.
-        let repeated = request.try_clone();
-        let signed = self.sign(url, &mut request);
-        let mut response = self.execute(url, request).await?;
-        if response.status() == StatusCode::UNAUTHORIZED
-            && let Some(mut repeated) = repeated
-            && self.learn(url, signed, response.headers())
-        {
-            self.sign(url, &mut repeated);
-            response = self.execute(url, repeated).await?;
-        }
+        let (mut repeats, mut has_learned) = (0, false);
+        let response = loop {
+            // A streamed body cannot be sent twice. Nodes never get one.
+            let spare = request.try_clone();
+            let signed = self.sign(url, &mut request);
+            let outcome = self.execute(url, request).await;
+            let Some(spare) = spare else { break outcome? };
+            match outcome {
+                Err(Unanswered::Closed(_)) if repeats < REPEATS_MAX && self.may_repeat(spare.method()) => repeats += 1,
+                Ok(refusal)
+                    if refusal.status() == StatusCode::UNAUTHORIZED
+                        && !has_learned
+                        && self.learn(url, signed, refusal.headers()) =>
+                {
+                    has_learned = true;
+                }
+                outcome => break outcome?,
+            }
+            request = spare;
+        };
         if response.status().is_success() {
             return Ok(response);
         }
@@ -228,12 +264,17 @@ impl Caller {
         Err(error_of(url, &headers, response.status(), response.bytes_stream()).await)
     }
 
-    async fn execute(&self, url: &str, request: Request) -> Result<Response, ClientError> {
+    /// The server may have carried out the request. A node gives the same answer to a second PUT or DELETE, unlike a web service.
+    fn may_repeat(&self, method: &Method) -> bool {
+        method.is_safe() || (self.is_for_node && method.is_idempotent())
+    }
+
+    async fn execute(&self, url: &str, request: Request) -> Result<Response, Unanswered> {
         if self.uses_node_tls {
             // Boxed, so that the futures of all calls stay small.
             return Box::pin(self.node_tls.execute(self.secret.as_ref(), url, request)).await;
         }
-        self.http.execute(request).await.map_err(|error| ClientError::transport(url, &error))
+        self.http.execute(request).await.map_err(|error| Unanswered::of(url, &error))
     }
 
     /// Sends a request and parses the JSON response.

@@ -7,7 +7,7 @@ use std::{
 
 use reqwest::{Certificate, Client, Request, Response};
 
-use super::{ClientError, client_builder};
+use super::{ClientError, Unanswered, client_builder};
 use crate::{node_authority::NodeAuthority, secret::ClusterSecret};
 
 const NO_SECRET: &str = "TLS needs a cluster secret: set TRITON_CLUSTER_SECRET_FILE for every service";
@@ -28,13 +28,18 @@ impl NodeTls {
         secret: Option<&ClusterSecret>,
         url: &str,
         mut request: Request,
-    ) -> Result<Response, ClientError> {
-        let unreachable = |reason: &str| ClientError::Unreachable { url: url.to_owned(), reason: reason.to_owned() };
+    ) -> Result<Response, Unanswered> {
+        let unreachable = |reason: &str| {
+            Unanswered::Failed(ClientError::Unreachable { url: url.to_owned(), reason: reason.to_owned() })
+        };
         let secret = secret.ok_or_else(|| unreachable(NO_SECRET))?;
         let client = self.0.get_or_init(|| client(secret).map_err(|error| format!("cannot set up TLS: {error}")));
         let client = client.as_ref().map_err(|reason| unreachable(reason))?;
         use_https(request.url_mut()).map_err(|()| unreachable("TLS is impossible with this address"))?;
-        client.execute(request).await.map_err(|error| explain(ClientError::transport(url, &error), error.is_connect()))
+        client.execute(request).await.map_err(|error| match Unanswered::of(url, &error) {
+            Unanswered::Failed(cause) => Unanswered::Failed(explain(cause)),
+            closed @ Unanswered::Closed(_) => closed,
+        })
     }
 }
 
@@ -51,8 +56,8 @@ fn use_https(url: &mut url::Url) -> Result<(), ()> {
 }
 
 /// Replaces OpenSSL's message about a failed handshake with advice. The TLS client exposes only the text.
-fn explain(mut error: ClientError, is_connecting: bool) -> ClientError {
-    if is_connecting && let ClientError::Unreachable { reason, .. } = &mut error {
+fn explain(mut error: ClientError) -> ClientError {
+    if let ClientError::Unreachable { reason, .. } = &mut error {
         if reason.contains("certificate verify failed") {
             OTHER_SECRET.clone_into(reason);
         } else if reason.contains("SSL routines") {

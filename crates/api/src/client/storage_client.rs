@@ -64,7 +64,7 @@ impl BlobRead {
 impl NodeClient {
     /// Creates a client of the node at `url`, without TLS. For a node of a layout, use [`Self::of`].
     pub fn new(caller: Caller, url: NodeUrl) -> Self {
-        Self { caller, url, is_background: false }
+        Self { caller: Caller { is_for_node: true, ..caller }, url, is_background: false }
     }
 
     /// Creates a client that reaches the node as the layout says.
