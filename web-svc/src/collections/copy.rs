@@ -41,7 +41,9 @@ pub(crate) async fn copy(
         CollectionPatch { title: Some(title), description, order, allow_comments, ..CollectionPatch::default() };
     let copy = create(app, caller, &details).await?;
     if let Err(error) = fill(app, caller, &copy, &lent).await {
-        delete(app, caller, copy.id).await.ok();
+        if let Err(error) = delete(app, caller, copy.id).await {
+            tracing::warn!(collection.id = %copy.id, ?error, "cannot delete an unfinished copy of a collection");
+        }
         return Err(error);
     }
     app.accounts.note(caller, vec![noted("collection-copied", copy.id)]).await;

@@ -70,8 +70,10 @@ pub(super) async fn create(
     let location = route::VIDEO.replace("{id}", &record.id.to_string());
     let mut video = view(&app, &caller, &record).await?;
     // The video is stored, so a failure of this notice must not make the client send it again.
-    video.duplicate_of =
-        duplicates::find(&app, &caller, File::Stored(&record)).await.ok().and_then(|mut ids| ids.pop());
+    match duplicates::find(&app, &caller, File::Stored(&record)).await {
+        Ok(mut ids) => video.duplicate_of = ids.pop(),
+        Err(error) => tracing::warn!(video.id = %record.id, ?error, "cannot look for duplicates of an upload"),
+    }
     Ok((StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(video)).into_response())
 }
 

@@ -88,6 +88,9 @@ async fn check_due(app: &App, platform: &PlatformRecord) -> Result<(), ApiError>
         let collection = app.store.collection(course.collection).await?.filter(|one| one.value.course.is_some());
         let Some(collection) = collection else { continue };
         let checked = Box::pin(check(app, &Identity::Operator { is_signed: false }, &collection.value)).await;
+        if let Err(error) = &checked {
+            tracing::warn!(collection.id = %course.collection, ?error, "cannot check the members of a course");
+        }
         failures = if checked.is_ok() { 0 } else { failures + 1 };
         if failures == FAILURES_MAX {
             break;

@@ -122,7 +122,11 @@ pub(super) async fn was_processed(app: &App, id: VideoId) -> Option<bool> {
 
 /// Deletes the records of an upload, but not its parts. The search for orphans then reports a lost original.
 pub(super) async fn forget_upload(app: &App, id: VideoId) {
-    let Ok(Some(video)) = app.store.video(id).await else { return };
+    let video = match app.store.video(id).await {
+        Ok(Some(video)) => video,
+        Ok(None) => return,
+        Err(error) => return tracing::warn!(video.id = %id, %error, "cannot read the record of an upload yet"),
+    };
     if video.value.state != VideoState::Uploading {
         return;
     }

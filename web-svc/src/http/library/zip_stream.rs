@@ -101,7 +101,10 @@ impl Archive {
                 writer.start_file(name, options(clock::now(), content.len() as u64))?;
                 writer.write_all(&content)?;
             } else if let Some(id) = self.waiting.next() {
-                let video = self.downloader.permitted(&self.app, id).await.ok().flatten();
+                let video = self.downloader.permitted(&self.app, id).await.unwrap_or_else(|error| {
+                    tracing::warn!(video.id = %id, ?error, "cannot check the right to download a video");
+                    None
+                });
                 let found = video.and_then(|video| Some((DownloadFile::for_viewers(&video)?, video)));
                 let (file, video) =
                     found.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;

@@ -119,7 +119,10 @@ async fn read_node(node: &NodeClient, videos: &mut FoundVideos) -> Result<(), Cl
                     // A damaged note must not stop the recovery of all videos. Without it, its video is withheld.
                     let read =
                         async { node.get(&entry.key, None).await?.into_stream().try_collect::<Vec<Bytes>>().await };
-                    note = read.await.ok().map(|pieces| pieces.concat());
+                    match read.await {
+                        Ok(pieces) => note = Some(pieces.concat()),
+                        Err(error) => tracing::warn!(key = %entry.key, %error, "cannot read this copy of a note"),
+                    }
                 }
                 FoundFiles::add(videos, entry, note);
             }

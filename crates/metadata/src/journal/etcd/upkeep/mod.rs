@@ -91,7 +91,10 @@ impl Upkeep {
         let lacks_compaction = self.condition.borrow().lacks_compaction;
         self.publish(EtcdCondition { lacks_compaction, ..condition }, space);
         let Some(keep) = self.settings.history else { return };
-        let Ok(head) = self.journal.head().await else { return };
+        let head = match self.journal.head().await {
+            Ok(head) => head,
+            Err(error) => return tracing::warn!(cause = error_chain(&error), "cannot read the revision of etcd"),
+        };
         self.history.record(self.started_at.elapsed(), head, space.used_bytes);
         let is_full = self.journal.sync_status.is_full();
         let may_compact = is_full || space.is_almost_full() || self.owns_history().await;
