@@ -229,7 +229,11 @@ async fn account(
     let key = RecordKey::provider_identity(&digest);
     let groups = provider.groups(claims).map(|groups| usable_groups(claims.user_name(), &groups));
     let mut invitation = match invitation {
-        Some(token) => invitation_routes::find(accounts, token).await.ok(),
+        Some(token) => match invitation_routes::find(accounts, token).await {
+            // After a failure of the database, the person would get an account without the groups of the invitation.
+            Err(error) if error.kind() != ProblemType::NotFound => return Err(error),
+            found => found.ok(),
+        },
         None => None,
     };
     // A leader may only add people to their group, which the groups of the provider would replace.
