@@ -7,7 +7,7 @@ use axum::{
 };
 use serde::Serialize;
 use triton_api::{
-    NodeId, Page, Problem,
+    NodeId, Page,
     rest::{
         cluster::{self, NewNode, Node, NodeChange, RemoveNode, route},
         rebalance::{ApplyRequest, DryRun, LossQuery, LostBlob, Rebalance, RebalancePlan},
@@ -91,10 +91,8 @@ async fn list_nodes(State(cluster): State<Cluster>) -> Result<Json<Page<Node>>, 
         (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
         (status = 202, description = "Staged.", body = Node,
          headers(("location" = String, description = "The node's path."))),
-        (status = 409, description = "The node is already part of this or another cluster.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "No node answers at the URL, or a value is out of range.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The node is already part of this or another cluster."),
+        (status = 422, description = "No node answers at the URL, or a value is out of range."),
     )
 )]
 async fn add_node(
@@ -122,12 +120,9 @@ async fn add_node(
     responses(
         (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
         (status = 202, description = "Staged.", body = Node),
-        (status = 404, description = "There is no such node.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Another process or node is not ready for TLS, or there is no cluster secret.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The node does not answer as `tls` says, or a value is out of range.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such node."),
+        (status = 409, description = "Another process or node is not ready for TLS, or there is no cluster secret."),
+        (status = 422, description = "The node does not answer as `tls` says, or a value is out of range."),
     )
 )]
 async fn change_node(
@@ -153,10 +148,8 @@ async fn change_node(
         (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
         (status = 202, description = "Staged: the node leaves after the next migration has emptied it.", body = Node),
         (status = 204, description = "The node was removed."),
-        (status = 404, description = "There is no such node.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Too few nodes would remain, or the node may still have content.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such node."),
+        (status = 409, description = "Too few nodes would remain, or the node may still have content."),
     )
 )]
 async fn remove_node(
@@ -180,10 +173,8 @@ async fn remove_node(
     responses(
         (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
         (status = 202, description = "Staged.", body = Node),
-        (status = 404, description = "There is no such node.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Too few nodes would remain.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such node."),
+        (status = 409, description = "Too few nodes would remain."),
     )
 )]
 async fn drain_node(
@@ -212,8 +203,7 @@ async fn show_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalance
     post, path = route::REBALANCE_PLAN, tag = "cluster", operation_id = "planRebalance",
     responses(
         (status = 200, description = "The plan; `changes` is empty if nothing is staged.", body = RebalancePlan),
-        (status = 409, description = "The staged changes are no longer possible.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The staged changes are no longer possible."),
     )
 )]
 async fn plan_rebalance(State(cluster): State<Cluster>) -> Result<Json<RebalancePlan>, ApiError> {
@@ -239,10 +229,8 @@ enum Applied {
     responses(
         (status = 200, description = "Nothing is staged. With `dry_run`: the plan.", body = Applied),
         (status = 202, description = "The migration has started.", body = Rebalance),
-        (status = 409, description = "A migration is running, the change is impossible, or content would be lost.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The plan is outdated: the cluster has a newer epoch.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "A migration is running, the change is impossible, or content would be lost."),
+        (status = 412, description = "The plan is outdated: the cluster has a newer epoch."),
     )
 )]
 async fn apply_rebalance(
@@ -270,8 +258,7 @@ async fn apply_rebalance(
     responses(
         (status = 200, description = "One page, in the order of the videos; empty if nothing is lost.",
          body = Page<LostBlob>),
-        (status = 404, description = "There is no such node.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such node."),
     )
 )]
 async fn list_losses(
@@ -286,8 +273,7 @@ async fn list_losses(
     post, path = route::REBALANCE_PAUSE, tag = "cluster", operation_id = "pauseRebalance",
     responses(
         (status = 200, description = "The migration is paused.", body = Rebalance),
-        (status = 409, description = "No migration is running.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "No migration is running."),
     )
 )]
 async fn pause_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalance>, ApiError> {
@@ -300,8 +286,7 @@ async fn pause_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalanc
     post, path = route::REBALANCE_RESUME, tag = "cluster", operation_id = "resumeRebalance",
     responses(
         (status = 200, description = "The migration continues.", body = Rebalance),
-        (status = 409, description = "No migration is running.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "No migration is running."),
     )
 )]
 async fn resume_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalance>, ApiError> {
@@ -317,8 +302,7 @@ async fn resume_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalan
     post, path = route::REBALANCE_ABORT, tag = "cluster", operation_id = "abortRebalance",
     responses(
         (status = 200, description = "The new state.", body = Rebalance),
-        (status = 409, description = "The new epoch is already committed.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The new epoch is already committed."),
     )
 )]
 async fn abort_rebalance(State(cluster): State<Cluster>) -> Result<Json<Rebalance>, ApiError> {

@@ -59,14 +59,21 @@ fn components() -> Components {
 }
 
 fn problem_response(description: &str) -> utoipa::openapi::Response {
-    let content = Content::new(Some(Ref::from_schema_name("Problem")));
-    ResponseBuilder::new().description(description).content(PROBLEM_JSON, content).build()
+    ResponseBuilder::new().description(description).content(PROBLEM_JSON, problem_content()).build()
 }
 
-/// Completes the document of all routes. Adds the responses `4XX` and `5XX` to every operation, and removes unused
-/// schemas: utoipa inlines the `T` of a `Page<T>`, but lists its schema anyway.
+fn problem_content() -> Content {
+    Content::new(Some(Ref::from_schema_name("Problem")))
+}
+
+/// Completes the document of all routes. Gives every error its problem document, adds the responses `4XX` and `5XX` to
+/// every operation, and removes unused schemas: utoipa inlines the `T` of a `Page<T>`, but lists its schema anyway.
 pub fn finish(mut document: OpenApi) -> OpenApi {
     for item in document.paths.paths.values_mut() {
+        // An answer to HEAD has no body.
+        let head = item.head.take();
+        operations(item).for_each(describe_problems);
+        item.head = head;
         for operation in operations(item) {
             let responses = &mut operation.responses.responses;
             for (range, name) in [("4XX", "ClientError"), ("5XX", "ServerError")] {
@@ -77,6 +84,17 @@ pub fn finish(mut document: OpenApi) -> OpenApi {
     }
     drop_unused_schemas(&mut document);
     refine(document)
+}
+
+fn describe_problems(operation: &mut Operation) {
+    for (status, response) in &mut operation.responses.responses {
+        if let RefOr::T(response) = response
+            && status.starts_with(['4', '5'])
+            && response.content.is_empty()
+        {
+            response.content.insert(PROBLEM_JSON.to_owned(), problem_content().into());
+        }
+    }
 }
 
 /// Adds details that utoipa leaves out: the ranges of unsigned integers, and that parameters cannot be null.

@@ -10,7 +10,7 @@ use http::{
     header::{ACCEPT_RANGES, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_RANGE, CONTENT_TYPE, ETAG},
 };
 use triton_api::{
-    BlobHash, BlobKey, Problem, ProblemType,
+    BlobHash, BlobKey, ProblemType,
     range::{self, RangeRequest},
     rest::{
         schema::Binary,
@@ -50,7 +50,7 @@ const CHUNK_BYTES: u64 = 512 * 1024;
          content_type = "application/octet-stream",
          headers(("content-range" = String, description = "The range of the part and the total length."))),
         (status = 304, description = "The reader already has this content."),
-        (status = 404, description = "This node has no copy.", body = Problem, content_type = "application/problem+json",
+        (status = 404, description = "This node has no copy.",
          headers(("triton-tombstone" = String, description = "Set if the blob was deleted. Do not ask other nodes."))),
     )
 )]

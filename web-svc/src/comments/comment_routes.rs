@@ -5,7 +5,7 @@ use http::{StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_accounts::Identity;
 use triton_api::{
-    CommentId, Page, Problem, VideoId,
+    CommentId, Page, VideoId,
     rest::comment::{
         Comment, CommentPage, CommentPatch, CommentQuery, DiscussionPatch, NewComment, OpenQuestion, QuestionQuery,
         route,
@@ -48,8 +48,8 @@ struct CommentPath {
     params(("id" = VideoId, Path, description = "The id of the video."), CommentQuery),
     responses(
         (status = 200, description = "One page of threads.", body = CommentPage),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video or the discussion does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 404, description = "The video or the discussion does not exist."),
     )
 )]
 async fn list(
@@ -71,12 +71,12 @@ async fn list(
     responses(
         (status = 201, description = "The new comment.", body = Comment,
          headers(("location" = String, description = "The path of the comment."))),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "Comments are off.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video, the discussion or the thread does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The discussion is closed or full.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The text, the moment or the thread cannot be accepted.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "You are writing too fast.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "Comments are off."),
+        (status = 404, description = "The video, the discussion or the thread does not exist."),
+        (status = 409, description = "The discussion is closed or full."),
+        (status = 422, description = "The text, the moment or the thread cannot be accepted."),
+        (status = 429, description = "You are writing too fast."),
     )
 )]
 async fn create(
@@ -98,11 +98,11 @@ async fn create(
     params(("id" = VideoId, Path, description = "The id of the video."), ("comment_id" = CommentId, Path, description = "The id of the comment.")),
     responses(
         (status = 200, description = "The changed comment.", body = Comment),
-        (status = 403, description = "You may not make this change.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video or the comment does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The discussion is closed.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The change cannot be accepted.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "You are writing too fast.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may not make this change."),
+        (status = 404, description = "The video or the comment does not exist."),
+        (status = 409, description = "The discussion is closed."),
+        (status = 422, description = "The change cannot be accepted."),
+        (status = 429, description = "You are writing too fast."),
     )
 )]
 async fn edit(
@@ -123,8 +123,8 @@ async fn edit(
     params(("id" = VideoId, Path, description = "The id of the video."), ("comment_id" = CommentId, Path, description = "The id of the comment.")),
     responses(
         (status = 204, description = "The comment is deleted."),
-        (status = 403, description = "You may not delete it.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video or the comment does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may not delete it."),
+        (status = 404, description = "The video or the comment does not exist."),
     )
 )]
 async fn delete(
@@ -142,9 +142,9 @@ async fn delete(
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The first page of the discussion.", body = CommentPage),
-        (status = 403, description = "You do not manage the discussion.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video or the discussion does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A service is too old for comments.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You do not manage the discussion."),
+        (status = 404, description = "The video or the discussion does not exist."),
+        (status = 409, description = "A service is too old for comments."),
     )
 )]
 async fn edit_discussion(
@@ -167,7 +167,7 @@ async fn edit_discussion(
     get, path = route::QUESTIONS, tag = "videos", operation_id = "listQuestions", params(QuestionQuery),
     responses(
         (status = 200, description = "One page of questions.", body = Page<OpenQuestion>),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 async fn list_questions(

@@ -35,8 +35,8 @@ use crate::{
     responses(
         (status = 200, description = "The whole file.", content_type = "application/octet-stream", body = Binary),
         (status = 206, description = "The requested range of the file.", content_type = "application/octet-stream", body = Binary),
-        (status = 403, description = "The owner has turned off downloads.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded, or its cuts are being applied again.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The owner has turned off downloads."),
+        (status = 409, description = "The video is still being uploaded, or its cuts are being applied again."),
     )
 )]
 pub(super) async fn download(
@@ -69,8 +69,8 @@ pub(super) async fn download(
     responses(
         (status = 200, description = "The whole file.", content((Binary = "video/mp4"), (Binary = "audio/mpeg"), (Binary = "audio/x-m4a"))),
         (status = 206, description = "The requested range of the file.", content((Binary = "video/mp4"), (Binary = "audio/mpeg"), (Binary = "audio/x-m4a"))),
-        (status = 403, description = "The owner has turned off downloads.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist, is not ready, or has another format.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The owner has turned off downloads."),
+        (status = 404, description = "The video does not exist, is not ready, or has another format."),
     )
 )]
 pub(super) async fn download_episode(

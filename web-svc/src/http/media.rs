@@ -175,7 +175,7 @@ pub(super) struct MediaFile {
         (status = 206, description = "The requested range of the file.",
          content((Binary = "video/mp4"), (Binary = "audio/mp4"))),
         (status = 304, description = "The client already has the file."),
-        (status = 416, description = "The requested range is outside of the file.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 416, description = "The requested range is outside of the file."),
     )
 )]
 pub(super) async fn file(

@@ -6,7 +6,7 @@ use axum::{
 };
 use http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use triton_api::{Problem, ProblemType};
+use triton_api::ProblemType;
 use triton_http::{
     ApiError,
     public_url::page_address,
@@ -82,9 +82,9 @@ pub(super) struct Oembed {
     get, path = OEMBED, tag = "videos", operation_id = "oembed", params(OembedQuery),
     responses(
         (status = 200, description = "The player.", body = Oembed),
-        (status = 400, description = "The format is unknown.", body = Problem, content_type = "application/problem+json"),
-        (status = 501, description = "The format is `xml`. Ask for `json`.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The address does not belong to a video that everybody may watch.", body = Problem, content_type = "application/problem+json"),
+        (status = 400, description = "The format is unknown."),
+        (status = 501, description = "The format is `xml`. Ask for `json`."),
+        (status = 404, description = "The address does not belong to a video that everybody may watch."),
     )
 )]
 pub(super) async fn oembed(

@@ -46,12 +46,12 @@ static REQUESTS: FairPermits = FairPermits::new(16);
     responses(
         (status = 200, description = "The video with its new preview image.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
-        (status = 400, description = "The picture did not arrive completely, or the JSON is malformed.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video, or this part of it, cannot be played yet.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The picture is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 415, description = "The body is neither JSON nor a JPEG, PNG or WebP picture.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file is not a picture, or the video ends before this time.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 400, description = "The picture did not arrive completely, or the JSON is malformed."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video, or this part of it, cannot be played yet."),
+        (status = 413, description = "The picture is too large."),
+        (status = 415, description = "The body is neither JSON nor a JPEG, PNG or WebP picture."),
+        (status = 422, description = "The file is not a picture, or the video ends before this time."),
     )
 )]
 pub(super) async fn put(
@@ -80,8 +80,8 @@ pub(super) async fn put(
     responses(
         (status = 200, description = "The video with its automatic preview image.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded."),
     )
 )]
 pub(super) async fn delete(

@@ -5,7 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_accounts::Unaudited;
 use triton_api::{
-    LinkId, Page, Problem, VideoId, clock,
+    LinkId, Page, VideoId, clock,
     rest::share::{LinkPassword, NewShareLink, ShareLink, SharedVideo, route},
 };
 use triton_http::{
@@ -47,7 +47,7 @@ pub(super) fn view(app: &App, headers: &HeaderMap, folder: &str, link: &LinkReco
     get, path = route::LINKS, tag = "videos", operation_id = "listLinks", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The links, oldest first.", body = Page<ShareLink>),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -70,9 +70,9 @@ pub(super) async fn list(
     responses(
         (status = 201, description = "The new link.", body = ShareLink,
          headers(("location" = String, description = "The path of the link."))),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video has too many links, or a form is still uploading it.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name or the end is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video has too many links, or a form is still uploading it."),
+        (status = 422, description = "The name or the end is not allowed."),
     )
 )]
 pub(super) async fn create(
@@ -97,7 +97,7 @@ pub(super) async fn create(
     ),
     responses(
         (status = 204, description = "The link has ended."),
-        (status = 404, description = "The video or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the link does not exist."),
     )
 )]
 pub(super) async fn delete(
@@ -120,7 +120,7 @@ pub(super) async fn delete(
     ),
     responses(
         (status = 200, description = "The link works again.", body = ShareLink),
-        (status = 404, description = "The video or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the link does not exist."),
     )
 )]
 pub(super) async fn restore(
@@ -143,9 +143,9 @@ pub(super) async fn restore(
     request_body = Option<LinkPassword>,
     responses(
         (status = 200, description = "The video.", body = SharedVideo),
-        (status = 401, description = "The link needs a password, or it was wrong.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The link does not exist or has ended.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The link needs a password, or it was wrong."),
+        (status = 404, description = "The link does not exist or has ended."),
+        (status = 429, description = "There were too many wrong passwords."),
     )
 )]
 pub(super) async fn open(

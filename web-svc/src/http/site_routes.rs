@@ -10,7 +10,7 @@ use axum::{
 use http::{HeaderMap, Uri};
 use triton_accounts::{AuditDetail, Identity};
 use triton_api::{
-    Problem, ProblemType,
+    ProblemType,
     rest::{
         schema::Binary,
         site::{LOGO_BYTES_MAX, Site, SitePatch, route},
@@ -51,9 +51,9 @@ pub(super) async fn show(State(app): State<App>) -> Result<Json<Site>, ApiError>
     patch, path = route::SITE, tag = "site", operation_id = "editSite", request_body = SitePatch,
     responses(
         (status = 200, description = "The new settings.", body = Site),
-        (status = 403, description = "Only administrators can change the settings.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A service is too old to apply the audience of new uploads, or to demand a second factor.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A value is invalid. Nothing was changed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can change the settings."),
+        (status = 409, description = "A service is too old to apply the audience of new uploads, or to demand a second factor."),
+        (status = 422, description = "A value is invalid. Nothing was changed."),
     )
 )]
 pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
@@ -69,7 +69,7 @@ pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Requ
     get, path = route::LOGO, tag = "site", operation_id = "showLogo",
     responses(
         (status = 200, description = "The logo.", body = Binary, content_type = "image/png"),
-        (status = 404, description = "The site has no logo of its own.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The site has no logo of its own."),
     )
 )]
 pub(super) async fn show_logo(State(app): State<Arc<App>>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
@@ -91,10 +91,10 @@ pub(super) async fn show_logo(State(app): State<Arc<App>>, uri: Uri, request: He
     request_body(content((Binary = "image/png"), (Binary = "image/jpeg"), (Binary = "image/webp"))),
     responses(
         (status = 200, description = "The settings with the new logo.", body = Site),
-        (status = 403, description = "Only administrators can change the logo.", body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The picture is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 415, description = "The picture is an SVG file.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file is not a PNG, JPEG or WebP picture.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can change the logo."),
+        (status = 413, description = "The picture is too large."),
+        (status = 415, description = "The picture is an SVG file."),
+        (status = 422, description = "The file is not a PNG, JPEG or WebP picture."),
     )
 )]
 pub(super) async fn put_logo(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
@@ -112,7 +112,7 @@ pub(super) async fn put_logo(State(app): State<App>, caller: Identity, request: 
     delete, path = route::LOGO, tag = "site", operation_id = "deleteLogo",
     responses(
         (status = 200, description = "The settings without a logo.", body = Site),
-        (status = 403, description = "Only administrators can change the logo.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can change the logo."),
     )
 )]
 pub(super) async fn delete_logo(State(app): State<App>, caller: Identity) -> Result<Saved, ApiError> {

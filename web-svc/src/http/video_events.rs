@@ -42,7 +42,7 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
     responses(
         (status = 200, description = "The event stream. The data of each event `video` is a `VideoEvent`.",
          body = VideoEvent, content_type = "text/event-stream"),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn events(

@@ -35,8 +35,7 @@ const LIMIT_MAX: u32 = 100;
     get, path = route::VIDEOS, tag = "videos", operation_id = "listVideos", params(VideoQuery),
     responses(
         (status = 200, description = "A page of videos.", body = Page<Video>),
-        (status = 401, description = "Nobody is signed in, and the request has `mine=true` or `deleted=true`. Or it has `all=true`, and the installation has no administrator yet.",
-         body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in, and the request has `mine=true` or `deleted=true`. Or it has `all=true`, and the installation has no administrator yet."),
     )
 )]
 pub(super) async fn list(

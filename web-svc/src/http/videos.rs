@@ -50,14 +50,14 @@ use crate::{
     responses(
         (status = 202, description = "The video is queued.", body = Video,
          headers(("location" = String, description = "The URL of the video."))),
-        (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The person may not upload videos.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The collection does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Somebody cancelled the upload. Or the video is restricted, but a service is too old to keep it private.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file cannot be used as a video.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 429, description = "Too many of the person's videos are waiting for processing.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The file does not fit into the person's quota.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The person may not upload videos."),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "Somebody cancelled the upload. Or the video is restricted, but a service is too old to keep it private."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "The file cannot be used as a video."),
+        (status = 429, description = "Too many of the person's videos are waiting for processing."),
+        (status = 507, description = "The file does not fit into the person's quota."),
     )
 )]
 pub(super) async fn create(
@@ -118,7 +118,7 @@ async fn open_form(limit: SizeLimit, request: Request) -> Result<(Form, shared_b
     responses(
         (status = 200, description = "The video.", body = Video,
          headers(("etag" = String, description = "The version of the video. Send it in `If-Match` with a later change."))),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn show(
@@ -170,10 +170,10 @@ pub(super) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRec
     responses(
         (status = 200, description = "The changed video.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A form is still uploading the video, too many clients are changing it, or a service is too old for this change.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The video has a newer version. Get it again before you repeat the change.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The video does not fit into the quota of its new owner.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "A form is still uploading the video, too many clients are changing it, or a service is too old for this change."),
+        (status = 412, description = "The video has a newer version. Get it again before you repeat the change."),
+        (status = 507, description = "The video does not fit into the quota of its new owner."),
     )
 )]
 pub(super) async fn edit(
@@ -199,9 +199,9 @@ pub(super) async fn edit(
     ),
     responses(
         (status = 204, description = "The video is deleted."),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The video has a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded."),
+        (status = 412, description = "The video has a newer version."),
     )
 )]
 pub(super) async fn delete(
@@ -238,8 +238,8 @@ pub(super) async fn delete(
     post, path = route::RESTORE, tag = "videos", operation_id = "restoreVideo", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The restored video.", body = Video),
-        (status = 404, description = "The video does not exist, or was deleted permanently.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A form is still uploading the video.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist, or was deleted permanently."),
+        (status = 409, description = "A form is still uploading the video."),
     )
 )]
 pub(super) async fn restore(
@@ -256,9 +256,9 @@ pub(super) async fn restore(
     post, path = route::RETRY, tag = "videos", operation_id = "retryVideo", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 202, description = "The video is queued again.", body = Video),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video has not failed.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 429, description = "Too many of the person's videos are waiting for processing.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video has not failed."),
+        (status = 429, description = "Too many of the person's videos are waiting for processing."),
     )
 )]
 pub(super) async fn retry(

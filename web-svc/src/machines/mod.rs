@@ -12,7 +12,7 @@ mod verdicts;
 use axum::{extract::State, http::StatusCode};
 use triton_accounts::Identity;
 use triton_api::{
-    NodeId, Problem,
+    NodeId,
     rest::health::{Health, MachineName, RetriedVideos, route},
 };
 use triton_cluster::Cluster;
@@ -66,10 +66,8 @@ async fn show_health(State(machines): State<Machines>) -> Result<Json<Health>, A
     params(("node_id" = NodeId, Path, description = "Any node of the machine.")),
     responses(
         (status = 204, description = "The name is saved."),
-        (status = 404, description = "There is no such node.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name is too long, or contains control characters.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no such node."),
+        (status = 422, description = "The name is too long, or contains control characters."),
     )
 )]
 async fn name_machine(
@@ -88,8 +86,7 @@ async fn name_machine(
     post, path = route::RETRY_FAILED, tag = "cluster", operation_id = "retryFailedVideos",
     responses(
         (status = 202, description = "The retries are running.", body = RetriedVideos),
-        (status = 409, description = "The retries of an earlier request are still running.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The retries of an earlier request are still running."),
     )
 )]
 async fn retry_failed(

@@ -4,10 +4,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use triton_accounts::{Identity, mail::check_address};
-use triton_api::{
-    Problem,
-    rest::mail::{MailTest, MailTestResult, route},
-};
+use triton_api::rest::mail::{MailTest, MailTestResult, route};
 use triton_http::{ApiError, request::extract::Json};
 use uuid::Uuid;
 
@@ -28,8 +25,8 @@ const CAUSE_CHARS_MAX: usize = 500;
     post, path = route::TEST, tag = "site", operation_id = "testMail", request_body = MailTest,
     responses(
         (status = 200, description = "The result, also of a failed test.", body = MailTestResult),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The address is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 422, description = "The address is not allowed."),
     )
 )]
 pub(crate) async fn test(

@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::ACCEPT_LANGUAGE};
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    Problem, clock,
+    clock,
     rest::notice::{NoticeQuery, Notices, ReadNotices, route},
 };
 use triton_http::{
@@ -27,7 +27,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     get, path = route::NOTICES, tag = "accounts", operation_id = "listNotices", params(NoticeQuery),
     responses(
         (status = 200, description = "The notices.", body = Notices),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 async fn list(
@@ -47,7 +47,7 @@ async fn list(
     post, path = route::READ, tag = "accounts", operation_id = "readNotices", request_body = ReadNotices,
     responses(
         (status = 204, description = "The notices are read."),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 async fn mark_read(

@@ -25,7 +25,7 @@ use axum::{
 };
 use tokio::sync::{Semaphore, SemaphorePermit};
 use triton_api::{
-    NodeUrl, Problem, ProblemType,
+    NodeUrl, ProblemType,
     metadata::{ExportQuery, FORMAT, ImportQuery, MEDIA_TYPE, MetadataImport, route},
 };
 use triton_cluster::Cluster;
@@ -89,10 +89,8 @@ fn route_table() -> OpenApiRouter<TransferState> {
     responses(
         (status = 200, description = "One JSON document per line.",
          body = String, content_type = "application/x-ndjson"),
-        (status = 409, description = "A migration is running.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "Other exports are running.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "A migration is running."),
+        (status = 429, description = "Other exports are running."),
     )
 )]
 async fn export_metadata(
@@ -116,13 +114,10 @@ async fn export_metadata(
     request_body(content = String, content_type = "application/x-ndjson", description = "The answer of an export."),
     responses(
         (status = 200, description = "All records are imported.", body = MetadataImport),
-        (status = 409, description = "A record exists with a different value, or a migration or import is running.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The body is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 415, description = "The content type is not `application/x-ndjson`.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The body is not a complete export, or a storage node does not answer.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "A record exists with a different value, or a migration or import is running."),
+        (status = 413, description = "The body is too large."),
+        (status = 415, description = "The content type is not `application/x-ndjson`."),
+        (status = 422, description = "The body is not a complete export, or a storage node does not answer."),
     )
 )]
 async fn import_metadata(

@@ -4,7 +4,7 @@ use axum::{Extension, extract::State};
 use http::StatusCode;
 use triton_accounts::{AuditDetail, Identity, NotedChange, Unaudited};
 use triton_api::{
-    Page, Problem, WebhookId,
+    Page, WebhookId,
     rest::webhook::{Delivery, NewWebhook, Webhook, WebhookPatch, route},
 };
 use triton_http::{
@@ -25,7 +25,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     get, path = route::WEBHOOKS, tag = "site", operation_id = "listWebhooks",
     responses(
         (status = 200, description = "All webhooks, the oldest first.", body = Page<Webhook>),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Webhook>>, ApiError> {
@@ -44,9 +44,9 @@ async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Webh
     post, path = route::WEBHOOKS, tag = "site", operation_id = "createWebhook", request_body = NewWebhook,
     responses(
         (status = 201, description = "The webhook. No other answer has its `secret`.", body = Webhook),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There are 20 webhooks, or a service is too old to send events.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The address is invalid or not allowed, or an event is unknown.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "There are 20 webhooks, or a service is too old to send events."),
+        (status = 422, description = "The address is invalid or not allowed, or an event is unknown."),
     )
 )]
 async fn create(
@@ -66,8 +66,8 @@ async fn create(
     params(("id" = WebhookId, Path, description = "The id of the webhook.")),
     responses(
         (status = 200, description = "The webhook.", body = Webhook),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "There is no such webhook."),
     )
 )]
 async fn show(State(app): State<App>, _: Administrator, Path(id): Path<WebhookId>) -> Result<Json<Webhook>, ApiError> {
@@ -80,8 +80,8 @@ async fn show(State(app): State<App>, _: Administrator, Path(id): Path<WebhookId
     params(("id" = WebhookId, Path, description = "The id of the webhook.")),
     responses(
         (status = 200, description = "The webhook.", body = Webhook),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "There is no such webhook."),
     )
 )]
 async fn edit(
@@ -105,8 +105,8 @@ async fn edit(
     params(("id" = WebhookId, Path, description = "The id of the webhook.")),
     responses(
         (status = 204, description = "It is deleted, and waiting events are dropped."),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "There is no such webhook."),
     )
 )]
 async fn delete(
@@ -128,8 +128,8 @@ async fn delete(
     params(("id" = WebhookId, Path, description = "The id of the webhook.")),
     responses(
         (status = 200, description = "The result, which may be a failure.", body = Delivery),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "There is no such webhook.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "There is no such webhook."),
     )
 )]
 async fn send_test(

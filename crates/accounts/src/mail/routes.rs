@@ -8,7 +8,7 @@ use axum::{
 use http::{HeaderMap, StatusCode, header::ACCEPT_LANGUAGE};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use triton_api::{
-    Problem, ProblemType, UserId,
+    ProblemType, UserId,
     rest::mail::{MailNotices, PasswordReset, route},
 };
 use triton_http::{
@@ -34,8 +34,8 @@ use crate::{
     post, path = route::PASSWORD_RESETS, tag = "accounts", operation_id = "resetPassword", request_body = PasswordReset,
     responses(
         (status = 202, description = "The request is accepted."),
-        (status = 409, description = "A service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "This client has asked 30 times within an hour.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "A service runs an older version."),
+        (status = 429, description = "This client has asked 30 times within an hour."),
     )
 )]
 pub(crate) async fn reset_password(
@@ -68,10 +68,10 @@ pub(crate) async fn reset_password(
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 202, description = "The mail is on its way."),
-        (status = 403, description = "Only administrators and the person's group leaders can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The person has no address or no link, or the installation sends no mail.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "The person has got five such mails within an hour.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the person's group leaders can do this."),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "The person has no address or no link, or the installation sends no mail."),
+        (status = 429, description = "The person has got five such mails within an hour."),
     )
 )]
 pub(crate) async fn mail_password_link(
@@ -103,7 +103,7 @@ pub(crate) async fn mail_password_link(
     params(("token" = String, Path, description = "The last part of the link in the mail.")),
     responses(
         (status = 204, description = "The account has the address."),
-        (status = 404, description = "The link has expired, or was used.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The link has expired, or was used."),
     )
 )]
 pub(crate) async fn confirm_email(
@@ -128,7 +128,7 @@ pub(crate) async fn confirm_email(
     params(("token" = String, Path, description = "The last part of the link in the mail.")),
     responses(
         (status = 204, description = "The person gets no more notices and reminders by mail."),
-        (status = 404, description = "The account no longer has the address that got the link.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The account no longer has the address that got the link."),
     )
 )]
 pub(crate) async fn unsubscribe(

@@ -2,10 +2,7 @@
 
 use axum::extract::State;
 use serde::Deserialize;
-use triton_api::{
-    Problem,
-    rest::activity::{Activity, ActivityKind, ActivityPage, ActivityQuery, SiteChange, route},
-};
+use triton_api::rest::activity::{Activity, ActivityKind, ActivityPage, ActivityQuery, SiteChange, route};
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
@@ -30,7 +27,7 @@ const PAGE: u32 = 100;
     get, path = route::ACTIVITY, tag = "accounts", operation_id = "listActivity", params(ActivityQuery),
     responses(
         (status = 200, description = "A page of changes, newest first.", body = ActivityPage),
-        (status = 403, description = "Only administrators can list changes.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can list changes."),
     )
 )]
 pub(super) async fn list_activity(

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
 use triton_api::{
-    Page, Problem, ProblemType, clock,
+    Page, ProblemType, clock,
     rest::{
         account::{Group, route},
         people::{self, GroupQuery, NewGroup},
@@ -42,7 +42,7 @@ const GROUP_RECORDS_MAX: u32 = 10_000;
     get, path = route::GROUPS, tag = "accounts", operation_id = "listGroups",
     responses(
         (status = 200, description = "The groups, sorted by name.", body = Page<Group>),
-        (status = 403, description = "Viewers cannot list groups, and neither can API tokens without the scope `manage`.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Viewers cannot list groups, and neither can API tokens without the scope `manage`."),
     )
 )]
 pub(super) async fn list_groups(
@@ -73,9 +73,9 @@ pub(super) async fn list_groups(
     post, path = route::GROUPS, tag = "accounts", operation_id = "createGroup", request_body = NewGroup,
     responses(
         (status = 201, description = "The new group.", body = Group),
-        (status = 403, description = "Only administrators can create groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The name is taken, or there are too many groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can create groups."),
+        (status = 409, description = "The name is taken, or there are too many groups."),
+        (status = 422, description = "The name is not allowed."),
     )
 )]
 pub(super) async fn create_group(
@@ -100,10 +100,10 @@ pub(super) async fn create_group(
     patch, path = route::GROUPS, tag = "accounts", operation_id = "renameGroup", params(GroupQuery), request_body = NewGroup,
     responses(
         (status = 200, description = "The renamed group.", body = Group),
-        (status = 403, description = "Only administrators can rename groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The name is taken, the group belongs to the identity provider, or another renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can rename groups."),
+        (status = 404, description = "The group does not exist."),
+        (status = 409, description = "The name is taken, the group belongs to the identity provider, or another renaming is unfinished."),
+        (status = 422, description = "The name is not allowed."),
     )
 )]
 pub(super) async fn rename_group(
@@ -163,9 +163,9 @@ async fn begin_renaming(accounts: &Accounts, group: &Group, new: &str) -> Result
     delete, path = route::GROUPS, tag = "accounts", operation_id = "deleteGroup", params(GroupQuery),
     responses(
         (status = 204, description = "The group is deleted."),
-        (status = 403, description = "Only administrators can delete groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The group has members, or its renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can delete groups."),
+        (status = 404, description = "The group does not exist."),
+        (status = 409, description = "The group has members, or its renaming is unfinished."),
     )
 )]
 pub(super) async fn delete_group(
@@ -193,9 +193,9 @@ pub(super) async fn delete_group(
     delete, path = people::route::GROUP_SHARES, tag = "accounts", operation_id = "endGroupShares", params(GroupQuery),
     responses(
         (status = 204, description = "No video or collection names the group."),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The group has members, or its renaming is unfinished.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "The group does not exist."),
+        (status = 409, description = "The group has members, or its renaming is unfinished."),
     )
 )]
 pub(super) async fn end_group_shares(

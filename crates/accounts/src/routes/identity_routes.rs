@@ -2,7 +2,7 @@
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use triton_api::{
-    Problem, ProblemType, UserId,
+    ProblemType, UserId,
     rest::account::{IdentityLink, User, route},
 };
 use triton_http::{
@@ -28,9 +28,9 @@ use crate::{
     params(("id" = UserId, Path, description = "The id of the account that the person keeps.")), request_body = IdentityLink,
     responses(
         (status = 200, description = "The person gets this account when they sign in with the identity provider.", body = User),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "One of the accounts does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The accounts are the same, or the account `from` has no identity.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "One of the accounts does not exist."),
+        (status = 409, description = "The accounts are the same, or the account `from` has no identity."),
     )
 )]
 pub(super) async fn link_identity(

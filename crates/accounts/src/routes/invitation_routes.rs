@@ -11,7 +11,7 @@ use http::{HeaderMap, StatusCode};
 use jiff::SignedDuration;
 use serde::Deserialize;
 use triton_api::{
-    InvitationId, Page, Problem, ProblemType, UnknownFields, UserId, clock,
+    InvitationId, Page, ProblemType, UnknownFields, UserId, clock,
     rest::{
         account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, Role, SessionInfo, route},
         activity::ActivityKind,
@@ -76,7 +76,7 @@ fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> 
     get, path = route::INVITATIONS, tag = "accounts", operation_id = "listInvitations",
     responses(
         (status = 200, description = "The invitations, oldest first.", body = Page<Invitation>),
-        (status = 403, description = "Only administrators and the leaders of a group can invite people.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of a group can invite people."),
     )
 )]
 pub(super) async fn list_invitations(
@@ -151,10 +151,10 @@ fn of_leader(event: &'static str, kind: ActivityKind, invitation: &InvitationRec
     post, path = route::INVITATIONS, tag = "accounts", operation_id = "createInvitation", request_body = NewInvitation,
     responses(
         (status = 201, description = "The new invitation.", body = Invitation),
-        (status = 403, description = "Only administrators can invite anybody. Leaders can invite viewers to one of their groups.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is no administrator yet, there are too many open invitations, no mail can be sent, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "The leader has mailed 50 invitations within an hour.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A group, the end, the address or the number of uses is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can invite anybody. Leaders can invite viewers to one of their groups."),
+        (status = 409, description = "There is no administrator yet, there are too many open invitations, no mail can be sent, or a service runs an older version."),
+        (status = 429, description = "The leader has mailed 50 invitations within an hour."),
+        (status = 422, description = "A group, the end, the address or the number of uses is not allowed."),
     )
 )]
 pub(super) async fn create_invitation(
@@ -244,8 +244,8 @@ pub(super) struct InvitationQuery {
     params(("token" = String, Path, description = "The last part of the invitation's address."), InvitationQuery),
     responses(
         (status = 200, description = "The invitation.", body = OpenInvitation),
-        (status = 404, description = "The invitation has expired, or was accepted or withdrawn.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The user name is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The invitation has expired, or was accepted or withdrawn."),
+        (status = 422, description = "The user name is not allowed."),
     )
 )]
 pub(super) async fn show_invitation(
@@ -275,10 +275,10 @@ pub(super) async fn show_invitation(
     responses(
         (status = 201, description = "The person has an account and is signed in.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
-        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The invitation has expired, or was accepted or withdrawn.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The user name is taken.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A name or the password is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session."),
+        (status = 404, description = "The invitation has expired, or was accepted or withdrawn."),
+        (status = 409, description = "The user name is taken."),
+        (status = 422, description = "A name or the password is not allowed."),
     )
 )]
 pub(super) async fn accept_invitation(
@@ -401,8 +401,8 @@ pub(super) async fn audit_acceptance(accounts: &Accounts, user: &UserRecord, cre
     params(("token" = String, Path, description = "The id of the invitation.")),
     responses(
         (status = 204, description = "Nobody can accept the invitation any more."),
-        (status = 403, description = "Only administrators and the leaders of a group can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The invitation does not exist, or the leader did not create it.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of a group can do this."),
+        (status = 404, description = "The invitation does not exist, or the leader did not create it."),
     )
 )]
 pub(super) async fn delete_invitation(

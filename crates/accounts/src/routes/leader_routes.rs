@@ -5,7 +5,7 @@
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
 use triton_api::{
-    Page, Problem, ProblemType, UserId,
+    Page, ProblemType, UserId,
     rest::{
         account::{Group, GroupLeader},
         feature::Feature,
@@ -41,10 +41,10 @@ const APPOINTMENTS_MAX: usize = 100;
     put, path = route::GROUP_LEADERS, tag = "accounts", operation_id = "setGroupLeaders", params(GroupQuery), request_body = NewLeaders,
     responses(
         (status = 200, description = "The group with its leaders.", body = Group),
-        (status = 403, description = "Only administrators can name leaders.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The renaming of the group is unfinished, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A person does not exist, is a viewer or disabled, or a limit is exceeded.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can name leaders."),
+        (status = 404, description = "The group does not exist."),
+        (status = 409, description = "The renaming of the group is unfinished, or a service runs an older version."),
+        (status = 422, description = "A person does not exist, is a viewer or disabled, or a limit is exceeded."),
     )
 )]
 pub(super) async fn set_leaders(
@@ -111,8 +111,8 @@ fn appoint(user: &mut UserRecord, group: &str) -> Result<(), ApiError> {
     params(GroupQuery, PeoplePaging),
     responses(
         (status = 200, description = "The members who are not disabled, sorted by name.", body = Page<GroupMember>),
-        (status = 403, description = "Only administrators and the leaders of the group can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of the group can do this."),
+        (status = 404, description = "The group does not exist."),
     )
 )]
 pub(super) async fn list_members(
@@ -144,9 +144,9 @@ pub(super) async fn list_members(
     params(("id" = UserId, Path, description = "The id of the person."), GroupQuery),
     responses(
         (status = 204, description = "The person has left the group."),
-        (status = 403, description = "Only administrators and the leaders of the group can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The group has no such member.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The identity provider sets the person's groups, or the renaming of the group is unfinished.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the leaders of the group can do this."),
+        (status = 404, description = "The group has no such member."),
+        (status = 409, description = "The identity provider sets the person's groups, or the renaming of the group is unfinished."),
     )
 )]
 pub(super) async fn remove_member(

@@ -11,7 +11,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
-    Problem, ProblemType,
+    ProblemType,
     rest::account::{NewUser, Role, UserPatch, route},
 };
 use triton_http::{ApiError, error_chain, request::extract::Query};
@@ -78,7 +78,7 @@ pub(super) struct FinishQuery {
     get, path = route::PROVIDER_SIGN_IN, tag = "accounts", operation_id = "beginProviderSignIn", params(BeginQuery),
     responses(
         (status = 303, description = "The browser continues at the identity provider, or at the sign-in page if the provider does not answer."),
-        (status = 404, description = "There is no identity provider.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no identity provider."),
     )
 )]
 pub(super) async fn begin(
@@ -115,7 +115,7 @@ pub(super) async fn begin(
     get, path = route::PROVIDER_CALLBACK, tag = "accounts", operation_id = "finishProviderSignIn", params(FinishQuery),
     responses(
         (status = 303, description = "The browser continues at the page that the person wanted, or at the sign-in page, which shows the problem."),
-        (status = 404, description = "There is no identity provider.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "There is no identity provider."),
     )
 )]
 pub(super) async fn finish(

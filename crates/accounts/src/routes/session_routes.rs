@@ -9,7 +9,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use jiff::SignedDuration;
 use triton_api::{
-    Page, Problem, ProblemType, clock,
+    Page, ProblemType, clock,
     rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, User, route},
 };
 use triton_http::{
@@ -82,9 +82,9 @@ pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Re
     responses(
         (status = 200, description = "The person is signed in.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
-        (status = 401, description = "The user name, the password or the code is wrong.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords or codes.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The user name, the password or the code is wrong."),
+        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session."),
+        (status = 429, description = "There were too many wrong passwords or codes."),
     )
 )]
 pub(super) async fn sign_in(
@@ -139,7 +139,7 @@ pub(super) async fn signed_in(
     responses(
         (status = 204, description = "Nobody is signed in any more.",
          headers(("provider-sign-out" = Option<String>, description = "The page at which the browser signs out of the identity provider, too. Only for sessions that began there."))),
-        (status = 503, description = "The service cannot end the session now. Only this browser has forgotten it.", body = Problem, content_type = "application/problem+json"),
+        (status = 503, description = "The service cannot end the session now. Only this browser has forgotten it."),
     )
 )]
 pub(super) async fn sign_out(State(accounts): State<Accounts>, headers: HeaderMap) -> Result<Response, ApiError> {
@@ -171,8 +171,8 @@ async fn end_session(accounts: &Accounts, request: &HeaderMap) -> Result<Option<
     get, path = route::SESSIONS, tag = "accounts", operation_id = "listSessions",
     responses(
         (status = 200, description = "Your sessions, newest first.", body = Page<Session>),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The request was sent with a token that has fewer scopes.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The request was sent with a token that has fewer scopes."),
     )
 )]
 pub(super) async fn list_sessions(
@@ -201,9 +201,9 @@ pub(super) async fn list_sessions(
     params(("id" = String, Path, description = "The id of the session.")),
     responses(
         (status = 204, description = "The session has ended."),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The request was sent with a token that has fewer scopes.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "You have no such session.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The request was sent with a token that has fewer scopes."),
+        (status = 404, description = "You have no such session."),
     )
 )]
 pub(super) async fn delete_session(
@@ -230,10 +230,10 @@ pub(super) async fn delete_session(
     responses(
         (status = 201, description = "The administrator exists and is signed in.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
-        (status = 401, description = "The code is missing or wrong.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is an administrator already, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The user name or the password is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The code is missing or wrong."),
+        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session."),
+        (status = 409, description = "There is an administrator already, or a service runs an older version."),
+        (status = 422, description = "The user name or the password is not allowed."),
     )
 )]
 pub(super) async fn set_up(

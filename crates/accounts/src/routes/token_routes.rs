@@ -3,7 +3,7 @@
 use axum::{extract::State, response::IntoResponse};
 use http::{StatusCode, header::LOCATION};
 use triton_api::{
-    Page, Problem, ProblemType, TokenId, UnknownFields, clock,
+    Page, ProblemType, TokenId, UnknownFields, clock,
     rest::account::{CreatedToken, NewToken, Scope, TOKEN_PREFIX, Token, route},
 };
 use triton_http::{
@@ -23,8 +23,8 @@ const TOKENS_MAX: u32 = 100;
     get, path = route::TOKENS, tag = "accounts", operation_id = "listTokens",
     responses(
         (status = 200, description = "The tokens, oldest first, without their secrets.", body = Page<Token>),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The request was sent with a token that has fewer scopes.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The request was sent with a token that has fewer scopes."),
     )
 )]
 pub(super) async fn list_tokens(
@@ -46,10 +46,10 @@ pub(super) async fn list_tokens(
     responses(
         (status = 201, description = "The token with its secret.", body = CreatedToken,
          headers(("location" = String, description = "The path of the token."))),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The request was sent with a token that has fewer scopes.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "You have too many tokens.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name, the scopes or the end are not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The request was sent with a token that has fewer scopes."),
+        (status = 409, description = "You have too many tokens."),
+        (status = 422, description = "The name, the scopes or the end are not allowed."),
     )
 )]
 pub(super) async fn create_token(
@@ -98,9 +98,9 @@ pub(super) async fn create_token(
     params(("id" = TokenId, Path, description = "The id of the token.")),
     responses(
         (status = 204, description = "The token is revoked."),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "The request was sent with another token that has fewer scopes.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "You have no such token.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "The request was sent with another token that has fewer scopes."),
+        (status = 404, description = "You have no such token."),
     )
 )]
 pub(super) async fn delete_token(

@@ -7,7 +7,7 @@ use axum::{
 };
 use http::{HeaderMap, HeaderValue, StatusCode, header::LOCATION};
 use triton_api::{
-    Problem, ProblemType, RecordKind, UserId,
+    ProblemType, RecordKind, UserId,
     rest::account::{NewUser, User, UserPatch, route},
 };
 use triton_http::{
@@ -31,8 +31,8 @@ use crate::{
     responses(
         (status = 201, description = "The new person.", body = User,
          headers(("location" = String, description = "The path of the person."))),
-        (status = 409, description = "The user name is taken.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A name or the password is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The user name is taken."),
+        (status = 422, description = "A name or the password is not allowed."),
     )
 )]
 pub(super) async fn create_user(
@@ -53,7 +53,7 @@ pub(super) async fn create_user(
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 200, description = "The person.", body = User),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The person does not exist."),
     )
 )]
 pub(super) async fn show_user(
@@ -73,11 +73,11 @@ pub(super) async fn show_user(
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = UserPatch,
     responses(
         (status = 200, description = "The changed person.", body = User),
-        (status = 403, description = "The current password is wrong, or only administrators may do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "This is the only administrator, or no mail can confirm the address.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A name or the password is not allowed.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords or new addresses.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The current password is wrong, or only administrators may do this."),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "This is the only administrator, or no mail can confirm the address."),
+        (status = 422, description = "A name or the password is not allowed."),
+        (status = 429, description = "There were too many wrong passwords or new addresses."),
     )
 )]
 pub(super) async fn edit_user(
@@ -188,8 +188,8 @@ async fn check_current_password(
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 204, description = "The person is deleted."),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "This is the only administrator.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "This is the only administrator."),
     )
 )]
 pub(super) async fn delete_user(

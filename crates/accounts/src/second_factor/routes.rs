@@ -7,7 +7,7 @@ use axum::{
 };
 use http::{HeaderMap, StatusCode, header::CACHE_CONTROL};
 use triton_api::{
-    Problem, ProblemType, UserId, clock,
+    ProblemType, UserId, clock,
     rest::{
         feature::Feature,
         second_factor::{FirstCode, NewSecondFactor, RecoveryCodes, SecondFactorProof, SecondFactorSecret, route},
@@ -37,9 +37,9 @@ use crate::{
     params(("id" = UserId, Path, description = "Your own id.")), request_body = NewSecondFactor,
     responses(
         (status = 200, description = "The new secret.", body = SecondFactorSecret),
-        (status = 403, description = "The password is wrong, you have none, or this is somebody else.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "You have a second factor already, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The password is wrong, you have none, or this is somebody else."),
+        (status = 409, description = "You have a second factor already, or a service runs an older version."),
+        (status = 429, description = "There were too many wrong passwords."),
     )
 )]
 pub(crate) async fn begin_second_factor(
@@ -76,9 +76,9 @@ pub(crate) async fn begin_second_factor(
     params(("id" = UserId, Path, description = "Your own id.")), request_body = FirstCode,
     responses(
         (status = 200, description = "The second factor is on.", body = RecoveryCodes),
-        (status = 403, description = "The code is wrong, or this is somebody else.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "No secret waits for its first code, or a service runs an older version.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong codes.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The code is wrong, or this is somebody else."),
+        (status = 409, description = "No secret waits for its first code, or a service runs an older version."),
+        (status = 429, description = "There were too many wrong codes."),
     )
 )]
 pub(crate) async fn confirm_second_factor(
@@ -114,9 +114,9 @@ pub(crate) async fn confirm_second_factor(
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Option<SecondFactorProof>,
     responses(
         (status = 204, description = "The person has no second factor."),
-        (status = 403, description = "The password or the code is wrong, or only administrators may do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords or codes.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The password or the code is wrong, or only administrators may do this."),
+        (status = 404, description = "The person does not exist."),
+        (status = 429, description = "There were too many wrong passwords or codes."),
     )
 )]
 pub(crate) async fn delete_second_factor(

@@ -63,8 +63,7 @@ async fn healthz() -> Json<Health> {
     get, path = "/readyz", tag = "service", operation_id = "readyz",
     responses(
         (status = 200, description = "The service is ready.", body = Health),
-        (status = 503, description = "The service is not ready. `detail` explains why.",
-         body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 503, description = "The service is not ready. `detail` explains why."),
     )
 )]
 async fn readyz(State(readiness): State<Readiness>) -> Result<Json<Health>, ApiError> {

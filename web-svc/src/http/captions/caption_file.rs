@@ -37,7 +37,7 @@ pub(in crate::http) struct CaptionFile {
         (status = 200, description = "The captions, or their playlist.",
          content((String = "text/vtt"), (String = "application/x-subrip"), (String = "text/plain"), (String = "application/vnd.apple.mpegurl"))),
         (status = 304, description = "The client already has the current version."),
-        (status = 404, description = "The video does not exist, or has no captions in this language.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist, or has no captions in this language."),
     )
 )]
 pub(in crate::http) async fn file(

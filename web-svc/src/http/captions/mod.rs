@@ -41,7 +41,7 @@ pub(super) struct CaptionPath {
     get, path = route::CAPTIONS, tag = "videos", operation_id = "listCaptions", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "All captions of the video.", body = Page<Caption>),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -79,12 +79,12 @@ pub(super) async fn list(
     responses(
         (status = 200, description = "The captions replace earlier ones, or are unchanged.", body = Caption),
         (status = 201, description = "The captions are the first ones in this language.", body = Caption),
-        (status = 400, description = "The language tag is invalid, or the form is incomplete.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded, or has too many captions.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file contains no readable captions. The detail names the first invalid line.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 400, description = "The language tag is invalid, or the form is incomplete."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded, or has too many captions."),
+        (status = 412, description = "The captions have a newer version."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
     )
 )]
 pub(super) async fn put(
@@ -131,12 +131,12 @@ pub(super) async fn put(
     responses(
         (status = 200, description = "The captions replace earlier ones, or are unchanged.", body = Caption),
         (status = 201, description = "The captions are the first ones in this language.", body = Caption),
-        (status = 400, description = "The language tag is invalid, or the form is incomplete.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded, or has too many captions.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The file is too large.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file contains no readable captions. The detail names the first invalid line.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 400, description = "The language tag is invalid, or the form is incomplete."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded, or has too many captions."),
+        (status = 412, description = "The captions have a newer version."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
     )
 )]
 pub(super) async fn post(
@@ -162,9 +162,9 @@ pub(super) async fn post(
     ),
     responses(
         (status = 204, description = "The captions are deleted."),
-        (status = 404, description = "The video does not exist, or has no captions in this language.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The captions are embedded in the video file and cannot be deleted.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 412, description = "The captions have a newer version.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist, or has no captions in this language."),
+        (status = 409, description = "The captions are embedded in the video file and cannot be deleted."),
+        (status = 412, description = "The captions have a newer version."),
     )
 )]
 pub(super) async fn delete(

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use http::StatusCode;
 use triton_api::{
-    Problem, VideoId,
+    VideoId,
     rest::transcription::{NewTranscription, Transcription, route},
 };
 use triton_http::{ApiError, request::extract::Json};
@@ -27,9 +27,9 @@ use crate::{
     request_body = Option<NewTranscription>,
     responses(
         (status = 202, description = "The transcription is queued.", body = Transcription),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Speech recognition is off, or the video is still being uploaded, has failed, has no sound, or has a person's captions in this language.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The language cannot be transcribed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "Speech recognition is off, or the video is still being uploaded, has failed, has no sound, or has a person's captions in this language."),
+        (status = 422, description = "The language cannot be transcribed."),
     )
 )]
 pub(in crate::http) async fn start(
@@ -49,8 +49,8 @@ pub(in crate::http) async fn start(
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 204, description = "No transcription is queued or running."),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A form is still uploading the video.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "A form is still uploading the video."),
     )
 )]
 pub(in crate::http) async fn cancel(

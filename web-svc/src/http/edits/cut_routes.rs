@@ -3,7 +3,7 @@
 use axum::extract::State;
 use http::StatusCode;
 use triton_api::{
-    Problem, VideoId,
+    VideoId,
     rest::{
         editing::{NewCuts, route},
         video::Video,
@@ -28,10 +28,10 @@ use crate::{
     request_body = NewCuts,
     responses(
         (status = 202, description = "The cuts are queued.", body = Video),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not completely processed, its file is being replaced, or a service is too old for cuts.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The parts are empty, overlap, are out of order, or are too many.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "Too many of the person's videos are waiting for processing.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not completely processed, its file is being replaced, or a service is too old for cuts."),
+        (status = 422, description = "The parts are empty, overlap, are out of order, or are too many."),
+        (status = 429, description = "Too many of the person's videos are waiting for processing."),
     )
 )]
 pub(super) async fn put(
@@ -51,8 +51,8 @@ pub(super) async fn put(
     delete, path = route::CUTS, tag = "videos", operation_id = "deleteCuts", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The video without cuts.", body = Video),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is being uploaded, or its file is being replaced.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is being uploaded, or its file is being replaced."),
     )
 )]
 pub(super) async fn delete(

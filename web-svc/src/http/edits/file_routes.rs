@@ -4,7 +4,7 @@ use axum::extract::{Request, State};
 use http::StatusCode;
 use serde::Deserialize;
 use triton_api::{
-    Problem, VideoId,
+    VideoId,
     rest::{
         editing::{FileForm, route},
         feature::Feature,
@@ -45,12 +45,12 @@ pub(super) struct FormerFile {
     request_body(content = FileForm, content_type = "multipart/form-data"),
     responses(
         (status = 202, description = "The new file is queued.", body = Video),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded or processed, has ten former files, or a service is too old for this.", body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The file is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The file cannot be used as a video.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "Too many of the person's videos are waiting for processing.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The file does not fit into the owner's or the sender's quota.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded or processed, has ten former files, or a service is too old for this."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "The file cannot be used as a video."),
+        (status = 429, description = "Too many of the person's videos are waiting for processing."),
+        (status = 507, description = "The file does not fit into the owner's or the sender's quota."),
     )
 )]
 pub(super) async fn put(
@@ -76,8 +76,8 @@ pub(super) async fn put(
     delete, path = route::FILE, tag = "videos", operation_id = "cancelReplacement", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The video with its present file.", body = Video),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded."),
     )
 )]
 pub(super) async fn cancel(
@@ -95,9 +95,9 @@ pub(super) async fn cancel(
     params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file.")),
     responses(
         (status = 200, description = "The video with that file.", body = Video),
-        (status = 404, description = "The video or the file does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded, or a service is too old for this.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The file does not fit into the owner's quota.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the file does not exist."),
+        (status = 409, description = "The video is still being uploaded, or a service is too old for this."),
+        (status = 507, description = "The file does not fit into the owner's quota."),
     )
 )]
 pub(super) async fn restore_former(
@@ -117,8 +117,8 @@ pub(super) async fn restore_former(
     params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file.")),
     responses(
         (status = 200, description = "The video without that file.", body = Video),
-        (status = 404, description = "The video or the file does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the file does not exist."),
+        (status = 409, description = "The video is still being uploaded."),
     )
 )]
 pub(super) async fn delete_former(

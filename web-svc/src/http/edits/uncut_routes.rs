@@ -7,7 +7,7 @@ use bytes::Bytes;
 use http::HeaderMap;
 use serde::Deserialize;
 use triton_api::{
-    Generation, Language, Problem, VideoId,
+    Generation, Language, VideoId,
     rest::{
         editing::{Uncut, UncutCaption, WAVEFORM_PIECE_MS, Waveform, WaveformQuery, route},
         schema::Binary,
@@ -50,8 +50,8 @@ pub(super) struct UncutFile {
     get, path = route::UNCUT, tag = "videos", operation_id = "showUncut", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The paths of its media.", body = Uncut),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not completely processed yet.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not completely processed yet."),
     )
 )]
 pub(super) async fn show(
@@ -89,8 +89,8 @@ pub(super) async fn show(
         (status = 200, description = "The file.",
          content((String = "application/dash+xml"), (String = "application/vnd.apple.mpegurl"), (String = "text/vtt"), (Binary = "image/jpeg"))),
         (status = 304, description = "The client already has the file."),
-        (status = 404, description = "The video or the file does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not completely processed yet.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the file does not exist."),
+        (status = 409, description = "The video is not completely processed yet."),
     )
 )]
 pub(super) async fn file(
@@ -127,9 +127,9 @@ pub(super) async fn file(
          content((Binary = "video/mp4"), (Binary = "audio/mp4"), (String = "application/vnd.apple.mpegurl"))),
         (status = 206, description = "The requested range of the file.", content((Binary = "video/mp4"), (Binary = "audio/mp4"))),
         (status = 304, description = "The client already has the file."),
-        (status = 404, description = "The video or the file does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not completely processed yet.", body = Problem, content_type = "application/problem+json"),
-        (status = 416, description = "The requested range is outside of the file.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the file does not exist."),
+        (status = 409, description = "The video is not completely processed yet."),
+        (status = 416, description = "The requested range is outside of the file."),
     )
 )]
 pub(super) async fn media_file(
@@ -155,8 +155,8 @@ pub(super) async fn media_file(
     get, path = route::WAVEFORM, tag = "videos", operation_id = "showWaveform", params(("id" = VideoId, Path, description = "The id of the video."), WaveformQuery),
     responses(
         (status = 200, description = "The piece. It has no peaks after the end, or if the video has no sound.", body = Waveform),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not completely processed yet.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not completely processed yet."),
     )
 )]
 pub(super) async fn waveform(

@@ -5,7 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::SignedDuration;
 use triton_accounts::{Action, Identity, Unaudited, is_in_charge_of, list_viewer, may_collection};
 use triton_api::{
-    CollectionId, Language, Page, Problem, clock,
+    CollectionId, Language, Page, clock,
     rest::{
         collection::{Collection, CollectionPatch, CollectionQuery, NewCollection, route},
         video::VideoSort,
@@ -121,8 +121,8 @@ pub(super) async fn details(
     responses(
         (status = 201, description = "The new collection.", body = Collection,
          headers(("location" = String, description = "The path of the collection."))),
-        (status = 403, description = "Viewers cannot create collections, and neither can API tokens without the scope `manage`.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A person does not exist, or an editor lacks the role `creator`.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Viewers cannot create collections, and neither can API tokens without the scope `manage`."),
+        (status = 422, description = "A person does not exist, or an editor lacks the role `creator`."),
     )
 )]
 pub(super) async fn create(
@@ -148,7 +148,7 @@ pub(super) fn require_creating(caller: &Identity) -> Result<(), ApiError> {
     get, path = route::COLLECTION, tag = "collections", operation_id = "showCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The collection.", body = Collection),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn show(
@@ -166,7 +166,7 @@ pub(super) async fn show(
     get, path = route::SAVED, tag = "collections", operation_id = "showSaved",
     responses(
         (status = 200, description = "The collection.", body = Collection),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(super) async fn saved(
@@ -186,8 +186,8 @@ pub(super) async fn saved(
     request_body = CollectionPatch,
     responses(
         (status = 200, description = "The changed collection.", body = Collection),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A person does not exist, or an editor or the owner lacks the role `creator`.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 422, description = "A person does not exist, or an editor or the owner lacks the role `creator`."),
     )
 )]
 pub(super) async fn edit(
@@ -207,7 +207,7 @@ pub(super) async fn edit(
     delete, path = route::COLLECTION, tag = "collections", operation_id = "deleteCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 204, description = "The collection is deleted."),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn delete(
@@ -223,8 +223,8 @@ pub(super) async fn delete(
     put, path = route::PIN, tag = "collections", operation_id = "pinCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 204, description = "The collection is pinned."),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "You have pinned 50 collections.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "You have pinned 50 collections."),
     )
 )]
 pub(super) async fn pin(
@@ -245,7 +245,7 @@ pub(super) async fn pin(
     delete, path = route::PIN, tag = "collections", operation_id = "unpinCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 204, description = "The collection is not pinned."),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(super) async fn unpin(

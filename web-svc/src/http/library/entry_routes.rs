@@ -7,7 +7,7 @@ use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use triton_accounts::{Action, Identity, Unaudited};
 use triton_api::{
-    CollectionId, Page, Problem, VideoId,
+    CollectionId, Page, VideoId,
     rest::{
         collection::{EntryQuery, NewPlaces, Placed, route},
         video::Video,
@@ -46,7 +46,7 @@ pub(super) struct ShortcutPath {
     get, path = route::VIDEOS, tag = "collections", operation_id = "listCollectionVideos", params(("id" = CollectionId, Path, description = "The id of the collection."), EntryQuery),
     responses(
         (status = 200, description = "A page of videos.", body = Page<Video>),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -93,9 +93,9 @@ pub(super) fn page<'a>(
     post, path = route::VIDEOS, tag = "collections", operation_id = "placeVideos", params(("id" = CollectionId, Path, description = "The id of the collection.")), request_body = NewPlaces,
     responses(
         (status = 200, description = "The videos have their places.", body = Placed),
-        (status = 403, description = "You do not edit the collection, or do not manage a video that you want to lend.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The collection or one of the videos does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection is full, a video has too many loans, or a service is too old for loans.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You do not edit the collection, or do not manage a video that you want to lend."),
+        (status = 404, description = "The collection or one of the videos does not exist."),
+        (status = 409, description = "The collection is full, a video has too many loans, or a service is too old for loans."),
     )
 )]
 pub(super) async fn place(
@@ -126,8 +126,8 @@ pub(super) async fn place(
     params(("id" = CollectionId, Path, description = "The id of the collection."), ("video_id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 204, description = "The collection has no shortcut to the video, and no loan of it."),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection is the home of the video.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "The collection is the home of the video."),
     )
 )]
 pub(super) async fn remove(

@@ -6,7 +6,7 @@ use jiff::{fmt::rfc2822, tz::TimeZone};
 use quick_xml::escape::escape;
 use triton_accounts::{Identity, is_visible};
 use triton_api::{
-    CollectionId, Problem,
+    CollectionId,
     rest::{
         collection::route,
         video::{Visibility, route::EPISODE},
@@ -34,7 +34,7 @@ const ITEMS_MAX: usize = 200;
     get, path = route::FEED, tag = "collections", operation_id = "showFeed", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The feed.", content_type = "application/rss+xml", body = String),
-        (status = 404, description = "The collection does not exist, or is not public.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist, or is not public."),
     )
 )]
 pub(super) async fn feed(

@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    CollectionId, LinkId, Page, Problem, clock,
+    CollectionId, LinkId, Page, clock,
     rest::{
         collection::{GuestRequest, SharedCollection, route},
         share::{NewShareLink, ShareLink},
@@ -38,7 +38,7 @@ const PAGE: &str = "cs";
     get, path = route::LINKS, tag = "collections", operation_id = "listCollectionLinks", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The links, oldest first.", body = Page<ShareLink>),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -60,9 +60,9 @@ pub(super) async fn list(
     responses(
         (status = 201, description = "The new link.", body = ShareLink,
          headers(("location" = String, description = "The path of the link."))),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection has too many links.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name or the end is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "The collection has too many links."),
+        (status = 422, description = "The name or the end is not allowed."),
     )
 )]
 pub(super) async fn create(
@@ -83,7 +83,7 @@ pub(super) async fn create(
     delete, path = route::LINK, tag = "collections", operation_id = "deleteCollectionLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
     responses(
         (status = 204, description = "The link has ended."),
-        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the link does not exist."),
     )
 )]
 pub(super) async fn delete(
@@ -100,7 +100,7 @@ pub(super) async fn delete(
     post, path = route::RESTORE_LINK, tag = "collections", operation_id = "restoreCollectionLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
     responses(
         (status = 200, description = "The link works again.", body = ShareLink),
-        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the link does not exist."),
     )
 )]
 pub(super) async fn restore(
@@ -123,9 +123,9 @@ pub(super) async fn restore(
     request_body = Option<GuestRequest>,
     responses(
         (status = 200, description = "The collection, and a page of its videos.", body = SharedCollection),
-        (status = 401, description = "The link needs a password, or it was wrong.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The link does not exist or has ended.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The link needs a password, or it was wrong."),
+        (status = 404, description = "The link does not exist or has ended."),
+        (status = 429, description = "There were too many wrong passwords."),
     )
 )]
 pub(super) async fn open(

@@ -5,7 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, LinkId, Page, Problem, clock,
+    CollectionId, LinkId, Page, clock,
     rest::hand_in::{HandInLink, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink, route},
 };
 use triton_http::{
@@ -43,7 +43,7 @@ async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandI
     get, path = route::LINKS, tag = "collections", operation_id = "listHandInLinks", params(("id" = CollectionId, Path, description = "The id of the collection."), HandInLinkQuery),
     responses(
         (status = 200, description = "The links, oldest first.", body = Page<HandInLink>),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -71,9 +71,9 @@ pub(super) async fn list(
     responses(
         (status = 201, description = "The new link.", body = HandInLink,
          headers(("location" = String, description = "The path of the link."))),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection has too many hand-in links, or a service is too old for them.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name, the end or the quota is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "The collection has too many hand-in links, or a service is too old for them."),
+        (status = 422, description = "The name, the end or the quota is not allowed."),
     )
 )]
 pub(super) async fn create(
@@ -94,7 +94,7 @@ pub(super) async fn create(
     delete, path = route::LINK, tag = "collections", operation_id = "deleteHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
     responses(
         (status = 204, description = "The link has ended."),
-        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the link does not exist."),
     )
 )]
 pub(super) async fn delete(
@@ -114,8 +114,8 @@ pub(super) async fn delete(
     get, path = route::MISSING, tag = "collections", operation_id = "listMissingHandIns", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link."), MissingQuery),
     responses(
         (status = 200, description = "The people.", body = MissingHandIns),
-        (status = 404, description = "The collection or the link does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The collection is not shared with the group.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the link does not exist."),
+        (status = 422, description = "The collection is not shared with the group."),
     )
 )]
 pub(super) async fn missing(
@@ -135,7 +135,7 @@ pub(super) async fn missing(
     params(("token" = String, Path, description = "The last part of the link's address.")),
     responses(
         (status = 200, description = "The link.", body = OpenHandInLink),
-        (status = 404, description = "The link does not exist or has ended.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The link does not exist or has ended."),
     )
 )]
 pub(super) async fn open(

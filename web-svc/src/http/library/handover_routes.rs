@@ -3,7 +3,7 @@
 use axum::extract::State;
 use triton_accounts::Identity;
 use triton_api::{
-    Problem, UserId,
+    UserId,
     rest::people::{Belongings, Handover, route},
 };
 use triton_http::{
@@ -21,8 +21,8 @@ use crate::{app::App, handover::Leaver};
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 200, description = "The belongings.", body = Belongings),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "The person does not exist."),
     )
 )]
 pub(super) async fn show(
@@ -42,10 +42,10 @@ pub(super) async fn show(
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Handover,
     responses(
         (status = 200, description = "The belongings that are left.", body = Belongings),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The new owner is unknown, disabled, a viewer, or the same person.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The videos do not fit into the quota of the new owner. Nothing has changed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "The person does not exist."),
+        (status = 422, description = "The new owner is unknown, disabled, a viewer, or the same person."),
+        (status = 507, description = "The videos do not fit into the quota of the new owner. Nothing has changed."),
     )
 )]
 pub(super) async fn hand_over(

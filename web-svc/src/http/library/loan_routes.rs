@@ -4,7 +4,7 @@ use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_api::{
-    CollectionId, Problem, VideoId,
+    CollectionId, VideoId,
     rest::{
         collection,
         loan::{CopiedCollection, LoanPatch, NewCopy, route},
@@ -40,8 +40,8 @@ pub(super) struct LoanPath {
     params(("id" = CollectionId, Path, description = "The id of the collection."), ("video_id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The video, with its `loan`.", body = Video),
-        (status = 404, description = "The collection or the video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not lent to the collection.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection or the video does not exist."),
+        (status = 409, description = "The video is not lent to the collection."),
     )
 )]
 pub(super) async fn edit(
@@ -67,7 +67,7 @@ pub(super) async fn edit(
     params(("id" = VideoId, Path, description = "The id of the video."), ("collection_id" = CollectionId, Path, description = "The `collection` of one of the video's `loans`. It is a substitute if others manage an unlisted collection.")),
     responses(
         (status = 204, description = "The video is not lent to the collection."),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn end(
@@ -90,9 +90,9 @@ pub(super) async fn end(
     responses(
         (status = 201, description = "The new collection.", body = CopiedCollection,
          headers(("location" = String, description = "The path of the collection."))),
-        (status = 403, description = "You may not create collections.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "A service is too old for loans.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may not create collections."),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "A service is too old for loans."),
     )
 )]
 pub(super) async fn copy(

@@ -9,7 +9,7 @@ use axum::{
 use http::StatusCode;
 use triton_accounts::{Identity, NotedChange, Unaudited};
 use triton_api::{
-    Problem, ProblemType, UserId,
+    ProblemType, UserId,
     rest::{
         activity::ActivityKind,
         people::{Removal, route},
@@ -45,9 +45,9 @@ static EXPORTS: FairPermits = FairPermits::new(4);
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 200, description = "The ZIP file.", content_type = "application/zip", body = Binary),
-        (status = 403, description = "Only the person and administrators can do this. For your own data, an API token needs all scopes.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 503, description = "Too many exports are being collected.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only the person and administrators can do this. For your own data, an API token needs all scopes."),
+        (status = 404, description = "The person does not exist."),
+        (status = 503, description = "Too many exports are being collected."),
     )
 )]
 pub(super) async fn export(
@@ -91,9 +91,9 @@ pub(super) async fn export(
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Removal,
     responses(
         (status = 204, description = "The person is deleted."),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "This is the only administrator. Nothing has changed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "This is the only administrator. Nothing has changed."),
     )
 )]
 pub(super) async fn remove(

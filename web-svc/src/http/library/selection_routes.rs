@@ -3,7 +3,7 @@
 use axum::{Extension, extract::State};
 use triton_accounts::{Identity, Unaudited, list_viewer};
 use triton_api::{
-    Page, Problem, ProblemType, VideoId,
+    Page, ProblemType, VideoId,
     rest::{
         library::{ChangedVideos, FileIdentity, OwnVideos, OwnVideosQuery, PART_HASHES_MAX, SelectionPatch, route},
         video::{self, Video},
@@ -32,10 +32,10 @@ use crate::{
     patch, path = video::route::VIDEOS, tag = "videos", operation_id = "editVideos", request_body = SelectionPatch,
     responses(
         (status = 200, description = "The changed videos.", body = ChangedVideos),
-        (status = 403, description = "You may not make this change to one of the videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "One of the videos, or the collection, does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection is full, a video is still being uploaded, or a service is too old for this change.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The videos do not fit into the quota of their new owner.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may not make this change to one of the videos."),
+        (status = 404, description = "One of the videos, or the collection, does not exist."),
+        (status = 409, description = "The collection is full, a video is still being uploaded, or a service is too old for this change."),
+        (status = 507, description = "The videos do not fit into the quota of their new owner."),
     )
 )]
 pub(super) async fn edit(
@@ -64,7 +64,7 @@ pub(super) async fn edit(
     get, path = route::OWN_VIDEOS, tag = "videos", operation_id = "showOwnVideos", params(OwnVideosQuery),
     responses(
         (status = 200, description = "The figures.", body = OwnVideos),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(super) async fn own_videos(
@@ -85,7 +85,7 @@ pub(super) async fn own_videos(
     post, path = route::FIND_FILE, tag = "videos", operation_id = "findFile", request_body = FileIdentity,
     responses(
         (status = 200, description = "The videos, newest first.", body = Page<Video>),
-        (status = 403, description = "The person may not upload videos.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The person may not upload videos."),
     )
 )]
 pub(super) async fn find_file(
@@ -113,8 +113,8 @@ pub(super) async fn find_file(
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The videos, newest first.", body = Page<Video>),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is still being uploaded.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded."),
     )
 )]
 pub(super) async fn duplicates_of(

@@ -2,10 +2,7 @@
 
 use axum::{Extension, extract::State};
 use triton_accounts::{Identity, Unaudited};
-use triton_api::{
-    Problem,
-    rest::year_end::{YearEnd, YearPlan, YearPreview, YearRun, route},
-};
+use triton_api::rest::year_end::{YearEnd, YearPlan, YearPreview, YearRun, route};
 use triton_http::{ApiError, request::extract::Json};
 
 use crate::{app::App, year_end};
@@ -15,7 +12,7 @@ use crate::{app::App, year_end};
     get, path = route::YEAR_END, tag = "accounts", operation_id = "showYearEnd",
     responses(
         (status = 200, description = "The last run and the proposal.", body = YearEnd),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 pub(super) async fn show(State(app): State<App>, caller: Identity) -> Result<Json<YearEnd>, ApiError> {
@@ -29,9 +26,9 @@ pub(super) async fn show(State(app): State<App>, caller: Identity) -> Result<Jso
     post, path = route::PREVIEW, tag = "accounts", operation_id = "previewYearEnd", request_body = YearPlan,
     responses(
         (status = 200, description = "The effects and the problems of the plan.", body = YearPreview),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The plan is out of date, another run is unfinished, or an older process runs.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The plan is empty or too large.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "The plan is out of date, another run is unfinished, or an older process runs."),
+        (status = 422, description = "The plan is empty or too large."),
     )
 )]
 pub(super) async fn preview(
@@ -52,10 +49,10 @@ pub(super) async fn preview(
     post, path = route::YEAR_END, tag = "accounts", operation_id = "endYear", request_body = YearPlan,
     responses(
         (status = 200, description = "The run has ended.", body = YearRun),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The plan is out of date, another run is unfinished, an older process runs, or a step was refused.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The plan has a problem, or the heir can no longer own videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The quota of the heir has become too small. Raise it, and continue.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "The plan is out of date, another run is unfinished, an older process runs, or a step was refused."),
+        (status = 422, description = "The plan has a problem, or the heir can no longer own videos."),
+        (status = 507, description = "The quota of the heir has become too small. Raise it, and continue."),
     )
 )]
 pub(super) async fn run(
@@ -75,10 +72,10 @@ pub(super) async fn run(
     post, path = route::CONTINUATION, tag = "accounts", operation_id = "continueYearEnd",
     responses(
         (status = 200, description = "The run has ended.", body = YearRun),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There was no run, or a step was refused.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The heir can no longer own videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The quota of the heir has become too small. Raise it, and continue.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "There was no run, or a step was refused."),
+        (status = 422, description = "The heir can no longer own videos."),
+        (status = 507, description = "The quota of the heir has become too small. Raise it, and continue."),
     )
 )]
 pub(super) async fn resume(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
@@ -93,8 +90,8 @@ pub(super) async fn resume(State(app): State<App>, caller: Identity) -> Result<J
     delete, path = route::YEAR_END, tag = "accounts", operation_id = "cancelYearEnd",
     responses(
         (status = 200, description = "The cancelled run.", body = YearRun),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "No run is unfinished.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "No run is unfinished."),
     )
 )]
 pub(super) async fn cancel(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {

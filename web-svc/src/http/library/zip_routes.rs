@@ -10,7 +10,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, header};
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, Problem, ProblemType, VideoId,
+    CollectionId, ProblemType, VideoId,
     id::ParseIdError,
     rest::{
         collection,
@@ -37,8 +37,8 @@ use crate::{
     get, path = collection::route::DOWNLOAD, tag = "collections", operation_id = "downloadCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The ZIP file.", content_type = "application/zip", body = Binary),
-        (status = 403, description = "You may download none of the videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may download none of the videos."),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn of_collection(
@@ -72,8 +72,8 @@ pub(super) async fn of_collection(
     get, path = route::DOWNLOAD, tag = "videos", operation_id = "downloadVideos", params(SelectionQuery),
     responses(
         (status = 200, description = "A ZIP file with the originals, or the cut videos.", content_type = "application/zip", body = Binary),
-        (status = 403, description = "The owner has turned off downloads of one of the videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "One of the videos does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The owner has turned off downloads of one of the videos."),
+        (status = 404, description = "One of the videos does not exist."),
     )
 )]
 pub(super) async fn of_selection(

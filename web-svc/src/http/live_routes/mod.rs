@@ -11,7 +11,7 @@ use http::{StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    Problem, ProblemType, VideoId,
+    ProblemType, VideoId,
     rest::{
         live::{LiveStatus, NewBroadcast, SLICE_BYTES_MAX, route},
         schema::Binary,
@@ -42,11 +42,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     post, path = route::BROADCASTS, tag = "live", operation_id = "beginBroadcast", request_body = NewBroadcast,
     responses(
         (status = 201, description = "The new video.", body = Video, headers(("location" = String, description = "The path of the video."))),
-        (status = 404, description = "The stream or the collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Somebody is already sending to the stream, or an older web service is running.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The title is not allowed.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "The web service receives as many broadcasts as it may.", body = Problem, content_type = "application/problem+json"),
-        (status = 507, description = "The owner's space is full.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The stream or the collection does not exist."),
+        (status = 409, description = "Somebody is already sending to the stream, or an older web service is running."),
+        (status = 422, description = "The title is not allowed."),
+        (status = 429, description = "The web service receives as many broadcasts as it may."),
+        (status = 507, description = "The owner's space is full."),
     )
 )]
 async fn begin(State(app): State<App>, caller: Identity, request: Request) -> Result<impl IntoResponse, ApiError> {
@@ -75,11 +75,11 @@ struct SlicePath {
     request_body(content = Binary, content_type = "application/octet-stream"),
     responses(
         (status = 204, description = "The slice is stored."),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The broadcast has ended, or is not sent over HTTP.", body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The slice is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The slice is empty, differs from an earlier attempt, or leaves a gap.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There are more than three slices per second.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The broadcast has ended, or is not sent over HTTP."),
+        (status = 413, description = "The slice is too large."),
+        (status = 422, description = "The slice is empty, differs from an earlier attempt, or leaves a gap."),
+        (status = 429, description = "There are more than three slices per second."),
     )
 )]
 async fn put_slice(
@@ -97,8 +97,8 @@ async fn put_slice(
     get, path = route::STATUS, tag = "live", operation_id = "showBroadcast", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The viewers, the problems, and the reason for its end.", body = LiveStatus),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not a broadcast.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not a broadcast."),
     )
 )]
 async fn status(
@@ -118,8 +118,8 @@ async fn status(
     post, path = route::END, tag = "live", operation_id = "endBroadcast", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The video.", body = Video),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video is not a broadcast.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not a broadcast."),
     )
 )]
 async fn end(

@@ -6,7 +6,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode};
 use triton_accounts::{Action, Identity, Unaudited, launches::Launch, may_collection, records::UserRecord};
 use triton_api::{
-    CollectionId, Page, PlatformId, Problem, ProblemType, UserId,
+    CollectionId, Page, PlatformId, ProblemType, UserId,
     rest::{
         lti::{JoinRequest, KnowingPlatform, LaunchInfo, MemberCheck, PickedLinks, Picker, Picks, route},
         statistics::PlayReport,
@@ -30,7 +30,7 @@ use crate::{
     get, path = route::SESSION, tag = "lti", operation_id = "showLaunch",
     responses(
         (status = 200, description = "The launch.", body = LaunchInfo),
-        (status = 403, description = "The request has no token of a launch.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The request has no token of a launch."),
     )
 )]
 pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Result<Json<LaunchInfo>, ApiError> {
@@ -61,9 +61,9 @@ pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Res
     post, path = route::PICKS, tag = "lti", operation_id = "pickVideos", request_body = Picks,
     responses(
         (status = 200, description = "The form for the platform.", body = PickedLinks),
-        (status = 403, description = "The request has no token of an instructor's launch, or they may not lend a video.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The launch does not come from the editor.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The editor does not accept this choice.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The request has no token of an instructor's launch, or they may not lend a video."),
+        (status = 409, description = "The launch does not come from the editor."),
+        (status = 422, description = "The editor does not accept this choice."),
     )
 )]
 pub(super) async fn pick(
@@ -83,8 +83,8 @@ pub(super) async fn pick(
     post, path = route::PROGRESS, tag = "lti", operation_id = "reportProgress", request_body = PlayReport,
     responses(
         (status = 204, description = "The report is recorded. The platform gets the share within a few minutes."),
-        (status = 403, description = "The request has no token of a launch.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "Watching does not count for this link, or the video does not play yet.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The request has no token of a launch."),
+        (status = 409, description = "Watching does not count for this link, or the video does not play yet."),
     )
 )]
 pub(super) async fn report_progress(
@@ -113,8 +113,8 @@ pub(super) async fn report_progress(
     params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The members are up to date.", body = MemberCheck),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is no list, or it has failed, is incomplete or is empty. Nobody is removed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "There is no list, or it has failed, is incomplete or is empty. Nobody is removed."),
     )
 )]
 pub(super) async fn check_members(
@@ -130,8 +130,8 @@ pub(super) async fn check_members(
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 200, description = "The platforms.", body = Page<KnowingPlatform>),
-        (status = 403, description = "Only the person and administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only the person and administrators can do this."),
+        (status = 404, description = "The person does not exist."),
     )
 )]
 pub(super) async fn list_knowing(
@@ -158,9 +158,9 @@ pub(super) async fn list_knowing(
     params(("id" = UserId, Path, description = "Your own id.")), request_body = JoinRequest,
     responses(
         (status = 204, description = "The accounts are joined."),
-        (status = 401, description = "You have to sign in again.", body = Problem, content_type = "application/problem+json"),
-        (status = 403, description = "This is not your account.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The launch has ended, or one of the accounts is joined already.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "You have to sign in again."),
+        (status = 403, description = "This is not your account."),
+        (status = 409, description = "The launch has ended, or one of the accounts is joined already."),
     )
 )]
 pub(super) async fn join(
@@ -185,8 +185,8 @@ pub(super) async fn join(
     params(("id" = UserId, Path, description = "The id of the person."), ("platform_id" = PlatformId, Path, description = "The id of the platform.")),
     responses(
         (status = 204, description = "The platform's launches no longer open the account."),
-        (status = 403, description = "Only the person and administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The platform does not know the person.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only the person and administrators can do this."),
+        (status = 404, description = "The platform does not know the person."),
     )
 )]
 pub(super) async fn separate(

@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header};
 use triton_accounts::{Unaudited, launches::PlatformRecord};
 use triton_api::{
-    Page, PlatformId, Problem,
+    Page, PlatformId,
     rest::lti::{LtiRefusal, LtiTool, NewPlatform, Platform, PlatformPatch, RegistrationLink, route},
 };
 use triton_http::{
@@ -25,7 +25,7 @@ use crate::{
     get, path = route::TOOL, tag = "lti", operation_id = "showTool",
     responses(
         (status = 200, description = "The addresses and the public key.", body = LtiTool),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 pub(super) async fn tool(
@@ -44,7 +44,7 @@ pub(super) async fn tool(
     get, path = route::PLATFORMS, tag = "lti", operation_id = "listPlatforms",
     responses(
         (status = 200, description = "All platforms, the oldest first.", body = Page<Platform>),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 pub(super) async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Platform>>, ApiError> {
@@ -60,9 +60,9 @@ pub(super) async fn list(State(app): State<App>, _: Administrator) -> Result<Jso
     responses(
         (status = 201, description = "The platform.", body = Platform,
          headers(("location" = String, description = "The path of the platform."))),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "It is connected already, there are 100 platforms, there is no administrator yet, or a service is too old.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "An address, an id or the name is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "It is connected already, there are 100 platforms, there is no administrator yet, or a service is too old."),
+        (status = 422, description = "An address, an id or the name is not allowed."),
     )
 )]
 pub(super) async fn connect(
@@ -81,7 +81,7 @@ pub(super) async fn connect(
     params(("id" = PlatformId, Path, description = "The id of the platform.")),
     responses(
         (status = 200, description = "The platform.", body = Platform),
-        (status = 404, description = "The platform does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The platform does not exist."),
     )
 )]
 pub(super) async fn show(
@@ -98,8 +98,8 @@ pub(super) async fn show(
     params(("id" = PlatformId, Path, description = "The id of the platform.")), request_body = PlatformPatch,
     responses(
         (status = 200, description = "The changed platform.", body = Platform),
-        (status = 404, description = "The platform does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "An address, an id or the name is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The platform does not exist."),
+        (status = 422, description = "An address, an id or the name is not allowed."),
     )
 )]
 pub(super) async fn edit(
@@ -120,7 +120,7 @@ pub(super) async fn edit(
     params(("id" = PlatformId, Path, description = "The id of the platform.")),
     responses(
         (status = 204, description = "The platform is removed."),
-        (status = 404, description = "The platform does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The platform does not exist."),
     )
 )]
 pub(super) async fn remove(
@@ -139,8 +139,8 @@ pub(super) async fn remove(
     post, path = route::REGISTRATION_LINKS, tag = "lti", operation_id = "createRegistrationLink",
     responses(
         (status = 201, description = "The link.", body = RegistrationLink),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There are 100 platforms, there is no administrator yet, or a service is too old.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 409, description = "There are 100 platforms, there is no administrator yet, or a service is too old."),
     )
 )]
 pub(super) async fn create_link(
@@ -159,7 +159,7 @@ pub(super) async fn create_link(
     get, path = route::REFUSALS, tag = "lti", operation_id = "listRefusals",
     responses(
         (status = 200, description = "At most 50 refusals, the newest first.", body = Page<LtiRefusal>),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 pub(super) async fn list_refusals(

@@ -8,7 +8,7 @@ use axum::{
 use http::StatusCode;
 use triton_accounts::Unaudited;
 use triton_api::{
-    CollectionId, Problem, VideoId,
+    CollectionId, VideoId,
     rest::{
         mail::{self, Reminded},
         statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
@@ -38,10 +38,10 @@ use crate::{
     request_body = PlayReport,
     responses(
         (status = 204, description = "The report is recorded. The list shows it after the next batch."),
-        (status = 401, description = "Nobody is signed in.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video does not play yet, or the collection does not record that you watch it.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The report has no range, too many, or an empty one.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video does not play yet, or the collection does not record that you watch it."),
+        (status = 422, description = "The report has no range, too many, or an empty one."),
     )
 )]
 pub(super) async fn attend(
@@ -67,7 +67,7 @@ pub(super) async fn attend(
     get, path = route::ATTENDANCE, tag = "collections", operation_id = "listAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), AttendanceQuery),
     responses(
         (status = 200, description = "A page of people.", body = AttendancePage),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -88,9 +88,9 @@ pub(super) async fn list(
     post, path = mail::route::REMINDERS, tag = "collections", operation_id = "remind", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The people are reminded.", body = Reminded),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The collection records no attendance, has no videos, has ended or is archived.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "The last reminder is less than a day old.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "The collection records no attendance, has no videos, has ended or is archived."),
+        (status = 429, description = "The last reminder is less than a day old."),
     )
 )]
 pub(super) async fn remind(
@@ -108,7 +108,7 @@ pub(super) async fn remind(
     get, path = route::ATTENDANCE_CSV, tag = "collections", operation_id = "downloadAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), CsvQuery, EverybodyQuery),
     responses(
         (status = 200, description = "The table.", content_type = "text/csv", body = String),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn list_as_csv(

@@ -2,7 +2,7 @@
 
 use axum::{extract::State, response::Response};
 use triton_api::{
-    CollectionId, Problem, VideoId,
+    CollectionId, VideoId,
     rest::statistics::{CsvQuery, Statistics, TableQuery, route},
 };
 use triton_http::{
@@ -22,7 +22,7 @@ use crate::{
     get, path = route::OF_VIDEO, tag = "videos", operation_id = "showVideoStatistics", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The statistics.", body = Statistics),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn of_video(
@@ -37,7 +37,7 @@ pub(super) async fn of_video(
     get, path = route::OF_VIDEO_CSV, tag = "videos", operation_id = "downloadVideoStatistics", params(("id" = VideoId, Path, description = "The id of the video."), TableQuery, CsvQuery),
     responses(
         (status = 200, description = "The table.", content_type = "text/csv", body = String),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(super) async fn of_video_as_csv(
@@ -57,7 +57,7 @@ pub(super) async fn of_video_as_csv(
     get, path = route::OF_COLLECTION, tag = "collections", operation_id = "showCollectionStatistics", params(("id" = CollectionId, Path, description = "The id of the collection.")),
     responses(
         (status = 200, description = "The statistics.", body = Statistics),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn of_collection(
@@ -72,7 +72,7 @@ pub(super) async fn of_collection(
     get, path = route::OF_COLLECTION_CSV, tag = "collections", operation_id = "downloadCollectionStatistics", params(("id" = CollectionId, Path, description = "The id of the collection."), TableQuery, CsvQuery),
     responses(
         (status = 200, description = "The table.", content_type = "text/csv", body = String),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(super) async fn of_collection_as_csv(

@@ -6,7 +6,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    Problem, VideoId,
+    VideoId,
     rest::statistics::{PlayReport, route},
 };
 use triton_http::{
@@ -30,10 +30,10 @@ use crate::{
     request_body = PlayReport,
     responses(
         (status = 204, description = "The report is counted. The statistics show it after the next batch."),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The video does not play yet.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The report has no range, too many, or an empty one.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "This client has reached its limit for the video and the day.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video does not play yet."),
+        (status = 422, description = "The report has no range, too many, or an empty one."),
+        (status = 429, description = "This client has reached its limit for the video and the day."),
     )
 )]
 pub(super) async fn report(

@@ -8,7 +8,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use triton_accounts::{Identity, Unaudited, may_manage_stream};
 use triton_api::{
-    Page, Problem, StreamId,
+    Page, StreamId,
     rest::stream::{NewStream, Stream, StreamPatch, StreamQuery, route},
 };
 use triton_http::{
@@ -45,7 +45,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = route::STREAMS, tag = "live", operation_id = "listStreams", params(StreamQuery),
     responses(
         (status = 200, description = "A page of streams, newest first.", body = Page<Stream>),
-        (status = 401, description = "You are not signed in.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "You are not signed in."),
     )
 )]
 async fn list(
@@ -89,10 +89,10 @@ async fn list(
     responses(
         (status = 201, description = "The new stream, with its key.", body = Stream,
          headers(("location" = String, description = "The path of the stream."))),
-        (status = 403, description = "You may not upload videos, or not into this collection.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "You have too many streams, or an older version is still running.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The title is not allowed, or a person does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You may not upload videos, or not into this collection."),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "You have too many streams, or an older version is still running."),
+        (status = 422, description = "The title is not allowed, or a person does not exist."),
     )
 )]
 async fn create(
@@ -115,7 +115,7 @@ async fn create(
     get, path = route::STREAM, tag = "live", operation_id = "showStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
     responses(
         (status = 200, description = "The stream.", body = Stream),
-        (status = 404, description = "The stream does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The stream does not exist."),
     )
 )]
 async fn show(
@@ -137,9 +137,9 @@ async fn show(
     request_body = StreamPatch,
     responses(
         (status = 200, description = "The changed stream.", body = Stream),
-        (status = 403, description = "You do not manage the stream, or may not upload into the collection.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The stream or the collection does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The title is not allowed, a person does not exist, or the owner may not upload into the collection.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You do not manage the stream, or may not upload into the collection."),
+        (status = 404, description = "The stream or the collection does not exist."),
+        (status = 422, description = "The title is not allowed, a person does not exist, or the owner may not upload into the collection."),
     )
 )]
 async fn edit(
@@ -159,8 +159,8 @@ async fn edit(
     post, path = route::KEY, tag = "live", operation_id = "replaceStreamKey", params(("id" = StreamId, Path, description = "The id of the stream.")),
     responses(
         (status = 200, description = "The stream, with its new key.", body = Stream),
-        (status = 403, description = "You do not manage the stream, or may not upload videos.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The stream does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You do not manage the stream, or may not upload videos."),
+        (status = 404, description = "The stream does not exist."),
     )
 )]
 async fn replace_key(
@@ -179,8 +179,8 @@ async fn replace_key(
     delete, path = route::STREAM, tag = "live", operation_id = "deleteStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
     responses(
         (status = 204, description = "The stream is deleted."),
-        (status = 403, description = "You do not manage the stream.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The stream does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "You do not manage the stream."),
+        (status = 404, description = "The stream does not exist."),
     )
 )]
 async fn delete(

@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use triton_accounts::Unaudited;
 use triton_api::{
-    LinkId, Page, Problem, StreamId, clock,
+    LinkId, Page, StreamId, clock,
     rest::{
         share::LinkPassword,
         stream::{NewStreamLink, SharedStream, StreamLink, route},
@@ -39,7 +39,7 @@ fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> StreamLink {
     get, path = route::LINKS, tag = "live", operation_id = "listStreamLinks", params(("id" = StreamId, Path, description = "The id of the stream.")),
     responses(
         (status = 200, description = "The links, oldest first.", body = Page<StreamLink>),
-        (status = 404, description = "The stream does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The stream does not exist."),
     )
 )]
 pub(super) async fn list(
@@ -61,9 +61,9 @@ pub(super) async fn list(
     responses(
         (status = 201, description = "The new link.", body = StreamLink,
          headers(("location" = String, description = "The path of the link."))),
-        (status = 404, description = "The stream does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The stream or its running broadcast has too many links.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The name or the end is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The stream does not exist."),
+        (status = 409, description = "The stream or its running broadcast has too many links."),
+        (status = 422, description = "The name or the end is not allowed."),
     )
 )]
 pub(super) async fn create(
@@ -88,7 +88,7 @@ pub(super) async fn create(
     ),
     responses(
         (status = 204, description = "The link has ended."),
-        (status = 404, description = "The stream or the link does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The stream or the link does not exist."),
     )
 )]
 pub(super) async fn delete(
@@ -110,9 +110,9 @@ pub(super) async fn delete(
     request_body = Option<LinkPassword>,
     responses(
         (status = 200, description = "The stream, and its broadcast if one has begun.", body = SharedStream),
-        (status = 401, description = "The link needs a password, or it was wrong.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The link does not exist or has ended, or its only broadcast was deleted.", body = Problem, content_type = "application/problem+json"),
-        (status = 429, description = "There were too many wrong passwords.", body = Problem, content_type = "application/problem+json"),
+        (status = 401, description = "The link needs a password, or it was wrong."),
+        (status = 404, description = "The link does not exist or has ended, or its only broadcast was deleted."),
+        (status = 429, description = "There were too many wrong passwords."),
     )
 )]
 pub(super) async fn open(

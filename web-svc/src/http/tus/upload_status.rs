@@ -94,8 +94,8 @@ pub(super) async fn show_upload(
     ),
     responses(
         (status = 204, description = "The upload is deleted."),
-        (status = 404, description = "The upload does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 410, description = "The upload was already deleted.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The upload does not exist."),
+        (status = 410, description = "The upload was already deleted."),
     )
 )]
 pub(super) async fn delete_upload(

@@ -28,8 +28,8 @@ use crate::{
     request_body = NewPosition,
     responses(
         (status = 204, description = "The position is saved."),
-        (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The video does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(in crate::http) async fn put(
@@ -48,7 +48,7 @@ pub(in crate::http) async fn put(
     delete, path = route::POSITION, tag = "videos", operation_id = "deletePosition", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 204, description = "The video is not in your history."),
-        (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(in crate::http) async fn delete(
@@ -65,7 +65,7 @@ pub(in crate::http) async fn delete(
     get, path = route::CONTINUE, tag = "videos", operation_id = "listUnfinished", params(HistoryQuery),
     responses(
         (status = 200, description = "A page of videos, last watched first.", body = Page<WatchedVideo>),
-        (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(in crate::http) async fn unfinished(
@@ -82,7 +82,7 @@ pub(in crate::http) async fn unfinished(
     get, path = route::HISTORY, tag = "videos", operation_id = "listHistory", params(HistoryQuery),
     responses(
         (status = 200, description = "A page of videos, last watched first.", body = Page<WatchedVideo>),
-        (status = 401, description = "Nobody is signed in.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 401, description = "Nobody is signed in."),
     )
 )]
 pub(in crate::http) async fn history(

@@ -36,7 +36,7 @@ const SENTENCES_DEFAULT: u32 = 3;
     get, path = route::SEARCH, tag = "videos", operation_id = "search", params(SearchQuery),
     responses(
         (status = 200, description = "A page of videos.", body = Page<FoundVideo>),
-        (status = 404, description = "The collection does not exist.", body = triton_api::Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The collection does not exist."),
     )
 )]
 pub(in crate::http) async fn search(

@@ -6,7 +6,7 @@ use axum::{extract::State, response::Response};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use triton_api::{
-    Problem, VideoId,
+    VideoId,
     rest::{
         schema::Binary,
         slides::{Slides, SlidesState, route},
@@ -32,7 +32,7 @@ use crate::{
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 200, description = "The slides.", body = Slides),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
     )
 )]
 pub(in crate::http) async fn list(State(app): State<App>, watching: Watching) -> Result<Json<Slides>, ApiError> {
@@ -47,8 +47,8 @@ pub(in crate::http) async fn list(State(app): State<App>, watching: Watching) ->
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
         (status = 202, description = "The work is queued, and earlier slides are gone.", body = Slides),
-        (status = 404, description = "The video does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "No worker reads slides, or the video is still being uploaded or has failed.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "No worker reads slides, or the video is still being uploaded or has failed."),
     )
 )]
 pub(in crate::http) async fn read(
@@ -73,7 +73,7 @@ pub(in crate::http) struct PictureFile {
     ),
     responses(
         (status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary),
-        (status = 404, description = "The video or the slide does not exist, or the slides are hidden.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The video or the slide does not exist, or the slides are hidden."),
     )
 )]
 pub(in crate::http) async fn picture(

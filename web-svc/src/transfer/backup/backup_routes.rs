@@ -9,7 +9,7 @@ use axum::{
 };
 use http::{HeaderName, header};
 use triton_api::{
-    Problem, ProblemType,
+    ProblemType,
     metadata::MEDIA_TYPE,
     rest::{
         backup::{BackupQuery, BlobQuery, DESTINATION_CHARS_MAX, Installation, LastBackup, route},
@@ -66,8 +66,7 @@ pub(super) async fn begin(
     responses(
         (status = 200, description = "One JSON document per line.",
          body = String, content_type = "application/x-ndjson"),
-        (status = 429, description = "Other exports are running.",
-         body = Problem, content_type = "application/problem+json"),
+        (status = 429, description = "Other exports are running."),
     )
 )]
 pub(super) async fn records(
@@ -87,7 +86,7 @@ pub(super) async fn records(
     get, path = route::BLOB, tag = "cluster", operation_id = "backUpBlob", params(BlobQuery),
     responses(
         (status = 200, description = "The content.", body = Binary, content_type = "application/octet-stream"),
-        (status = 404, description = "The blob does not exist.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The blob does not exist."),
     )
 )]
 pub(super) async fn blob(
@@ -112,7 +111,7 @@ pub(super) async fn blob(
     put, path = route::LAST, tag = "cluster", operation_id = "reportBackup", request_body = LastBackup,
     responses(
         (status = 200, description = "The report is saved.", body = LastBackup),
-        (status = 422, description = "The destination is too long.", body = Problem, content_type = "application/problem+json"),
+        (status = 422, description = "The destination is too long."),
     )
 )]
 pub(super) async fn report(

@@ -10,7 +10,7 @@ use http::StatusCode;
 use serde::de::IgnoredAny;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    BlobHash, BlobKey, Problem, ProblemType, clock,
+    BlobHash, BlobKey, ProblemType, clock,
     metadata::BACKUP_FORMAT,
     rest::{
         backup::{BATCH_BLOBS_MAX, BlobSum, Restore, RestoreQuery, Restored, route},
@@ -50,7 +50,7 @@ const WRITES_IN_FLIGHT: usize = 8;
     put, path = route::RESTORE, tag = "cluster", operation_id = "beginRestore", params(RestoreQuery),
     responses(
         (status = 200, description = "The state of the restore.", body = Restore),
-        (status = 409, description = "The installation is not empty.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "The installation is not empty."),
     )
 )]
 pub(super) async fn begin(
@@ -77,9 +77,8 @@ pub(super) async fn begin(
     request_body(content = Binary, content_type = "application/octet-stream", description = "The list and the contents."),
     responses(
         (status = 204, description = "All blobs are stored."),
-        (status = 409, description = "No restore of this backup is running, or a key was used here before.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The contents do not match the list.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "No restore of this backup is running, or a key was used here before."),
+        (status = 422, description = "The contents do not match the list."),
     )
 )]
 pub(super) async fn blobs(
@@ -113,10 +112,9 @@ pub(super) async fn blobs(
     request_body(content = String, content_type = "application/x-ndjson", description = "The records of a backup."),
     responses(
         (status = 200, description = "The restore is complete.", body = Restored),
-        (status = 409, description = "No restore of this backup is running, or another request writes its records.",
-         body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The body is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The records are incomplete or invalid.", body = Problem, content_type = "application/problem+json"),
+        (status = 409, description = "No restore of this backup is running, or another request writes its records."),
+        (status = 413, description = "The body is too large."),
+        (status = 422, description = "The records are incomplete or invalid."),
     )
 )]
 pub(super) async fn records(

@@ -13,7 +13,7 @@ use axum::{
 use http::{HeaderMap, StatusCode};
 use tokio::{task::spawn_blocking, time::timeout};
 use triton_api::{
-    Problem, ProblemType,
+    ProblemType,
     rest::{
         account::folded_name,
         activity::ActivityKind,
@@ -53,10 +53,10 @@ const FILE_TIME_MAX: Duration = Duration::from_secs(60);
     request_body(content = Binary, content_type = "text/csv", description = "At most 2 MiB and 5,000 people."),
     responses(
         (status = 200, description = "The result, or the preview.", body = PeopleImport),
-        (status = 403, description = "Only administrators can import people.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "There is no administrator yet, or somebody took a user name during the import.", body = Problem, content_type = "application/problem+json"),
-        (status = 413, description = "The file is too large.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "Rows of the file have problems.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can import people."),
+        (status = 409, description = "There is no administrator yet, or somebody took a user name during the import."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "Rows of the file have problems."),
     )
 )]
 pub(crate) async fn import_users(

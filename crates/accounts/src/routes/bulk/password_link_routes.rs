@@ -10,7 +10,7 @@ use axum::{
 };
 use http::{HeaderMap, StatusCode};
 use triton_api::{
-    Problem, ProblemType, UserId,
+    ProblemType, UserId,
     rest::{
         account::SessionInfo,
         people::{ChosenPassword, OpenPasswordLink, PasswordLink, route},
@@ -48,9 +48,9 @@ use crate::{
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 201, description = "The new link.", body = PasswordLink),
-        (status = 403, description = "Only administrators and the person's group leaders can do this, and only for other people.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The person does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "The person is disabled.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators and the person's group leaders can do this, and only for other people."),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "The person is disabled."),
     )
 )]
 pub(crate) async fn create_password_link(
@@ -85,7 +85,7 @@ pub(crate) async fn create_password_link(
     params(("token" = String, Path, description = "The last part of the link's address.")),
     responses(
         (status = 200, description = "The person.", body = OpenPasswordLink),
-        (status = 404, description = "The link has expired, or was used or replaced.", body = Problem, content_type = "application/problem+json"),
+        (status = 404, description = "The link has expired, or was used or replaced."),
     )
 )]
 pub(crate) async fn show_password_link(
@@ -112,9 +112,9 @@ pub(crate) async fn show_password_link(
     responses(
         (status = 200, description = "The person has the password. They are signed in unless `user` is null.", body = SessionInfo,
          headers(("set-cookie" = String, description = "The session."))),
-        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "The link has expired, or was used or replaced.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "The password is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "The page was opened without TLS, so the browser would not keep the session."),
+        (status = 404, description = "The link has expired, or was used or replaced."),
+        (status = 422, description = "The password is not allowed."),
     )
 )]
 pub(crate) async fn use_password_link(

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use axum::{Extension, extract::State};
 use triton_api::{
-    Page, Problem, ProblemType, UserId,
+    Page, ProblemType, UserId,
     rest::{
         account::{Role, User, route},
         activity::ActivityKind,
@@ -30,10 +30,10 @@ use crate::{
     patch, path = route::USERS, tag = "accounts", operation_id = "editUsers", request_body = PeoplePatch,
     responses(
         (status = 200, description = "The changed people, in the order of `ids`.", body = Page<User>),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
-        (status = 404, description = "One of the people does not exist.", body = Problem, content_type = "application/problem+json"),
-        (status = 409, description = "No administrator would be left.", body = Problem, content_type = "application/problem+json"),
-        (status = 422, description = "A group or the number of people is not allowed.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "One of the people does not exist."),
+        (status = 409, description = "No administrator would be left."),
+        (status = 422, description = "A group or the number of people is not allowed."),
     )
 )]
 pub(crate) async fn edit_users(

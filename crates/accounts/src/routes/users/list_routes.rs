@@ -3,7 +3,7 @@
 use axum::extract::State;
 use serde::Deserialize;
 use triton_api::{
-    Page, Problem, UserId,
+    Page, UserId,
     rest::{
         account::{Role, User, folded_name, route},
         people::{self, PeoplePaging, RoleCount},
@@ -50,7 +50,7 @@ pub(crate) struct UserQuery {
     get, path = route::USERS, tag = "accounts", operation_id = "listUsers", params(UserQuery, PeoplePaging),
     responses(
         (status = 200, description = "The people, sorted by name.", body = Page<User>),
-        (status = 403, description = "Viewers cannot list people, and neither can API tokens without the scope `manage`.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Viewers cannot list people, and neither can API tokens without the scope `manage`."),
     )
 )]
 pub(crate) async fn list_users(
@@ -105,7 +105,7 @@ async fn find_names(accounts: &Accounts, text: String, limit: u32) -> Result<Vec
     get, path = people::route::ROLE_COUNTS, tag = "accounts", operation_id = "countRoles",
     responses(
         (status = 200, description = "One entry for each role.", body = Page<RoleCount>),
-        (status = 403, description = "Only administrators can do this.", body = Problem, content_type = "application/problem+json"),
+        (status = 403, description = "Only administrators can do this."),
     )
 )]
 pub(crate) async fn count_roles(State(accounts): State<Accounts>, _: Admin) -> Result<Json<Page<RoleCount>>, ApiError> {
