@@ -16,9 +16,10 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
+    routes,
 };
 use utoipa::{ToSchema, openapi::OpenApi};
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use super::{Cluster, error::ClusterError};
 use crate::{

@@ -1,5 +1,6 @@
 //! The common infrastructure of web-svc and storage-svc.
 
+pub mod any_handler;
 pub mod background;
 pub mod document;
 pub mod long_timer;

@@ -26,11 +26,11 @@ use axum::{
 use http::Method;
 use triton_api::rest::storage::{BACKGROUND_HEADER, route};
 use triton_http::{
-    Service, SiteGuard, document,
+    Service, SiteGuard, document, routes,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::{maintenance::throttle, node::Node};
 use signature_guard::Guard;

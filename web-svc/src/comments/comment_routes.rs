@@ -14,8 +14,9 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
+    routes,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use super::{
     discussion::{Visit, reader_id},

@@ -35,11 +35,11 @@ use axum::{handler::Handler as _, middleware};
 use triton_api::rest::video;
 use triton_cluster::Cluster;
 use triton_http::{
-    Service, SiteGuard, document,
+    Service, SiteGuard, document, routes,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 pub(crate) use self::https::HttpsSite;
 use self::{

@@ -19,9 +19,10 @@ use triton_cluster::Cluster;
 use triton_http::{
     ApiError,
     request::extract::{Json, Path},
+    routes,
 };
 use utoipa::openapi::OpenApi;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use self::failed_videos::Retries;
 pub(crate) use self::health_recorder::HealthRecorder;

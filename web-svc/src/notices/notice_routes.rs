@@ -10,8 +10,9 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
+    routes,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use super::reading;
 use crate::{access::Viewer, app::App, collections::entries};

@@ -35,9 +35,10 @@ use triton_http::{
         extract::{Json, Query},
         unread_body,
     },
+    routes,
 };
 use utoipa::openapi::OpenApi;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 pub(crate) use self::export_file::export_to_files;
 use self::{

@@ -10,8 +10,9 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Path},
+    routes,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use super::{Subscription, find, view};
 use crate::{access::Administrator, app::App};

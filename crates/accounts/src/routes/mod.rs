@@ -14,11 +14,12 @@ mod token_routes;
 mod user_routes;
 pub(crate) mod users;
 
+use triton_http::routes;
 use utoipa::openapi::{
     OpenApi,
     security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityRequirement, SecurityScheme},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use self::{
     bulk::{import_routes, password_link_routes, selection_routes},

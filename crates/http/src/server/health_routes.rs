@@ -6,8 +6,9 @@ use axum::extract::State;
 use serde::Serialize;
 use triton_api::ProblemType;
 use utoipa::ToSchema;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
+use crate::routes;
 use crate::{monitoring::metrics, problem_response::ApiError, request::extract::Json};
 
 type Answer = Pin<Box<dyn Future<Output = Result<(), String>> + Send>>;

@@ -4,7 +4,8 @@ mod cut_routes;
 mod file_routes;
 mod uncut_routes;
 
-use utoipa_axum::{router::OpenApiRouter, routes};
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
 

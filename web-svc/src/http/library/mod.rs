@@ -13,7 +13,8 @@ mod year_routes;
 mod zip_routes;
 mod zip_stream;
 
-use utoipa_axum::{router::OpenApiRouter, routes};
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
 

@@ -21,8 +21,9 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Path},
+    routes,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use super::posters::read_body;
 use crate::{

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use axum::extract::DefaultBodyLimit;
 use http::HeaderMap;
-use triton_http::public_url::page_address;
-use utoipa_axum::{router::OpenApiRouter, routes};
+use triton_http::{public_url::page_address, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
 

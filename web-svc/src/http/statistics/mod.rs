@@ -9,11 +9,12 @@ use std::{collections::HashSet, sync::Arc};
 
 use triton_accounts::Identity;
 use triton_api::VideoId;
+use triton_http::routes;
 use triton_metadata::{
     records::{CollectionRecord, VideoRecord},
     store::{EntryListing, StoreError},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::{app::App, collections::entries};
 

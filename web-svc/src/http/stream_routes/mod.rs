@@ -14,9 +14,10 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
+    routes,
 };
 use triton_metadata::{journal::RecordKey, records::StreamRecord};
-use utoipa_axum::{router::OpenApiRouter, routes};
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
     access::stream_access::{ManagedStream, find_visible, view},

@@ -8,10 +8,8 @@ mod tus_protocol;
 mod upload_status;
 
 use axum::{middleware, routing::MethodRouter};
-use utoipa_axum::{
-    router::{OpenApiRouter, UtoipaMethodRouterExt as _},
-    routes,
-};
+use triton_http::routes;
+use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt as _};
 
 use crate::app::App;
 

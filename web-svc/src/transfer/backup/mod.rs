@@ -10,7 +10,8 @@ mod backup_routes;
 mod restore_records;
 mod restore_routes;
 
-use utoipa_axum::{router::OpenApiRouter, routes};
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
 
 use super::TransferState;
 
