@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep, timeout};
 use triton_accounts::Identity;
 use triton_api::{
@@ -57,7 +58,7 @@ pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Re
     }
     claim::check(app, (video.access.owner, video.collection), None).await?;
     let (video, slot) = claim::begin(app, video, stream.as_ref(), true).await?;
-    app.tasks.spawn(follow(app.clone(), video.clone(), slot));
+    app.tasks.spawn(follow(app.clone(), video.clone(), slot).boxed());
     Ok(video)
 }
 
@@ -97,7 +98,7 @@ pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, s
     };
     app.live.0.new_slices.notify_waiters();
     if app.live.run_report(id).is_none() && lock(&app.live.0.adopting).insert(id) {
-        app.tasks.spawn(adopt(app.clone(), id, broadcast.clone()));
+        app.tasks.spawn(adopt(app.clone(), id, broadcast.clone()).boxed());
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
+use futures_util::FutureExt as _;
 use tokio::{
     net::{TcpListener, TcpStream},
     sync::Semaphore,
@@ -33,7 +34,8 @@ pub(crate) async fn serve(app: App, listener: TcpListener, tls: Option<Tls>, pro
             match listener.accept().await {
                 Ok((stream, peer)) => {
                     if let Some(of_client) = clients.acquire(peer, Some(&proxies)) {
-                        app.tasks.spawn(connection(app.clone(), stream, peer, tls.clone(), (permit, of_client)));
+                        app.tasks
+                            .spawn(connection(app.clone(), stream, peer, tls.clone(), (permit, of_client)).boxed());
                     } else {
                         tracing::debug!(%peer, "a client has too many new RTMP connections");
                     }

@@ -2,7 +2,10 @@
 
 use std::{net::SocketAddr, time::Duration};
 
-use futures_util::future::{OptionFuture, join_all};
+use futures_util::{
+    FutureExt as _,
+    future::{OptionFuture, join_all},
+};
 use tokio::net::TcpListener;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::secret::ClusterSecret;
@@ -86,10 +89,10 @@ impl RtmpListeners {
 
     pub(super) fn spawn(self, tasks: &TaskTracker, app: &App, proxies: &TrustedProxies) {
         if let Some(listener) = self.plain {
-            tasks.spawn(live::listener::serve(app.clone(), listener, None, proxies.clone()));
+            tasks.spawn(live::listener::serve(app.clone(), listener, None, proxies.clone()).boxed());
         }
         if let Some((listener, https)) = self.encrypted.zip(app.https.clone()) {
-            tasks.spawn(live::listener::serve(app.clone(), listener, Some(https.tls), proxies.clone()));
+            tasks.spawn(live::listener::serve(app.clone(), listener, Some(https.tls), proxies.clone()).boxed());
         }
     }
 }

@@ -13,7 +13,7 @@ use std::{
     time::Duration,
 };
 
-use futures_util::future::OptionFuture;
+use futures_util::{FutureExt as _, future::OptionFuture};
 use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::{Accounts, AccountsConfig};
@@ -115,10 +115,10 @@ pub async fn start(config: &Config) -> Result<Running, StartError> {
     }
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
     let sources_stop = CancellationToken::new();
-    tasks.spawn(sources.serve(source_listener, sources_stop.clone()));
+    tasks.spawn(sources.serve(source_listener, sources_stop.clone()).boxed());
     if config.role.is_none() {
         // The last requests bring reports, too.
-        tasks.spawn(statistics::commit_until(app.clone(), sources_stop.clone()));
+        tasks.spawn(statistics::commit_until(app.clone(), sources_stop.clone()).boxed());
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
@@ -256,26 +256,29 @@ async fn choose_service(
 /// Starts the background tasks, which run until `app.shutdown`.
 fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster) {
     let (follower, ring, stop) = (cluster.clone(), app.ring.clone(), app.shutdown.clone());
-    tasks.spawn(async move { follower.follow(ring, stop).await });
+    tasks.spawn(async move { follower.follow(ring, stop).await }.boxed());
     if config.role.is_none() {
         let (accounts, stop) = (app.accounts.clone(), app.shutdown.clone());
-        tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }));
-        tasks.spawn(leader_tasks::run(app.clone(), cluster));
-        tasks.spawn(live::report(app.clone()));
+        tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }).boxed());
+        tasks.spawn(leader_tasks::run(app.clone(), cluster).boxed());
+        tasks.spawn(live::report(app.clone()).boxed());
         tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
         let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
         let stop = app.shutdown.clone();
-        tasks.spawn(async move {
-            background::run(cleaner, stop).await;
-            detached.close();
-            detached.wait().await;
-        });
+        tasks.spawn(
+            async move {
+                background::run(cleaner, stop).await;
+                detached.close();
+                detached.wait().await;
+            }
+            .boxed(),
+        );
     }
     if let Some(preparer) = config.speech_model().and_then(|choice| Preparer::new(&app, choice, &config.data_dir)) {
         tasks.spawn(background::run(preparer, app.shutdown.clone()));
     }
     let (slots, _) = config.slots_and_threads();
-    tasks.spawn(Worker::new(app, slots).run());
+    tasks.spawn(Worker::new(app, slots).run().boxed());
 }
 
 /// The description of this process for the other members of the cluster.

@@ -182,7 +182,7 @@ pub(crate) async fn run_with_feed(
     feed: &Invocation,
     invocation: &Invocation,
     cancel: &CancellationToken,
-    sink: &mut impl Sink,
+    sink: &mut dyn Sink,
 ) -> Result<String, RunError> {
     let (pipe, input) = open_pipe(&feed.directory)?;
     // While the first run reads a part without audio, only the bytes of the source show progress.

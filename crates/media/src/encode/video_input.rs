@@ -110,7 +110,7 @@ impl InputContext<'_> {
         &self,
         invocation: &Invocation,
         cancel: &CancellationToken,
-        sink: &mut impl Sink,
+        sink: &mut dyn Sink,
     ) -> Result<String, RunError> {
         match &self.feed {
             Some(feed) => run_with_feed(feed, invocation, cancel, sink).await,

@@ -114,7 +114,7 @@ impl<F: FnMut(&[u8]) -> Result<bool, RunError> + Send> Sink for F {}
 pub(crate) async fn run(
     invocation: &Invocation,
     cancel: &CancellationToken,
-    sink: &mut impl Sink,
+    sink: &mut dyn Sink,
 ) -> Result<String, RunError> {
     run_with_input(Stdio::null(), invocation, cancel, sink).await
 }
@@ -124,7 +124,7 @@ pub(crate) async fn run_with_input(
     input: Stdio,
     invocation: &Invocation,
     cancel: &CancellationToken,
-    sink: &mut impl Sink,
+    sink: &mut dyn Sink,
 ) -> Result<String, RunError> {
     if cancel.is_cancelled() {
         return Err(RunError::Cancelled);
@@ -217,7 +217,7 @@ async fn watch(
     invocation: &Invocation,
     child: &mut Child,
     cancel: &CancellationToken,
-    sink: &mut impl Sink,
+    sink: &mut dyn Sink,
 ) -> Result<String, RunError> {
     let closed = || RunError::Read(io::ErrorKind::BrokenPipe.into());
     let mut stdout = child.stdout.take().ok_or_else(closed)?;

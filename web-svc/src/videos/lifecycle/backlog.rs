@@ -9,6 +9,7 @@ use std::{
     time::Duration,
 };
 
+use futures_util::FutureExt as _;
 use serde::de::IgnoredAny;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
@@ -59,7 +60,7 @@ pub(crate) fn hurry(app: &App, video: &VideoRecord) {
         && let Some(claim) = app.beginning.claim(video.id)
     {
         let worker = app.clone();
-        app.tasks.spawn(async move { begin(&worker, claim).await });
+        app.tasks.spawn(async move { begin(&worker, claim).await }.boxed());
     }
 }
 

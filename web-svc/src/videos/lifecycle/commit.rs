@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use futures_util::FutureExt as _;
 use jiff::SignedDuration;
 use tokio::sync::SemaphorePermit;
 use triton_api::{Generation, VideoId, clock};
@@ -110,7 +111,7 @@ impl Drop for Commit<'_> {
     fn drop(&mut self) {
         if !self.is_done {
             let added = &self.after.blobs() - &self.before.value.blobs();
-            self.app.tasks.spawn(discard(self.app.clone(), self.after.id, self.before.revision, added));
+            self.app.tasks.spawn(discard(self.app.clone(), self.after.id, self.before.revision, added).boxed());
         }
     }
 }

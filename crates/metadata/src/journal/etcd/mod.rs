@@ -151,18 +151,21 @@ impl Etcd {
     fn spawn(&self, role: ProcessRole, upkeep: Upkeep) {
         self.tasks.spawn(background::run(upkeep, self.following.clone()));
         let (journal, stop) = (Arc::clone(&self.journal), self.following.clone());
-        self.tasks.spawn(async move { journal.follow(&stop).await });
+        self.tasks.spawn(async move { journal.follow(&stop).await }.boxed());
         let (journal, stop) = (Arc::clone(&self.journal), self.following.clone());
-        self.tasks.spawn(async move { journal.poll_status(&stop).await });
+        self.tasks.spawn(async move { journal.poll_status(&stop).await }.boxed());
         let cleaner = ReceiptCleaner::new(Arc::clone(&self.journal), role.term.subscribe());
         self.tasks.spawn(background::run(cleaner, self.following.clone()));
         let (journal, stop) = (Arc::clone(&self.journal), self.presence.clone());
-        self.tasks.spawn(async move {
-            journal.maintain_session(role, &stop).await;
-            if let Err(error) = journal.clear_receipts(&journal.receipts.prefix(), None).await {
-                tracing::debug!(%error, "the receipts of this process stay until the leader clears them");
+        self.tasks.spawn(
+            async move {
+                journal.maintain_session(role, &stop).await;
+                if let Err(error) = journal.clear_receipts(&journal.receipts.prefix(), None).await {
+                    tracing::debug!(%error, "the receipts of this process stay until the leader clears them");
+                }
             }
-        });
+            .boxed(),
+        );
     }
 
     /// The journal.
