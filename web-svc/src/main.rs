@@ -8,6 +8,7 @@ use triton_http::{
     monitoring::{metrics, telemetry},
     private,
     server::shutdown,
+    test_clock,
 };
 use triton_media::sandbox;
 use web_svc::{
@@ -48,6 +49,9 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     private::restrict_umask();
     telemetry::init(&config.log)?;
     metrics::init();
+    let socket = std::env::var_os(test_clock::SOCKET_VARIABLE);
+    let _test_clock =
+        socket.map(|path| test_clock::listen(path.as_ref())).transpose().context("cannot open the clock for tests")?;
     let report = match &config.role {
         Some(Role::Recover) => Some(transfer::recover::recover(config).await?),
         Some(Role::MoveStorage(args)) => Some(Box::pin(transfer::move_storage::move_storage(config, args)).await?),

@@ -1,6 +1,6 @@
 //! The directory or the prefix in S3 that contains backups. Every write is atomic and durable.
 
-use std::{fmt, fs, io, path::PathBuf, sync::Arc};
+use std::{fmt, fs, io, path::PathBuf, sync::Arc, time::Duration};
 
 use futures_util::TryStreamExt as _;
 use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, local::LocalFileSystem, path::Path};
@@ -34,6 +34,7 @@ pub(super) struct Destination {
     s3: Option<S3Prefix>,
     /// `None` for plain backups. [`Self::owner`] checks that it fits.
     pub(super) key: Option<Key>,
+    pub(super) lock_stale_after: Duration,
     name: String,
 }
 
@@ -68,9 +69,10 @@ impl Destination {
         key: Option<Key>,
         instance_credentials: bool,
         create: bool,
+        lock_stale_after: Duration,
     ) -> Result<Self, Failure> {
         if name.starts_with("s3://") {
-            return Self::open_s3(name, key, S3Settings::from_env(instance_credentials)).await;
+            return Self::open_s3(name, key, S3Settings::from_env(instance_credentials), lock_stale_after).await;
         }
         if name.is_empty() || name.contains("://") || name.starts_with("s3:") {
             return Err(Failure::Usage(format!("`{name}` is neither a directory nor s3://bucket/prefix.")));
@@ -97,16 +99,22 @@ impl Destination {
         }
         let store = LocalFileSystem::new_with_prefix(&dir).map_err(|error| unusable(&error))?;
         let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
-        Ok(Self { store, name: dir.display().to_string(), dir: Some(dir), s3: None, key })
+        Ok(Self { store, name: dir.display().to_string(), dir: Some(dir), s3: None, key, lock_stale_after })
     }
 
     /// Fails quickly if no S3 server answers. All later requests wait for the end of an outage.
-    async fn open_s3(name: &str, key: Option<Key>, settings: S3Settings) -> Result<Self, Failure> {
+    async fn open_s3(
+        name: &str,
+        key: Option<Key>,
+        settings: S3Settings,
+        lock_stale_after: Duration,
+    ) -> Result<Self, Failure> {
         let usage = |error: &dyn fmt::Display| Failure::Usage(format!("{error}."));
         let address = name.parse().map_err(|error| usage(&error))?;
         let first = settings.connect(&address).map_err(|error| usage(&error))?;
         let s3 = settings.for_backups().connect(&address).map_err(|error| usage(&error))?;
-        let destination = Self { store: Arc::clone(s3.objects()), dir: None, s3: Some(s3), key, name: name.to_owned() };
+        let store = Arc::clone(s3.objects());
+        let destination = Self { store, dir: None, s3: Some(s3), key, lock_stale_after, name: name.to_owned() };
         match first.objects().get(&BACKUP_MARKER.into()).await.map_err(|error| first.explain(&error)) {
             // A code proves that the address is right, even if the server is busy.
             Err(cause) if cause.is_transient() && cause.code.is_empty() => Err(destination.failed("read", &cause)),

@@ -20,10 +20,10 @@ use uuid::Uuid;
 use super::destination::{BACKUPS, Destination, VIDEOS};
 use crate::{failure::Failure, output::Output};
 
-/// The time between two renewals of a lock in S3. Tests wait for these times, so they are shorter in debug builds.
-const RENEW_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 10 });
 /// A lock in S3 that was not renewed for this time belongs to a writer that was killed.
-const STALE_AFTER: Duration = Duration::from_secs(if cfg!(debug_assertions) { 15 } else { 120 });
+pub(super) const STALE_AFTER_SECONDS: u64 = 120;
+/// The number of renewals within that time.
+const RENEWALS: u32 = 12;
 /// The number of times that a command may lose its lock in S3.
 const LOSSES_MAX: u32 = 5;
 
@@ -55,8 +55,12 @@ pub(super) async fn locked<T, F: Future<Output = Result<T, Failure>>>(
         result = holding => result,
         Ok(()) = stop_signal() => Err(Failure::Failed("Stopped. Run the command again to continue.".to_owned())),
     };
-    timeout(RENEW_INTERVAL, destination.delete(&own)).await.ok();
+    timeout(renew_interval(destination), destination.delete(&own)).await.ok();
     result
+}
+
+fn renew_interval(destination: &Destination) -> Duration {
+    destination.lock_stale_after / RENEWALS
 }
 
 fn lost(destination: &Destination) -> Failure {
@@ -102,7 +106,7 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
     while slow_rounds < LOSSES_MAX {
         let renewed_at = SystemTime::now();
         // Requests are retried for minutes. Meanwhile, another command may delete this lock as stale.
-        let is_slow = || renewed_at.elapsed().is_ok_and(|age| age > STALE_AFTER / 2);
+        let is_slow = || renewed_at.elapsed().is_ok_and(|age| age > destination.lock_stale_after / 2);
         renew(destination, own).await?;
         let (mine, others): (Vec<_>, Vec<_>) =
             destination.list(&"locks".into()).await?.into_iter().partition(|lock| lock.location == *own);
@@ -114,7 +118,7 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
         let now = mine.first().ok_or_else(unlisted)?.last_modified;
         let (is_first_round, mut is_free) = (first_seen.is_empty(), true);
         for other in others {
-            if (now - other.last_modified).to_std().is_ok_and(|age| age > STALE_AFTER) {
+            if (now - other.last_modified).to_std().is_ok_and(|age| age > destination.lock_stale_after) {
                 destination.delete(&other.location).await?;
             } else if *first_seen.entry(other.location).or_insert(other.last_modified) == other.last_modified {
                 is_free = false;
@@ -130,9 +134,10 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
             return Ok(renewed_at);
         }
         if is_first_round {
-            output.note(&format!("Waiting up to {} s for the lock of an earlier command.", STALE_AFTER.as_secs()));
+            let seconds = destination.lock_stale_after.as_secs();
+            output.note(&format!("Waiting up to {seconds} s for the lock of an earlier command."));
         }
-        sleep(RENEW_INTERVAL).await;
+        sleep(renew_interval(destination)).await;
     }
     Err(lost(destination))
 }
@@ -140,9 +145,9 @@ async fn acquire(destination: &Destination, output: Output, own: &Path) -> Resul
 /// Renews the lock. Returns when others may soon take it for stale. It reads the wall clock, which also runs while a
 /// laptop sleeps.
 async fn keep(destination: &Destination, own: &Path, mut renewed_at: SystemTime) {
-    let patience = STALE_AFTER * 3 / 4;
+    let patience = destination.lock_stale_after * 3 / 4;
     loop {
-        sleep(RENEW_INTERVAL).await;
+        sleep(renew_interval(destination)).await;
         let now = SystemTime::now();
         let Some(left) = patience.checked_sub(now.duration_since(renewed_at).unwrap_or_default()) else {
             return;

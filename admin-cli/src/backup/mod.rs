@@ -13,7 +13,7 @@ mod summary;
 mod verify;
 mod workload;
 
-use std::{num::NonZeroUsize, path::PathBuf};
+use std::{num::NonZeroUsize, path::PathBuf, time::Duration};
 
 use clap::{Args, Subcommand, builder::BoolishValueParser};
 use rustix::{fs::Mode, process::umask};
@@ -31,6 +31,9 @@ pub(crate) struct BackupArguments {
     /// File with the key of encrypted backups: an age identity, as `backup keygen` makes it
     #[arg(long, global = true, env = "TRITON_BACKUP_KEY_FILE", value_name = "FILE")]
     key_file: Option<PathBuf>,
+    /// For tests, because the clock of an S3 server cannot be moved. All commands on a destination need the same value
+    #[arg(long, global = true, hide = true, env = "TRITON_TEST_LOCK_SECONDS", default_value_t = lock::STALE_AFTER_SECONDS)]
+    test_lock_seconds: u64,
 }
 
 #[derive(Debug, Args)]
@@ -90,9 +93,10 @@ pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result
     // A backup contains private videos and the hashes of passwords.
     umask(Mode::RWXG | Mode::RWXO);
     let (instance_credentials, key_file) = (arguments.instance_credentials, arguments.key_file.as_deref());
+    let lock_stale_after = Duration::from_secs(arguments.test_lock_seconds);
     let open = |place: Place, create: bool| async move {
         let key = key_file.map(Key::read).transpose()?;
-        Box::pin(Destination::open(&place.destination, key, instance_credentials, create)).await
+        Box::pin(Destination::open(&place.destination, key, instance_credentials, create, lock_stale_after)).await
     };
     match arguments.command {
         BackupCommand::Create { place, options } => create::run(session, &open(place, true).await?, options).await,

@@ -35,6 +35,7 @@ mod settings;
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use triton_api::{NodeUrl, client::Caller, rest::layout::LayoutRecord};
@@ -214,6 +215,6 @@ impl Cluster {
 }
 
 /// Repeats a task of the cluster until `stop`.
-fn run(task: impl BackgroundWork, stop: CancellationToken) -> impl Future<Output = ()> + Send {
+fn run<'a>(task: impl BackgroundWork + 'a, stop: CancellationToken) -> BoxFuture<'a, ()> {
     background::run_counted(task, stop, metrics::counter!("triton_cluster_duties_lost_total"))
 }

@@ -3,7 +3,6 @@
 pub mod any_handler;
 pub mod background;
 pub mod document;
-pub mod long_timer;
 pub mod migration_step;
 pub mod monitoring;
 pub mod private;
@@ -15,8 +14,8 @@ pub mod request;
 pub mod server;
 pub mod signature;
 pub mod site;
+pub mod test_clock;
 
-pub use long_timer::LongTimer;
 pub use migration_step::MigrationStep;
 pub use problem_response::{ApiError, error_chain};
 pub use public_url::PublicUrl;

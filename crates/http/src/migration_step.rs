@@ -1,8 +1,7 @@
 //! The numbered steps of a migration, at which tests can kill a service.
 //!
 //! [`MigrationStep`] lists all steps: those of the leader, which is a web service, and those of the nodes. Each service
-//! calls [`MigrationStep::reached`] when it reaches a step. In a release build, that does nothing. In a debug build, a
-//! test can *arm* a step:
+//! calls [`MigrationStep::reached`] when it reaches a step. That does nothing, unless a test *arms* the step:
 //!
 //! 1. The test starts the service with the environment variable [`FAIL_FILE`] (`TRITON_FAIL_FILE`). Its value is the
 //!    path of a file that does not exist yet. Several services may share it.
@@ -18,7 +17,7 @@
 
 use std::fmt;
 
-/// The environment variable with the path of the file that arms a step. Only debug builds read it.
+/// The environment variable with the path of the file that arms a step.
 pub const FAIL_FILE: &str = "TRITON_FAIL_FILE";
 
 /// The kind of service that reaches a step.
@@ -95,7 +94,6 @@ impl MigrationStep {
 
     /// Reports that this process has reached the step. Aborts the process if a test has armed the step.
     pub fn reached(self) {
-        #[cfg(debug_assertions)]
         armed::fail_at(self);
     }
 }
@@ -106,7 +104,6 @@ impl fmt::Display for MigrationStep {
     }
 }
 
-#[cfg(debug_assertions)]
 mod armed {
     use std::{fs, path::Path};
 

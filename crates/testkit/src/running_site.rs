@@ -48,6 +48,11 @@ impl Site {
         self.temporary.path().join("log")
     }
 
+    /// The socket on which the service's clock takes the commands of a test.
+    pub fn clock_socket(&self) -> PathBuf {
+        self.temporary.path().join("clock")
+    }
+
     /// Its data directory.
     pub fn data_dir(&self) -> PathBuf {
         self.temporary.path().join("data")

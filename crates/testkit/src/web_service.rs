@@ -34,6 +34,7 @@ impl WebService {
         let mut program = Program::ours("web-svc", site.log_file())
             .args(args)
             .args(site.arguments())
+            .env("TRITON_TEST_CLOCK", site.clock_socket())
             // The size of the renditions does not matter here. Arguments of a test take precedence.
             .env("TRITON_X264_PRESET", "ultrafast");
         if let Ok(folder) = std::env::var("TEST_FFMPEG_DIR") {

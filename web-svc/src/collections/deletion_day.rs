@@ -27,8 +27,8 @@ use crate::{access::require_on_collection, app::App, comments, statistics::atten
 pub(crate) const YEAR_MAX: i16 = 2200;
 /// The shortest time until a deletion, so that the owner can correct a wrong day.
 const NOTICE_MIN: SignedDuration = SignedDuration::from_hours(1);
-/// The time between two rounds. Tests wait for it, so it is shorter in debug builds.
-const INTERVAL: Duration = Duration::from_millis(if cfg!(debug_assertions) { 500 } else { 60_000 });
+/// The time between two rounds.
+const INTERVAL: Duration = Duration::from_secs(60);
 
 /// Sets, confirms or removes the day. Only the same day confirms a waiting deletion, so that a mistyped year deletes nothing.
 pub(super) fn set(

@@ -20,8 +20,8 @@ use triton_metadata::{
 
 use crate::{app::App, upkeep::is_receiving_records};
 
-/// The pause before a round, so that one covers many deletions. Tests wait for it, so it is shorter in debug builds.
-const PAUSE: Duration = Duration::from_millis(if cfg!(debug_assertions) { 200 } else { 30_000 });
+/// The pause before a round, so that one covers many deletions.
+const PAUSE: Duration = Duration::from_secs(30);
 const INTERVAL_MAX: Duration = Duration::from_secs(12 * 60 * 60);
 const COMMENTS_PER_ROUND: u32 = 20_000;
 

@@ -23,8 +23,8 @@ use triton_accounts::single_sign_on::ProviderArgs;
 use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE};
 use triton_cluster::ClusterSettings;
 use triton_http::{
-    LongTimer, PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError,
-    request::client_address::ProxyArgs, signature::SecretArgs,
+    PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError, request::client_address::ProxyArgs,
+    signature::SecretArgs,
 };
 use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
@@ -48,7 +48,7 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(2);
 /// The longest wait for the storage nodes at the first start.
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(30);
 /// The shortest time between two replacements or returns of one storage node, whatever `--replace-after-seconds` says.
-const REPLACE_INTERVAL_MIN: LongTimer = LongTimer::from_secs(60);
+const REPLACE_INTERVAL_MIN: Duration = Duration::from_secs(60);
 
 /// TritonTube's web service: upload, transcode and play videos; without any flag all in one process.
 #[derive(Debug, Clone, Parser)]
@@ -326,7 +326,7 @@ impl Config {
             repair_interval: Duration::from_secs(self.repair_interval_seconds),
             bootstrap_timeout: BOOTSTRAP_TIMEOUT,
             replace_after: Some(replace_after).filter(|time| !time.is_zero()),
-            replace_interval_min: replace_after.max(REPLACE_INTERVAL_MIN.get()),
+            replace_interval_min: replace_after.max(REPLACE_INTERVAL_MIN),
             orphan_interval: Duration::from_secs(self.orphan_interval_seconds),
             orphan_age: Duration::from_secs(self.orphan_age_seconds),
             copy_bytes_per_second: NonZeroU64::new(self.rebalance_bytes_per_second),

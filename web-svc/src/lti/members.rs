@@ -33,8 +33,7 @@ use crate::{app::App, collections::noted, upkeep::is_receiving_records};
 pub(super) const SCOPE: &str = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly";
 const MEDIA_TYPE: &str = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json";
 const CHECKED_EVERY: SignedDuration = SignedDuration::from_hours(6);
-/// A test waits for a round, so the pause is shorter in debug builds.
-const ROUND_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 2 } else { 5 * 60 });
+const ROUND_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// A round leaves a platform alone after this many failures in a row.
 const FAILURES_MAX: u32 = 5;
 /// Moodle sends all members in one page.

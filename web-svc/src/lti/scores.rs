@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use triton_accounts::launches::{PlatformRecord, Refusal};
 use triton_api::{UserId, clock, rest::statistics::FINISHED_PERCENT};
-use triton_http::{ApiError, LongTimer};
+use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
     records::OutboxRecord,
@@ -27,7 +27,7 @@ pub(super) const SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/sc
 /// The beginning of the receivers in the outbox. Each platform has its own queue.
 pub(crate) const RECEIVER_PREFIX: &str = "gradebook-";
 /// A learner who is still watching causes one score after this pause, instead of one for each report.
-const PAUSE: LongTimer = LongTimer::from_secs(60);
+const PAUSE: SignedDuration = SignedDuration::from_secs(60);
 /// A grade should outlast a weekend on which the platform is down.
 const TRIED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 
@@ -43,13 +43,8 @@ pub(crate) fn message(person: UserId, grade: &GradeRecord) -> OutboxRecord {
     let key = grade.key(person).to_string();
     let id = blake3::hash(key.as_bytes()).to_hex().chars().take(32).collect();
     let new = OutboxRecord::new(&format!("{RECEIVER_PREFIX}{}", grade.platform), json!(Payload { person, grade: key }));
-    let pause = SignedDuration::try_from(PAUSE.get()).ok().filter(|_| grade.percent() < FINISHED_PERCENT);
-    OutboxRecord {
-        id,
-        not_before: new.created_at + pause.unwrap_or_default(),
-        expires_at: new.created_at + TRIED_FOR,
-        ..new
-    }
+    let pause = if grade.percent() < FINISHED_PERCENT { PAUSE } else { SignedDuration::ZERO };
+    OutboxRecord { id, not_before: new.created_at + pause, expires_at: new.created_at + TRIED_FOR, ..new }
 }
 
 pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {

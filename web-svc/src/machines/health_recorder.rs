@@ -1,5 +1,7 @@
 //! The leader's task that publishes the verdicts as metrics, and keeps the history of the used space.
 
+use std::time::Duration;
+
 use metrics::gauge;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
@@ -12,13 +14,13 @@ use triton_api::{
     },
 };
 use triton_cluster::Cluster;
-use triton_http::{ApiError, LongTimer, background::BackgroundWork};
+use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::journal::{Change, Expect, RecordKey};
 
 use super::{facts, verdicts};
 use crate::{app::App, notices::warnings};
 
-const ROUND_INTERVAL: LongTimer = LongTimer::from_secs(60);
+const ROUND_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The record of the used space.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -72,7 +74,7 @@ impl BackgroundWork for HealthRecorder {
     const NAME: &'static str = "record the health";
 
     async fn wait(&mut self) {
-        sleep(ROUND_INTERVAL.get()).await;
+        sleep(ROUND_INTERVAL).await;
     }
 
     async fn work(&mut self, stop: &CancellationToken) {

@@ -15,8 +15,8 @@ use super::verdicts::Host;
 
 /// The longest wait for the addresses of a name.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
-/// If this variable is set, debug builds take each loopback address from 127.0.0.2 for a machine of its own. So a test
-/// can run several machines on one.
+/// If this variable is set, each loopback address from 127.0.0.2 counts as a machine of its own. So a test can run
+/// several machines on one.
 const LOOPBACK_MACHINES: &str = "TRITON_TEST_LOOPBACK_MACHINES";
 
 pub(super) async fn of(nodes: &[Node]) -> BTreeMap<NodeId, Host> {
@@ -40,7 +40,7 @@ async fn host(url: &NodeUrl) -> Host {
 
 /// Returns true if this machine has the address. Only then can a socket be bound to it. Nothing is sent.
 fn is_own(address: IpAddr) -> bool {
-    if cfg!(debug_assertions) && address.is_loopback() && std::env::var_os(LOOPBACK_MACHINES).is_some() {
+    if address.is_loopback() && std::env::var_os(LOOPBACK_MACHINES).is_some() {
         return address == IpAddr::from([127, 0, 0, 1]);
     }
     address.is_loopback() || UdpSocket::bind((address, 0)).is_ok()

@@ -20,9 +20,9 @@ use triton_metadata::{
 use super::reading;
 use crate::{app::App, mail, outbox::WAITING_MAX};
 
-const ROUND_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 5 });
+const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 /// The time without further notices after which a window ends.
-const QUIET_MS: i64 = if cfg!(debug_assertions) { 1000 } else { 10_000 };
+const QUIET_MS: i64 = 10_000;
 /// Older notices are no longer worth a mail, as after a long outage.
 const AGE_MAX: SignedDuration = SignedDuration::from_hours(48);
 /// The daily mails go out at this second of the day, in UTC.

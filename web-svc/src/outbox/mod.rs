@@ -13,7 +13,7 @@ use jiff::SignedDuration;
 use tokio::{sync::broadcast, time::sleep};
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use triton_api::{RecordKind, clock};
-use triton_http::{ApiError, LongTimer, background::BackgroundWork};
+use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
     records::OutboxRecord,
@@ -25,10 +25,10 @@ use crate::{app::App, lti::scores, mail, webhooks};
 /// The maximum number of messages that wait for one receiver.
 pub(crate) const WAITING_MAX: u32 = triton_accounts::mail::WAITING_MAILS_MAX;
 /// The pause after a message's first failure. Each further one is three times as long.
-const FIRST_PAUSE: LongTimer = LongTimer::from_secs(5);
+const FIRST_PAUSE: Duration = Duration::from_secs(5);
 const PAUSE_MAX: Duration = Duration::from_secs(2 * 60 * 60);
 /// The pause of a whole queue after a failure. It limits the commits that a dead receiver causes.
-const QUEUE_PAUSE: LongTimer = LongTimer::from_secs(2);
+const QUEUE_PAUSE: Duration = Duration::from_secs(2);
 /// The longest time until a message whose time has come is noticed.
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a stopping leader waits for running deliveries. The next one would repeat them.
@@ -106,7 +106,7 @@ async fn serve(app: App, receiver: String) {
             Ok(Some(Outcome::Failed)) => {}
             Err(error) => tracing::warn!(receiver, ?error, "cannot work on the outbox; trying again"),
         }
-        app.shutdown.run_until_cancelled(sleep(QUEUE_PAUSE.get())).await;
+        app.shutdown.run_until_cancelled(clock::sleep(QUEUE_PAUSE)).await;
     }
 }
 
@@ -155,7 +155,7 @@ async fn commit_outcome(app: &App, change: Change) -> Result<(), ApiError> {
 }
 
 fn pause_after(earlier_failures: u32) -> Duration {
-    FIRST_PAUSE.get().saturating_mul(3_u32.saturating_pow(earlier_failures)).min(PAUSE_MAX)
+    FIRST_PAUSE.saturating_mul(3_u32.saturating_pow(earlier_failures)).min(PAUSE_MAX)
 }
 
 fn count(receiver: &str, outcome: Outcome) {

@@ -2,11 +2,13 @@
 
 use std::{path::Path, time::Duration};
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use triton_api::rest::transcription::{SpeechState, SpeechStatus};
+use triton_api::{
+    clock,
+    rest::transcription::{SpeechState, SpeechStatus},
+};
 use triton_http::{
-    LongTimer,
     background::{BackgroundWork, jittered},
     process_memory,
 };
@@ -26,7 +28,7 @@ use crate::app::App;
 /// The time between two searches for the program, or for a job that needs the model.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The pause after the first failure. It doubles with each further one.
-const FAILURE_PAUSE_MIN: LongTimer = LongTimer::from_secs(10);
+const FAILURE_PAUSE_MIN: Duration = Duration::from_secs(10);
 const FAILURE_PAUSE_MAX: Duration = Duration::from_mins(15);
 /// The shortest time between two reports of a download's progress, because each is a write to etcd.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
@@ -148,7 +150,7 @@ impl BackgroundWork for Preparer {
             // This cannot fail, because `self` has a sender.
             self.speech.supply.subscribe().wait_for(|supply| !matches!(supply, Supply::Ready(..))).await.ok();
         } else {
-            sleep(self.pause).await;
+            clock::sleep(self.pause).await;
         }
     }
 
@@ -185,7 +187,7 @@ struct Backoff {
 impl Backoff {
     fn next_pause(&mut self, now: Instant) -> Duration {
         let recent = self.last.filter(|(failed_at, _)| now - *failed_at < 4 * FAILURE_PAUSE_MAX);
-        let pause = recent.map_or(FAILURE_PAUSE_MIN.get(), |(_, pause)| (2 * pause).min(FAILURE_PAUSE_MAX));
+        let pause = recent.map_or(FAILURE_PAUSE_MIN, |(_, pause)| (2 * pause).min(FAILURE_PAUSE_MAX));
         self.last = Some((now, pause));
         pause
     }

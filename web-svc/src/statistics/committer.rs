@@ -21,8 +21,8 @@ use triton_metadata::{
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
 use crate::{app::App, lti::scores};
 
-/// The shortest pause between two rounds. Many tests wait for a round, so it is shorter in debug builds.
-const PAUSE_MIN: Duration = Duration::from_secs(if cfg!(debug_assertions) { 2 } else { 10 });
+/// The shortest pause between two rounds.
+const PAUSE_MIN: Duration = Duration::from_secs(10);
 /// The pause for each commit of the last round. It bounds the rate of commits, however many videos people watch.
 const PAUSE_PER_COMMIT: Duration = Duration::from_secs(3);
 /// The number of conflicts after which the rest waits for the next round.

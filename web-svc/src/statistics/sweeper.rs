@@ -19,8 +19,8 @@ use triton_metadata::{
 use super::{Counters, attendance::AttendanceRecord, today};
 use crate::{app::App, upkeep::is_receiving_records};
 
-/// The time from the election of a leader to its first round. Tests wait for it, so it is shorter in debug builds.
-const FIRST_PAUSE: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 60 });
+/// The time from the election of a leader to its first round.
+const FIRST_PAUSE: Duration = Duration::from_secs(60);
 const INTERVAL: Duration = Duration::from_secs(12 * 60 * 60);
 /// The number of records per change. Each needs up to two operations, and an attendance record has up to 21 KiB.
 const RECORDS_PER_CHANGE: u32 = 40;

@@ -24,13 +24,12 @@ use crate::{
     videos::lifecycle::{deletion, generation::delete_jobs},
 };
 
-/// The longest pause between two rounds. A timer is needed because trash becomes due as time passes, which takes less
-/// time in debug builds.
-const ROUND_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 1 } else { 5 });
+/// The longest pause between two rounds. A timer is needed because trash becomes due as time passes.
+const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 /// The pause between two searches for expired former files.
 const FORMER_FILES_INTERVAL: Duration = Duration::from_secs(3600);
 /// The pause between two searches for loans that a crash has left behind.
-const LOANS_INTERVAL: Duration = Duration::from_secs(if cfg!(debug_assertions) { 10 } else { 300 });
+const LOANS_INTERVAL: Duration = Duration::from_secs(300);
 /// The number of trash records per round.
 const ROUND_MAX: u32 = 32;
 /// The number of jobs that one change deletes.
@@ -58,8 +57,8 @@ impl Janitor {
             changes,
             abandoned: AbandonedUploads::default(),
             last_changes: tus::LastChanges::default(),
-            former_files_due: Instant::now(),
-            loans_due: Instant::now(),
+            former_files_due: clock::instant(),
+            loans_due: clock::instant(),
         }
     }
 }
@@ -79,14 +78,14 @@ impl BackgroundWork for Janitor {
         if let Err(error) = round(&self.app, &mut self.abandoned, &mut self.last_changes).await {
             tracing::warn!(%error, "the janitor could not finish its round and will try again");
         }
-        if self.former_files_due <= Instant::now() {
-            self.former_files_due = Instant::now() + FORMER_FILES_INTERVAL;
+        if self.former_files_due <= clock::instant() {
+            self.former_files_due = clock::instant() + FORMER_FILES_INTERVAL;
             if let Err(error) = deletion::tidy_edited_videos(&self.app).await {
                 tracing::warn!(%error, "cannot look for expired former files; a later round tries again");
             }
         }
-        if self.loans_due <= Instant::now() {
-            self.loans_due = Instant::now() + LOANS_INTERVAL;
+        if self.loans_due <= clock::instant() {
+            self.loans_due = clock::instant() + LOANS_INTERVAL;
             if let Err(error) = end_lapsed_loans(&self.app).await {
                 tracing::warn!(?error, "cannot check the rights of lenders; a later round tries again");
             }

@@ -3,10 +3,11 @@
 
 use std::{collections::HashMap, time::Duration};
 
+use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, VideoId, rest::video::VideoState};
-use triton_http::{LongTimer, background::BackgroundWork};
+use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
+use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
     records::VideoRecord,
@@ -23,7 +24,7 @@ const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 const UPLOADS_MAX: u32 = 10_000;
 /// The time after which the upload of a missing process is deleted. A process that only seems to be missing for a
 /// moment must not lose an upload that it still receives.
-const PROCESS_GONE_AFTER: LongTimer = LongTimer::from_secs(30);
+const PROCESS_GONE_AFTER: Duration = Duration::from_secs(30);
 
 /// Deletes the interrupted uploads that this process received. Every process runs this.
 pub(crate) struct UploadCleaner(pub(crate) App);
@@ -63,7 +64,7 @@ pub(crate) struct AbandonedUploads(HashMap<VideoId, Instant>);
 impl AbandonedUploads {
     /// Deletes the uploads whose process is gone, because the rest will never arrive. Only the leader calls this.
     pub(crate) async fn delete(&mut self, app: &App) -> Result<(), StoreError> {
-        let now = Instant::now();
+        let now = clock::instant();
         let mut remaining = HashMap::new();
         for video in app.store.videos_in_state(VideoState::Uploading, UPLOADS_MAX).await? {
             let Some(process) = &video.value.receiving_process else { continue };
@@ -72,7 +73,7 @@ impl AbandonedUploads {
             }
             let since = self.0.get(&video.value.id).copied().unwrap_or(now);
             // A single process need not wait: only its previous run can have received the upload.
-            let is_due = app.membership.is_alone() || now.duration_since(since) > PROCESS_GONE_AFTER.get();
+            let is_due = app.membership.is_alone() || now.duration_since(since) > PROCESS_GONE_AFTER;
             let id = video.value.id;
             match if is_due { was_processed(app, id).await } else { None } {
                 Some(true) => forget_upload(app, id).await,
@@ -89,7 +90,7 @@ impl AbandonedUploads {
 /// client disconnects or the process dies.
 pub(crate) fn delete_cancelled_form(app: &App, id: VideoId) {
     let worker = app.clone();
-    app.tasks.spawn(async move { delete_interrupted_upload(&worker, id, 0).await });
+    app.tasks.spawn(async move { delete_interrupted_upload(&worker, id, 0).await }.boxed());
 }
 
 /// Deletes an upload that will not be completed. The number of its parts is not recorded, so this looks for them on the

@@ -35,6 +35,11 @@ impl Backups {
         Some(Self { destination, variables: s3.variables(), s3: Some(s3), ..Self::in_directory() })
     }
 
+    /// For tests that wait for the end of a lock in S3.
+    pub(crate) fn shorten_locks(&mut self) {
+        self.variables.push(("TRITON_TEST_LOCK_SECONDS", "15".to_owned()));
+    }
+
     pub(crate) fn path(&self, file: &str) -> PathBuf {
         Path::new(&self.destination).join(file)
     }

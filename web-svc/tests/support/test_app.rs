@@ -6,11 +6,14 @@
 use std::{fs::File, ops::Deref, os::unix::fs::FileExt as _, sync::OnceLock, time::Duration};
 
 use clap::{CommandFactory as _, FromArgMatches as _};
-use jiff::SignedDuration;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
+use tokio_util::task::AbortOnDropHandle;
 use triton_api::{NodeUrl, clock};
-use triton_http::monitoring::{metrics, telemetry};
+use triton_http::{
+    monitoring::{metrics, telemetry},
+    test_clock,
+};
 use triton_metadata::journal::{Change, Expect, RecordKey};
 use triton_testkit::Site;
 use web_svc::{
@@ -26,6 +29,7 @@ static LOG: OnceLock<File> = OnceLock::new();
 pub(crate) struct TestApp {
     /// The service has threads of its own, so that a test may block its thread.
     service: Option<(Runtime, Running)>,
+    clock: Option<AbortOnDropHandle<()>>,
     arguments: Vec<String>,
     site: Site,
 }
@@ -37,7 +41,7 @@ impl TestApp {
         let site = Site::reserve();
         let given = DEFAULTS.iter().chain(arguments).map(ToString::to_string);
         let arguments = given.chain(site.arguments()).chain([site.node_argument()]).collect();
-        let mut app = Self { service: None, arguments, site };
+        let mut app = Self { service: None, clock: None, arguments, site };
         app.restart().await;
         app
     }
@@ -63,6 +67,10 @@ impl TestApp {
             file
         });
         let runtime = runtime.unwrap();
+        self.clock = Some({
+            let _inside = runtime.enter();
+            test_clock::listen(&self.site.clock_socket()).unwrap()
+        });
         let start = move || {
             let running = runtime.block_on(Box::pin(service::start(&config))).unwrap();
             (runtime, running)
@@ -115,8 +123,8 @@ impl Drop for TestApp {
 }
 
 /// Moves the clock of every test application in this process.
-pub(crate) fn pass_hours(hours: i64) {
-    clock::advance(SignedDuration::from_hours(hours));
+pub(crate) fn pass_hours(hours: u64) {
+    clock::advance(Duration::from_hours(hours));
 }
 
 /// The log of every test application in this process.

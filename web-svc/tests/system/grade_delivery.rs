@@ -1,9 +1,10 @@
 //! Grades wait in the outbox while the learner is watching, and while the platform fails.
 
+use std::time::Duration;
+
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{Dialect, LearningPlatform, Visit, WebService, clips, eventually};
+use triton_testkit::{Dialect, LearningPlatform, Visit, WebService, Work, clips, eventually, fast_forward};
 
 use crate::{
     SETTLE_DEADLINE,
@@ -14,9 +15,12 @@ use crate::{
     support::callers::People,
 };
 
+/// The time for which the grade of somebody who has not finished waits.
+const WATCHING_PAUSE: Duration = Duration::from_secs(60);
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
-    let mut web = WebService::start_with(&[], |program| program.env(SHORT_TIMERS, "1")).await;
+    let mut web = WebService::start(&[]).await;
     let (admin, platform) = (People::of(&web).await.admin, LearningPlatform::start(Dialect::Moodle).await);
     connect(&admin, &platform, &web.origin).await;
     let (teacher, dir) =
@@ -29,16 +33,20 @@ async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
 
     watch([0, 1000]).await;
     watch([0, 1000]).await;
+    web.round(Work::Statistics).await;
+    web.pass(WATCHING_PAUSE).await;
     eventually(SETTLE_DEADLINE, async || !platform.scores().is_empty()).await;
 
     platform.fail_scores(usize::MAX);
     watch([1000, 2000]).await;
+    web.round(Work::Statistics).await;
     let is_waiting = async || admin.json("/api/v1/lti/refusals").await["items"][0]["reason"] == "grade";
     eventually(SETTLE_DEADLINE, is_waiting).await;
     web.process.kill();
     platform.fail_scores(0);
     web.restart().await;
-    eventually(SETTLE_DEADLINE, async || platform.scores().len() >= 2).await;
+    web.pass(WATCHING_PAUSE).await;
+    fast_forward(&[&web], eventually(SETTLE_DEADLINE, async || platform.scores().len() >= 2)).await;
 
     let share = |score: &Value| score["scoreGiven"].as_f64().unwrap() / score["scoreMaximum"].as_f64().unwrap();
     let shares: Vec<f64> = platform.scores().iter().map(share).collect();

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeSet, fs, path::Path, time::Duration};
 
-use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::{clock, rest::webhook::EVENT_TYPES};
@@ -177,7 +176,7 @@ async fn pauses_grow_and_a_message_is_dropped_after_a_day() {
             .await;
         let Some(message) = waiting().await else { break };
         pauses.push(clock::now().duration_until(message.not_before));
-        clock::advance(*pauses.last().unwrap() + SignedDuration::from_secs(1));
+        web.pass(pauses.last().unwrap().unsigned_abs() + Duration::from_secs(1)).await;
     }
     assert!(pauses[..7].is_sorted_by(|earlier, later| *earlier * 2 < *later), "{pauses:?}");
     assert!((22..24).contains(&began.duration_until(clock::now()).as_hours()), "{pauses:?}");

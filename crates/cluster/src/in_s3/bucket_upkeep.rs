@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use triton_api::rest::cluster::BucketUsage;
-use triton_http::{LongTimer, background::BackgroundWork};
+use triton_http::background::BackgroundWork;
 use triton_ring::bucket::{Bucket, Folder};
 
 use super::ownership;
@@ -16,7 +16,7 @@ use crate::{
     orphans::{self, OrphanError, SeenOrphans},
 };
 
-const ROUND_INTERVAL: LongTimer = LongTimer::from_secs(60);
+const ROUND_INTERVAL: Duration = Duration::from_secs(60);
 /// A copy of the metadata is recognised as restored once the marker has been renewed after it.
 const RENEW_INTERVAL: Duration = Duration::from_secs(15 * 60);
 /// A count stays valid for this long per blob, because listings cost money. Each search for orphans counts, too.
@@ -64,7 +64,7 @@ impl BackgroundWork for BucketUpkeep<'_> {
 
     async fn wait(&mut self) {
         if !std::mem::take(&mut self.is_first_round) {
-            sleep(ROUND_INTERVAL.get().min(self.cluster.inner.settings.orphan_interval)).await;
+            sleep(ROUND_INTERVAL.min(self.cluster.inner.settings.orphan_interval)).await;
         }
     }
 
@@ -101,7 +101,7 @@ impl BackgroundWork for MarkerRenewal<'_> {
         let renewal = ownership::renew(records.journal(), records.store(), self.bucket);
         self.pause = RENEW_INTERVAL;
         if let Some(Err(error)) = stop.run_until_cancelled(Box::pin(renewal)).await {
-            self.pause = ROUND_INTERVAL.get();
+            self.pause = ROUND_INTERVAL;
             tracing::warn!(%error, "cannot renew the marker in the bucket; the next round tries again");
         }
     }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use triton_api::{
-    NodeId,
+    NodeId, clock,
     rest::layout::{Layout, LayoutNode, NodeState},
 };
 use triton_http::background::BackgroundWork;
@@ -79,7 +79,7 @@ impl Cluster {
         // If the removal of a node is staged, do not use the node again automatically.
         let staged = state.staged();
         known.nodes.retain(|entry| staged.entry(entry.id).is_none_or(|staged| !staged.remove));
-        let now = Timestamp::now();
+        let now = clock::now();
         match decide(layout, &self.observations(layout), &known, delays, now) {
             Some(decision) => self.carry_out(decision, &state, past, now).await,
             None => Ok(()),

@@ -5,8 +5,8 @@ use std::{sync::atomic::Ordering, time::Duration};
 use bytes::Bytes;
 use object_store::{Attributes, PutMode, PutOptions, path::Path};
 use tokio::time::{Instant, sleep};
-use triton_api::{BlobKey, rest::storage::BlobReceipt};
-use triton_http::{LongTimer, background::jittered};
+use triton_api::{BlobKey, clock, rest::storage::BlobReceipt};
+use triton_http::background::jittered;
 use triton_s3::S3Error;
 
 use super::{
@@ -16,7 +16,7 @@ use super::{
 use crate::{RingError, write::HASH_INLINE_BYTES_MAX};
 
 /// The time for which a write is retried after its first failure. A form upload cannot be resumed.
-const RETRY_TIME: LongTimer = LongTimer::from_secs(30);
+const RETRY_TIME: Duration = Duration::from_secs(30);
 /// The number of attempts to create an object while another request changes it, and the pause between them.
 const ATTEMPTS_MAX: u32 = 4;
 const ATTEMPT_PAUSE: Duration = Duration::from_millis(400);
@@ -73,7 +73,8 @@ impl Bucket {
                 timeouts += 1;
                 timeouts == 1 && self.look(&Folder::Blobs.path(key)).await.is_ok()
             } else {
-                cause.is_transient() && failed_at.get_or_insert_with(Instant::now).elapsed() < RETRY_TIME.get()
+                let now = clock::instant();
+                cause.is_transient() && now - *failed_at.get_or_insert(now) < RETRY_TIME
             };
             if !may_succeed {
                 return Err(cause);

@@ -236,7 +236,7 @@ impl Claim {
     {
         let mut work = pin!(work);
         loop {
-            if let Ok(done) = timeout_at(self.committed_at + TOUCH_EVERY.get(), &mut work).await {
+            if let Ok(done) = timeout_at(self.committed_at + TOUCH_EVERY, &mut work).await {
                 return Ok(done?);
             }
             match self.commit().await {

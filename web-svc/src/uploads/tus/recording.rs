@@ -2,8 +2,9 @@
 //!
 //! The page appends a piece every few seconds. The janitor finishes an abandoned recording instead of deleting it.
 
+use std::time::Duration;
+
 use triton_api::BlobKey;
-use triton_http::LongTimer;
 use triton_metadata::records::{PART_BYTES, UploadKind, UploadRecord, VideoRecord};
 use triton_ring::{Ring, RingError};
 
@@ -12,7 +13,7 @@ const METADATA_NAME: &str = "recording";
 
 /// A recording is abandoned if its record has not changed for this time. During a pause, its sender appends empty
 /// chunks.
-pub(super) const ABANDONED_AFTER: LongTimer = LongTimer::from_secs(300);
+pub(super) const ABANDONED_AFTER: Duration = Duration::from_secs(300);
 
 /// Returns true for a recording whose length is still unknown. The mark is read from the metadata, because older web
 /// services keep that, too.

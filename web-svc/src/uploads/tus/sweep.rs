@@ -3,10 +3,10 @@
 
 use std::{collections::HashMap, time::Duration};
 
+use futures_util::FutureExt as _;
 use jiff::Timestamp;
 use tokio::time::Instant;
 use triton_api::{VideoId, clock};
-use triton_http::LongTimer;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, Revision},
     records::{UploadKind, UploadRecord, UploadState},
@@ -32,7 +32,7 @@ const UPLOADS_PER_ROUND_MAX: u32 = 10_000;
 const STEPS_MAX: usize = 32;
 /// An upload is unattended if its record has not changed for this time. Requests that work on an upload update it more
 /// often.
-const UNATTENDED_AFTER: LongTimer = LongTimer::from_secs(60);
+const UNATTENDED_AFTER: Duration = Duration::from_secs(60);
 
 /// The revision of each upload and the time at which this process first saw it. Clocks of different
 /// machines are never compared.
@@ -72,7 +72,7 @@ enum Step {
 
 /// Decides on the next step for an upload, if one is due.
 fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Option<Step> {
-    let is_unattended = unchanged_for >= UNATTENDED_AFTER.get();
+    let is_unattended = unchanged_for >= UNATTENDED_AFTER;
     let can_finish = match record.kind {
         UploadKind::Single => record.is_complete(),
         UploadKind::Partial => false,
@@ -81,7 +81,7 @@ fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Optio
     match record.state {
         // A recording does not expire, even if no web service has run for days.
         UploadState::Open if recording::is_running(record) => {
-            (unchanged_for >= recording::ABANDONED_AFTER.get()).then_some(Step::FinishRecording)
+            (unchanged_for >= recording::ABANDONED_AFTER).then_some(Step::FinishRecording)
         }
         // Expiry takes hours, so differences between wall clocks do not matter.
         UploadState::Open if record.has_expired(now) => Some(Step::End),
@@ -97,7 +97,7 @@ fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Optio
 pub async fn sweep(app: &App, last_changes: &mut LastChanges) -> Result<(), StoreError> {
     let uploads = app.store.list::<UploadRecord>("upload/", UPLOADS_PER_ROUND_MAX).await?;
     let uploads: Vec<_> = uploads.into_iter().map(|(_, upload)| upload).collect();
-    let (unchanged, now) = (last_changes.update(&uploads, Instant::now()), clock::now());
+    let (unchanged, now) = (last_changes.update(&uploads, clock::instant()), clock::now());
     let due = uploads.into_iter().zip(unchanged).filter_map(|(upload, unchanged_for)| {
         let step = step(&upload.value, unchanged_for, now)?;
         Some((step, upload))
@@ -164,15 +164,18 @@ async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<()
     app.journal.commit(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?).await?;
     tracing::info!(upload.id = %id, "finishing a complete upload that no request is working on");
     let worker = app.clone();
-    app.tasks.spawn(async move {
-        let finished = match kind {
-            UploadKind::Final => join(&worker, id).await,
-            UploadKind::Single | UploadKind::Partial => queue_if_complete(&worker, id).await,
-        };
-        if let Err(error) = finished {
-            tracing::warn!(upload.id = %id, %error, "cannot finish a complete upload yet");
+    app.tasks.spawn(
+        async move {
+            let finished = match kind {
+                UploadKind::Final => join(&worker, id).await,
+                UploadKind::Single | UploadKind::Partial => queue_if_complete(&worker, id).await,
+            };
+            if let Err(error) = finished {
+                tracing::warn!(upload.id = %id, %error, "cannot finish a complete upload yet");
+            }
         }
-    });
+        .boxed(),
+    );
     Ok(())
 }
 
@@ -301,6 +304,6 @@ mod tests {
 
     #[test]
     fn touches_are_frequent_enough() {
-        assert!(UNATTENDED_AFTER.get() >= 3 * TOUCH_EVERY.get());
+        assert!(UNATTENDED_AFTER >= 3 * TOUCH_EVERY);
     }
 }

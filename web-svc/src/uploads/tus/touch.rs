@@ -4,7 +4,6 @@ use std::{future::Future, time::Duration};
 
 use tokio::time::sleep;
 use triton_api::{VideoId, clock};
-use triton_http::LongTimer;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
     records::{UploadRecord, UploadState},
@@ -16,7 +15,7 @@ use crate::app::App;
 
 /// The longest time between two updates while a process works on an upload. The janitor waits several times longer, so
 /// a single failed commit does no harm.
-pub(super) const TOUCH_EVERY: LongTimer = LongTimer::from_secs(15);
+pub(super) const TOUCH_EVERY: Duration = Duration::from_secs(15);
 
 /// Works on an upload without a claim, and updates its record meanwhile.
 pub(super) async fn with_touches<T>(app: &App, id: VideoId, work: impl Future<Output = T>) -> T {
@@ -25,7 +24,7 @@ pub(super) async fn with_touches<T>(app: &App, id: VideoId, work: impl Future<Ou
             tracing::warn!(upload.id = %id, %error, "cannot touch an upload yet");
         }
     };
-    repeat_during(TOUCH_EVERY.get(), touch, work).await
+    repeat_during(TOUCH_EVERY, touch, work).await
 }
 
 /// Runs `act` once every `period` until `work` is done.

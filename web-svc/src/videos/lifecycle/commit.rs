@@ -20,9 +20,8 @@ use crate::{
     videos::{over_quota, store_blob},
 };
 
-/// The time for which deleted blobs stay available, so that clients can finish reading them. Many tests wait for its
-/// end, so it is shorter in debug builds.
-const TRASH_GRACE: SignedDuration = SignedDuration::from_secs(if cfg!(debug_assertions) { 1 } else { 10 });
+/// The time for which deleted blobs stay available, so that clients can finish reading them.
+const TRASH_GRACE: SignedDuration = SignedDuration::from_secs(10);
 
 /// The errors of the code that commits.
 pub(crate) trait CommitError: From<Refusal> + From<JournalError> + From<StoreError> + From<RingError> {}

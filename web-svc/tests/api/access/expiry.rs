@@ -4,11 +4,10 @@ use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::json;
 use triton_api::clock;
-use triton_testkit::eventually;
 
 use super::sharing::first_segment;
 use crate::{
-    NO_ENCODING, SETTLE_DEADLINE,
+    NO_ENCODING,
     support::{
         callers::People,
         test_app::{TestApp, pass_hours},
@@ -49,6 +48,6 @@ async fn trash_and_unused_sessions_last_thirty_days() {
     assert_eq!(viewer.get("/api/v1/sessions").await.0, 401);
 
     pass_hours(30 * 24 - 1);
-    eventually(SETTLE_DEADLINE, async || web.node().info().await.unwrap().blobs == 0).await;
+    web.tidy_until(async || web.node().info().await.unwrap().blobs == 0).await;
     anonymous.sign_in("owner").await.send(Method::POST, &format!("{video}/restore"), json!({}), 404).await;
 }

@@ -195,7 +195,7 @@ async fn uploads_in_progress_count_towards_the_quota() {
     resume.send(()).unwrap();
     assert_eq!(slow.await.unwrap(), 202);
     assert_eq!(owner.json("/api/v1/videos?mine=true").await["items"].as_array().unwrap().len(), 1);
-    eventually(Duration::from_secs(120), || async { blobs().await == 2 }).await;
+    web.tidy_until(|| async { blobs().await == 2 }).await;
 }
 
 /// Hashing is slow, so nobody may cause it with links that the video has no room for.

@@ -13,10 +13,14 @@ use crate::{
     },
 };
 
+const OTHERS: usize = 2_000;
+
 /// Adds enough people that a search needs the indexes. Some have the same display name.
 async fn add_pupils(admin: &Caller) {
     let names = ["Zoë O'Neil", "İpek Öz", "anna berg", "Anna", "山田 太郎", "Jo-Ann 100%", "Abcab"];
-    let rows: Vec<String> = (0..70).map(|at| format!("p{at};{};{}a\n", names[at % 7], at % 12)).collect();
+    let mut rows: Vec<String> = (0..70).map(|at| format!("p{at};{};{}a\n", names[at % 7], at % 12)).collect();
+    // These match no text of the test. They push most of the others out of the window that a search reads first.
+    rows.extend((0..OTHERS).map(|at| format!("b{at};Bb {at};\n")));
     let import = admin.request(Method::POST, "/api/v1/user-imports");
     let answer = import.body(format!("Benutzername;Name;Gruppe\n{}", rows.concat())).send().await.unwrap();
     assert_eq!(answer.status(), 200);
@@ -29,10 +33,11 @@ fn names(page: &Value) -> Vec<String> {
 /// The user names on all pages of a list.
 async fn paged(caller: &Caller, path: &str) -> Vec<String> {
     let (mut found, mut cursor) = (Vec::new(), Some(String::new()));
+    let limit = if path.ends_with("q=") { 200 } else { 4 };
     while let Some(after) = cursor {
-        let page = caller.json(&format!("{path}&limit=4&cursor={after}")).await;
+        let page = caller.json(&format!("{path}&limit={limit}&cursor={after}")).await;
         cursor = page["next_cursor"].as_str().map(str::to_owned);
-        assert!(names(&page).len() == 4 || cursor.is_none(), "{path}: {page}");
+        assert!(names(&page).len() == limit || cursor.is_none(), "{path}: {page}");
         found.extend(names(&page));
     }
     found
@@ -46,7 +51,7 @@ async fn pages_and_searches_find_the_same_people_as_reading_all() {
     let path = format!("/api/v1/users/{}", user_id(&admin, "p5").await);
     admin.send(Method::PATCH, &path, json!({"display_name": "Zz 1a", "disabled": true}), 200).await;
     let all: Vec<User> = serde_json::from_value(admin.json("/api/v1/users").await["items"].take()).unwrap();
-    assert_eq!(all.len(), 74);
+    assert_eq!(all.len(), 74 + OTHERS);
     assert!(all.is_sorted_by_key(|user| (user.display_name.to_lowercase(), user.id.to_string())));
     let those = |fits: &dyn Fn(&User) -> bool| -> Vec<String> {
         all.iter().filter(|user| fits(user)).map(|user| user.name.clone()).collect()

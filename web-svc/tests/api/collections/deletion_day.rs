@@ -5,7 +5,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::clock;
 use triton_metadata::store::catalog_copies::CatalogCopies;
-use triton_testkit::eventually;
+use triton_testkit::{Work, eventually};
 
 use super::{School, VIDEOS, collection, titles};
 use crate::{
@@ -29,8 +29,9 @@ async fn lend_one(school: &School) -> (String, String) {
     (video, borrower)
 }
 
-async fn wait_until_emptied(owner: &Caller, course: &str) {
-    eventually(SETTLE_DEADLINE, async || owner.json(course).await["delete_on"].is_null()).await;
+async fn assert_emptied(web: &TestApp, owner: &Caller, course: &str) {
+    web.round(Work::DeletionDays).await;
+    assert!(owner.json(course).await["delete_on"].is_null());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -51,7 +52,7 @@ async fn own_videos_and_attendance_go_on_the_day_and_lent_videos_stay() {
     assert_eq!(records().await, 1);
 
     pass_hours(3 * 24);
-    wait_until_emptied(&owner, &course).await;
+    assert_emptied(&school.web, &owner, &course).await;
     assert_eq!(titles(&owner.json(&format!("{course}/videos")).await), ["Lent"]);
     assert_eq!(records().await, 0);
     let activity = async || school.people.admin.json("/api/v1/activity").await.to_string();
@@ -103,7 +104,7 @@ async fn restores_keep_loans_and_ends_and_a_passed_day_waits_for_the_owner() {
     }
     owners[0].send(Method::PATCH, &course, json!({"delete_on": day.yesterday().unwrap()}), 422).await;
     owners[0].send(Method::PATCH, &course, json!({"delete_on": day}), 200).await;
-    wait_until_emptied(&owners[0], &course).await;
+    assert_emptied(&imported, &owners[0], &course).await;
     for (owner, videos) in owners.iter().zip([1, 2, 2]) {
         assert_eq!(owner.json(&course).await["video_count"], videos);
     }

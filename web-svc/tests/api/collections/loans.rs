@@ -1,5 +1,7 @@
 //! A lent video plays for a second class, and for nobody else.
 
+use std::time::Duration;
+
 use jiff::{SignedDuration, Timestamp};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -310,7 +312,7 @@ async fn addresses_end_with_their_time_and_the_archive_closes_only_lists_and_han
         for download in [&opened["collection"]["download"], &opened["items"][0]["download"]] {
             assert_eq!(people.anonymous.get(download.as_str().unwrap()).await.0 == 200, expected[1]);
         }
-        clock::advance(SignedDuration::from_hours(2));
+        clock::advance(Duration::from_hours(2));
     }
     open_link(&school, &link, 404).await;
     assert_eq!(people.anonymous.get(&hand_in).await.0, 404);

@@ -1,5 +1,7 @@
 //! Notices reach the people whom a change concerns, and leave with their rights.
 
+use std::time::Duration;
+
 use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -78,9 +80,9 @@ async fn notices_appear_at_their_time_while_they_hold() {
     school.edit_course(json!({"due_at": in_days(5), "delete_on": in_days(32).strftime("%F").to_string()})).await;
     read(pupil).await;
     read(editor).await;
-    clock::advance(SignedDuration::from_hours(30));
+    clock::advance(Duration::from_hours(30));
     assert!(unread(pupil).await.is_empty());
-    clock::advance(SignedDuration::from_hours(44));
+    clock::advance(Duration::from_hours(44));
     assert_eq!(unread(pupil).await, ["“Biology” is due in 2 days", "New in “Biology”: “Mitosis”"]);
     assert!(unread(editor).await[0].starts_with("The videos of “Biology” go to the trash in 2"));
     school.edit_course(json!({"due_at": null, "delete_on": null})).await;

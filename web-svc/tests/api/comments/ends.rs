@@ -5,11 +5,10 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::{CommentId, UserId, VideoId, clock};
 use triton_metadata::records::{CommentRecord, DiscussionId};
-use triton_testkit::eventually;
+use triton_testkit::Work;
 
 use super::{allow, lesson, read, write};
 use crate::{
-    SETTLE_DEADLINE,
     api::{
         accounts::many_people::user_id,
         collections::{School, collection, loans, unzip},
@@ -17,9 +16,12 @@ use crate::{
     support::test_app::{TestApp, pass_hours},
 };
 
-async fn wait_for_records(web: &TestApp, count: usize) {
-    let records = async || web.running().store().list::<Value>("comment/", 99).await.unwrap().len();
-    eventually(SETTLE_DEADLINE, async || records().await == count).await;
+async fn assert_swept_to(web: &TestApp, count: usize) {
+    // The second round deletes the replies to the threads that the first one has deleted.
+    for _ in 0..2 {
+        web.round(Work::CommentSweep).await;
+    }
+    assert_eq!(web.running().store().list::<Value>("comment/", 99).await.unwrap().len(), count);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -30,7 +32,7 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     let record = CommentRecord::new(lost, UserId::LOCAL, "lost".to_owned());
     school.web.put_record(CommentRecord::key(CommentId::generate()), json!(record)).await;
     school.web.restart().await;
-    wait_for_records(&school.web, 0).await;
+    assert_swept_to(&school.web, 0).await;
 
     let School { web, people, editor, pupil, course, .. } = &school;
     let (owner, second) = (&people.owner, loans::second_course(&school).await);
@@ -53,17 +55,18 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     );
     assert_eq!(people.admin.status(Method::DELETE, &person).await, 204);
     assert_eq!(read(editor, &video, "").await, ["home"]);
-    wait_for_records(web, 4).await;
+    assert_swept_to(web, 4).await;
 
     let day = TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(48)).date();
     owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
     pass_hours(3 * 24);
-    wait_for_records(web, 3).await;
+    web.round(Work::DeletionDays).await;
+    assert_swept_to(web, 3).await;
     assert_eq!(owner.status(Method::DELETE, &video).await, 204);
     assert_eq!(people.creator.status(Method::DELETE, &collection(&second, "")).await, 204);
-    wait_for_records(web, 2).await;
+    assert_swept_to(web, 2).await;
     owner.send(Method::POST, &format!("{video}/restore"), Value::Null, 200).await;
     assert_eq!(read(owner, &video, "own=true").await, ["own"]);
     assert_eq!(owner.status(Method::DELETE, &format!("{video}?now=true")).await, 204);
-    wait_for_records(web, 0).await;
+    assert_swept_to(web, 0).await;
 }

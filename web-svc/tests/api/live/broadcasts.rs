@@ -1,8 +1,7 @@
 //! A broadcast from its first picture to the finished video.
 
-use std::fs;
+use std::{fs, time::Duration};
 
-use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::json;
 use triton_api::clock;
@@ -65,7 +64,7 @@ async fn broadcast_plays_at_once_and_becomes_a_video_with_every_frame() {
     owner.send(Method::PUT, &format!("{path}/cuts"), keep, 202).await;
     assert_eq!(room.frames(&room.ready(&path).await, "144p").await, (50..100).collect::<Vec<_>>());
     assert_eq!(owner.get(&format!("{live}seg-00001.m4s")).await.0, 404);
-    eventually(SETTLE_DEADLINE, || async { blobs_named(&web, "live-") + blobs_named(&web, "run-") == 0 }).await;
+    web.tidy_until(|| async { blobs_named(&web, "live-") + blobs_named(&web, "run-") == 0 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -90,7 +89,7 @@ async fn returning_sender_continues_with_another_size_and_sound() {
 
     // Nobody returns.
     eventually(SETTLE_DEADLINE, || async {
-        clock::advance(SignedDuration::from_secs(5));
+        clock::advance(Duration::from_secs(5));
         room.owner.json(&path).await["live"].is_null()
     })
     .await;
@@ -102,9 +101,9 @@ async fn returning_sender_continues_with_another_size_and_sound() {
     frames.dedup();
     assert_eq!(frames, (0..300).collect::<Vec<_>>());
 
-    clock::advance(SignedDuration::from_hours(13));
+    clock::advance(Duration::from_hours(13));
     room.owner.send(Method::PATCH, &path, json!({"title": "Yesterday"}), 200).await;
-    eventually(SETTLE_DEADLINE, || async { blobs_named(&web, "run-") == 0 }).await;
+    web.tidy_until(|| async { blobs_named(&web, "run-") == 0 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

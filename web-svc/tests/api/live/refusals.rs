@@ -1,8 +1,7 @@
 //! Senders that are refused or stopped.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, time::Duration};
 
-use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::json;
 use triton_api::clock;
@@ -57,10 +56,10 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
     assert_stopped(sender, "was ended");
     // Each attempt begins the minute anew.
     for _ in 0..2 {
-        clock::advance(SignedDuration::from_secs(40));
+        clock::advance(Duration::from_secs(40));
         room.assert_refused(&clip, "for a minute").await;
     }
-    clock::advance(SignedDuration::from_secs(60));
+    clock::advance(Duration::from_secs(60));
     let sender = room.send(ENDLESS, &clip, "").await;
     let next = room.next_video(&path).await;
     assert_kept(&room, &path, "ended").await;
@@ -70,7 +69,7 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
     // The leader joins the slices while the video is deleted. The segments of a broadcast that never played are orphans.
     let is_original =
         |file: &PathBuf| ["0,live-", "0,original-"].iter().any(|name| file.to_str().unwrap().contains(name));
-    eventually(SETTLE_DEADLINE, || async { !walk(&web.data_dir().join("node/blobs")).iter().any(is_original) }).await;
+    web.tidy_until(|| async { !walk(&web.data_dir().join("node/blobs")).iter().any(is_original) }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -122,7 +121,7 @@ async fn limits_end_a_broadcast_and_keep_its_video() {
     people.admin.send(Method::PATCH, &creator, json!({"quota_bytes": 5000}), 200).await;
     assert_stopped(room.send("-readrate 10 -stream_loop -1", &small, "").await, "space is full");
     assert_kept(&room, &room.next_video("").await, "quota").await;
-    clock::advance(SignedDuration::from_secs(60));
+    clock::advance(Duration::from_secs(60));
     room.assert_refused(&small, "space is full").await;
 
     // A broadcast without any slice leaves nothing behind.

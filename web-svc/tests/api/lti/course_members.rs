@@ -2,13 +2,10 @@
 
 use reqwest::Method;
 use serde_json::json;
-use triton_testkit::{Dialect, MemberList, eventually};
+use triton_testkit::{Dialect, MemberList, Work};
 
 use super::{Campus, DIALECTS, VIDEOS, items, text, watch};
-use crate::{
-    SETTLE_DEADLINE,
-    support::{callers::People, test_app::pass_hours},
-};
+use crate::support::{callers::People, test_app::pass_hours};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leavers_stop_being_expected_without_anybody_asking() {
@@ -21,7 +18,8 @@ async fn leavers_stop_being_expected_without_anybody_asking() {
     assert_eq!(missing().await.len(), 2);
     campus.platform.unenrol("ben", "bio");
     pass_hours(7);
-    eventually(SETTLE_DEADLINE, async || missing().await.len() == 1).await;
+    campus.web.round(Work::CourseMembers).await;
+    assert_eq!(missing().await.len(), 1);
     assert_eq!(missing().await[0]["name"], anna.user().await["name"]);
 }
 

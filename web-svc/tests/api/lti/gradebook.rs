@@ -2,7 +2,7 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_testkit::{Dialect, Visit, eventually};
+use triton_testkit::{Dialect, Visit, Work, eventually};
 
 use super::{Campus, LAUNCH, Launched};
 use crate::{SETTLE_DEADLINE, api::statistics::course::view};
@@ -32,6 +32,7 @@ async fn only_learners_get_grades_and_only_if_the_instructor_asks() {
     assert_eq!(anna.json(LAUNCH).await["counts"], true);
     anna.send(Method::POST, &progress, view(&[[0, 600]]), 204).await;
     anna.send(Method::POST, &progress, view(&[[400, 1000]]), 204).await;
+    campus.web.round(Work::Statistics).await;
     let is_complete = |score: &Value| score["activityProgress"] == "Completed";
     eventually(SETTLE_DEADLINE, async || platform.scores().iter().any(is_complete)).await;
     let scores = platform.scores();

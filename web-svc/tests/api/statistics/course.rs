@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use triton_testkit::{Program, clips, eventually};
+use triton_testkit::{Program, Work, clips, eventually};
 
 use crate::{
     READY_DEADLINE,
@@ -43,9 +43,11 @@ impl Course {
         caller.send(Method::POST, &path, view(ranges_ms), 204).await;
     }
 
-    /// Waits until the statistics of the video have this many views, and returns them.
+    /// Commits the reports, checks that the video has this many views, and returns its statistics.
     pub(crate) async fn figures(&self, views: u64) -> Value {
         let read = async || self.people.owner.json(&format!("{}/statistics", self.video)).await;
+        self.web.round(Work::Statistics).await;
+        // The commits of other web services arrive through etcd.
         eventually(READY_DEADLINE, async || read().await["views"].as_u64() >= Some(views)).await;
         let figures = read().await;
         assert_eq!(figures["views"], views);

@@ -4,7 +4,7 @@ use reqwest::{Method, multipart::Form};
 use serde_json::{Value, json};
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_metadata::{journal::RecordKey, records::Deflated};
-use triton_testkit::eventually;
+use triton_testkit::{Work, eventually};
 
 use super::course::{Course, plays_at};
 use crate::{
@@ -87,23 +87,23 @@ async fn statistics_attendance_and_comments_survive_a_restore_and_an_import_and_
     assert!(!course.export().await.contains("\"statistics/"));
     course.restart().await;
     assert!(!course.export().await.contains("\"statistics/"), "a late report must not bring them back");
-    eventually(READY_DEADLINE, async || !course.export().await.contains("\"attendance/")).await;
+    course.web.round(Work::StatisticsSweep).await;
+    assert!(!course.export().await.contains("\"attendance/"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leader_merges_old_days_and_deletes_what_older_processes_have_left() {
-    let mut course = Course::on(TestApp::start(&[]).await, "public").await;
+    let course = Course::on(TestApp::start(&[]).await, "public").await;
     let old = json!({"v": 1, "periods": {"2019-03-01": [1, 10], "2019-07": [2, 20], "2020-01-05": [4, 40]}, "new": 1});
     let (key, orphan) = (RecordKey::statistics(course.id.parse().unwrap()), RecordKey::statistics(VideoId::generate()));
     let left = RecordKey::attendance(CollectionId::generate(), UserId::generate());
     for key in [&key, &orphan, &left] {
         course.web.put_record(key.clone(), old.clone()).await;
     }
-    course.web.restart().await;
 
-    eventually(READY_DEADLINE, async || !course.export().await.contains(orphan.as_str())).await;
+    course.web.round(Work::StatisticsSweep).await;
     let export = course.export().await;
-    assert!(!export.contains(left.as_str()));
+    assert!(!export.contains(orphan.as_str()) && !export.contains(left.as_str()));
     let line: Value = serde_json::from_str(export.lines().find(|line| line.contains(key.as_str())).unwrap()).unwrap();
     let Deflated::<Value>(merged) = serde_json::from_value(line["value"].clone()).unwrap();
     assert_eq!((&merged["periods"], &merged["new"]), (&json!({"2019": [3, 30], "2020": [4, 40]}), &json!(1)));

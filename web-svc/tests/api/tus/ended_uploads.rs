@@ -35,7 +35,7 @@ async fn termination_deletes_all_blobs_even_during_a_request() {
     assert!(matches!(tus.patch(&path, 500_000, b"x").await.status, 404 | 410));
     assert!(matches!(slow.status(&content[PART + 1_000..]).await, 404 | 409 | 410));
     assert_nothing_left(&web).await;
-    eventually(SETTLE_DEADLINE, || async { tus.send("DELETE", &path, &[], Vec::new()).await.status == 404 }).await;
+    web.tidy_until(|| async { tus.send("DELETE", &path, &[], Vec::new()).await.status == 404 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -82,8 +82,8 @@ async fn expired_upload_is_deleted_completely() {
     pass_hours(12);
     let other = tus.create(content.len(), &[]).await;
     pass_hours(13);
-    eventually(SETTLE_DEADLINE, || async { tus.head(&path).await.status == 404 }).await;
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { tus.head(&path).await.status == 404 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     let remaining: Vec<_> = web.videos().await.iter().map(|video| video.id.to_string()).collect();
     assert_eq!(remaining, [id_of(&other)]);
     assert_eq!(tus.head(&other).await.status, 200);

@@ -6,9 +6,7 @@ mod integrity;
 pub(crate) mod resumed_uploads;
 mod tus_rules;
 
-use triton_testkit::{Site, eventually};
-
-use crate::SETTLE_DEADLINE;
+use triton_testkit::Site;
 
 /// Checks that the download equals the uploaded file.
 pub(crate) async fn assert_download(web: &Site, id: &str, content: &[u8]) {
@@ -21,7 +19,7 @@ pub(crate) async fn assert_download(web: &Site, id: &str, content: &[u8]) {
 
 /// Checks that no videos, blobs and temporary files are left.
 pub(crate) async fn assert_nothing_left(web: &Site) {
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     assert!(web.videos().await.is_empty());
     let files: Vec<_> = std::fs::read_dir(web.data_dir().join("work")).unwrap().collect();
     assert!(files.is_empty(), "{files:?}");
@@ -30,5 +28,5 @@ pub(crate) async fn assert_nothing_left(web: &Site) {
 /// Checks that only the parts of the original are stored, and no incomplete tail.
 pub(crate) async fn assert_parts_only(web: &Site, len: usize) {
     let parts = len.div_ceil(8 << 20) as u64;
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == parts }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == parts }).await;
 }

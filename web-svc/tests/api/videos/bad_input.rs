@@ -25,7 +25,7 @@ async fn post(web: &Site, name: &str, content: Vec<u8>) -> (u16, Value) {
 
 /// Checks that no videos, blobs and temporary files are left.
 async fn assert_nothing_left(web: &Site) {
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     assert!(web.videos().await.is_empty());
     let files: Vec<_> = std::fs::read_dir(web.data_dir().join("work")).unwrap().collect();
     assert!(files.is_empty(), "{files:?}");
@@ -106,9 +106,8 @@ async fn file_names_cannot_affect_paths_or_ids() {
     assert!(ids.insert(two["id"].as_str().unwrap().to_owned()), "the same file twice shares an id");
     assert_eq!(web.videos().await.len(), 8);
     // There are no new files outside of the data directory.
-    let above: Vec<_> =
-        std::fs::read_dir(web.data_dir().parent().unwrap()).unwrap().map(|e| e.unwrap().file_name()).collect();
-    assert_eq!(above, ["data"]);
+    let above = std::fs::read_dir(web.data_dir().parent().unwrap()).unwrap().map(|entry| entry.unwrap().path());
+    assert_eq!(above.filter(|path| *path != web.clock_socket()).collect::<Vec<_>>(), [web.data_dir()]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

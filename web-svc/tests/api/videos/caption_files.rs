@@ -20,9 +20,9 @@ use triton_metadata::{
     records::TrashRecord,
     store::{Durability, Store},
 };
-use triton_testkit::{Site, clips, eventually};
+use triton_testkit::{Site, clips};
 
-use crate::{NO_ENCODING, READY_DEADLINE, SETTLE_DEADLINE, support::test_app::TestApp};
+use crate::{NO_ENCODING, READY_DEADLINE, support::test_app::TestApp};
 
 const ENGLISH: &str =
     "1\n00:00:00,500 --> 00:00:01,500\nTom & Jerry <i>sing</i>\n\n2\n00:00:02,000 --> 00:00:09,000\nto the end\n";
@@ -96,12 +96,12 @@ async fn embedded_captions_are_listed_everywhere_and_deleted_with_the_video() {
     assert_eq!(web.text(&english.url).await.matches(" --> ").count(), 2);
     let refused = web.client().delete_captions(id, &language("en")).await.unwrap_err();
     assert!(refused.to_string().contains("own file"), "{refused}");
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == blobs_before }).await;
+    web.tidy_until(|| async { blobs(&web).await == blobs_before }).await;
 
     put(&web, id, "fr", UPLOADED).await;
     web.client().delete_permanently(id).await.unwrap();
     assert_eq!(status(&web, &format!("/media/{id}/captions/fr.vtt")).await, 404);
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == 0 }).await;
+    web.tidy_until(|| async { blobs(&web).await == 0 }).await;
 }
 
 async fn status(web: &Site, path: &str) -> u16 {
@@ -180,7 +180,7 @@ async fn uploaded_captions_replace_the_previous_ones_completely() {
     let second: Caption = send(other).await.unwrap().json().await.unwrap();
     assert_ne!(second.url, first.url, "a player could not detect the new text");
     // The first text is uploaded again. Its old blob may already be deleted.
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == blobs_before + 1 }).await;
+    web.tidy_until(|| async { blobs(&web).await == blobs_before + 1 }).await;
     assert_eq!(send(UPLOADED).await.unwrap().status(), 200);
     assert!(web.text(&first.url).await.contains("uploaded"));
     assert_eq!(listed(&web, id).await.len(), 1);
@@ -194,10 +194,10 @@ async fn uploaded_captions_replace_the_previous_ones_completely() {
     let identical = (0..4).map(|_| put(&web, id, "pt-BR", UPLOADED));
     futures_util::future::join_all(identical).await;
     assert!(web.text(&second.url).await.contains("uploaded"));
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == blobs_before + 1 }).await;
+    web.tidy_until(|| async { blobs(&web).await == blobs_before + 1 }).await;
     web.client().delete_captions(id, &language("pt-BR")).await.unwrap();
     assert_eq!(status(&web, &second.url).await, 404);
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == blobs_before }).await;
+    web.tidy_until(|| async { blobs(&web).await == blobs_before }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -224,7 +224,7 @@ async fn empty_trash(web: &Site, id: VideoId) {
         let due = TrashRecord { not_before: Timestamp::now(), ..stored.value };
         journal.commit(Change::new().put(key, Expect::Anything, &due).unwrap()).await.unwrap();
     }
-    eventually(SETTLE_DEADLINE, || async { trash().await.is_empty() }).await;
+    web.tidy_until(|| async { trash().await.is_empty() }).await;
     store.close().await;
 }
 

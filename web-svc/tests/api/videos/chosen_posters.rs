@@ -107,7 +107,7 @@ async fn chosen_poster_is_shown_everywhere_at_once_until_it_is_reset() {
         let (size, colour, _) = look(&web, dir, &address(&video), "").await;
         assert_eq!((size.as_str(), colour), ("640,360", expected), "{time_ms} ms");
     }
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == blobs_before + 1 }).await;
+    web.tidy_until(|| async { blobs(&web).await == blobs_before + 1 }).await;
     let current = address(&client.video(id).await.unwrap());
     assert_refusals(&web, id).await;
     assert_eq!(address(&client.video(id).await.unwrap()), current);
@@ -117,7 +117,7 @@ async fn chosen_poster_is_shown_everywhere_at_once_until_it_is_reset() {
     assert_eq!(look(&web, dir, &automatic, "").await.2, etag);
     client.put_poster(id, "image/png", picture.into()).await.unwrap();
     client.delete_permanently(id).await.unwrap();
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == 0 }).await;
+    web.tidy_until(|| async { blobs(&web).await == 0 }).await;
 }
 
 async fn assert_refusals(web: &Site, id: VideoId) {

@@ -67,7 +67,7 @@ pub(crate) async fn assert_nothing_left(web: &WebService, memory_before_kib: u64
     for video in web.client().videos(&VideoQuery { all: true, ..VideoQuery::default() }).await.unwrap().items {
         web.client().delete_permanently(video.id).await.unwrap();
     }
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     assert!(web.videos().await.is_empty());
     let files = || std::fs::read_dir(web.data_dir().join("work")).unwrap().count();
     eventually(SETTLE_DEADLINE, || async { files() == 0 }).await;

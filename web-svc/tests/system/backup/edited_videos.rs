@@ -37,7 +37,7 @@ async fn edit(web: &WebService, id: &str) {
 
 /// Loses the catalog when the trash is empty, and starts again. Returns the report of the recovery.
 async fn recover(web: &mut WebService, keeps_copy: bool) -> String {
-    eventually(READY_DEADLINE, async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
+    web.tidy_until(async || !web.text("/api/v1/admin/metadata").await.contains("\"trash/")).await;
     web.process.kill();
     for file in files_named(web, if keeps_copy { "/catalog.db" } else { "/catalog" }) {
         fs::remove_file(file).unwrap();

@@ -60,7 +60,8 @@ async fn killed_commands_harm_no_backup_and_are_completed_by_repeating_them() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lock_of_a_killed_command_in_s3_expires() {
-    let Some(backups) = Backups::in_s3().await else { return };
+    let Some(mut backups) = Backups::in_s3().await else { return };
+    backups.shorten_locks();
     let old = WebService::start(NO_ENCODING).await;
     let first = backups.upload(&old, "first.mp4", MIB).await;
     backups.run(&old, "create", 0);

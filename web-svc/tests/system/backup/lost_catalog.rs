@@ -106,7 +106,7 @@ async fn damaged_catalog_is_kept_and_replaced_by_its_copy() {
     let newer = owner.upload(&clip, "public").await;
     assert_eq!(owner.status(Method::DELETE, &format!("/api/v1/videos/{deleted}?now=true")).await, 204);
     let part = VideoRecord::original_part(deleted.parse().unwrap(), 0);
-    eventually(READY_DEADLINE, || async { web.node().head(&part).await.is_err() }).await;
+    web.tidy_until(|| async { web.node().head(&part).await.is_err() }).await;
     web.process.terminate(READY_DEADLINE);
     let catalog = web.data_dir().join("catalog.db");
     let mut damaged = fs::read(&catalog).unwrap();

@@ -117,7 +117,7 @@ async fn back_up_during_changes(
     let unfinished = people.owner.request(Method::POST, "/api/v1/uploads").header("tus-resumable", "1.0.0");
     assert_eq!(unfinished.header("upload-length", "1000").send().await.unwrap().status(), 201);
     let last_part = VideoRecord::original_part(doomed.parse().unwrap(), 3);
-    eventually(READY_DEADLINE, || async { web.node().head(&last_part).await.is_err() }).await;
+    web.tidy_until(|| async { web.node().head(&last_part).await.is_err() }).await;
     proxy.fault(Fault::None);
     let output = finish(creating, 0);
     assert!(output.contains("has 2 videos and 4 people"), "{output}");

@@ -10,6 +10,7 @@ use crate::{
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backup_outlasts_an_outage_and_only_the_first_contact_fails_quickly() {
     let Some(mut backups) = Backups::in_s3().await else { return };
+    backups.shorten_locks();
     let (_, endpoint) = backups.variables.iter_mut().find(|(name, _)| *name == "AWS_ENDPOINT_URL").unwrap();
     let mut s3 = Proxy::start(endpoint.strip_prefix("http://").unwrap().parse().unwrap()).await;
     *endpoint = format!("http://{}", s3.addr);

@@ -155,7 +155,7 @@ async fn bad_parts_are_refused_and_the_latest_cuts_win() {
     assert_eq!(whole["cuts"], Value::Null);
     video.assert_shows(&[0..300]).await;
     // Only the generation without cuts stays.
-    eventually(READY_DEADLINE, async || web.text("/api/v1/admin/metadata").await.matches("\"plan/").count() == 1).await;
+    web.tidy_until(async || web.text("/api/v1/admin/metadata").await.matches("\"plan/").count() == 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

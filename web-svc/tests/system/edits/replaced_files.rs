@@ -11,7 +11,7 @@ use triton_metadata::{
     records::VideoRecord,
     store::{Durability, Store},
 };
-use triton_testkit::{WebService, eventually};
+use triton_testkit::WebService;
 
 use super::edited_video::{EditedVideo, numbered_clip};
 use crate::{
@@ -77,7 +77,7 @@ async fn new_file_keeps_the_address_and_the_former_one_returns_with_its_cuts() {
     assert!(!admin.json("/api/v1/admin/health").await.to_string().contains("lost-originals"));
 
     assert_eq!(owner.status(Method::DELETE, &video.path("?now=true")).await, 204);
-    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs == 0).await;
+    web.tidy_until(async || web.node().info().await.unwrap().blobs == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -105,7 +105,7 @@ async fn former_file_returns_with_its_own_captions_and_chapters() {
     let blobs = web.node().info().await.unwrap().blobs;
     assert_eq!(video.owner.status(Method::DELETE, &video.path("/captions/en")).await, 204);
     // The trash is emptied in order, so it would also have taken the text of the former file by then.
-    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs < blobs).await;
+    web.tidy_until(async || web.node().info().await.unwrap().blobs < blobs).await;
     describe("second").await;
 
     let back = video.send(Method::POST, &format!("/former-files/{}/restore", video.id), Value::Null, 200).await;
@@ -136,7 +136,7 @@ async fn cancelled_and_expired_files_are_deleted() {
     let cancelled = video.send(Method::DELETE, "/file", Value::Null, 200).await;
     assert_eq!((&cancelled["state"], &cancelled["files"]["replacement"]), (&json!("ready"), &Value::Null));
     // Only the note about the edits stays.
-    eventually(READY_DEADLINE, async || web.node().info().await.unwrap().blobs == blobs + 1).await;
+    web.tidy_until(async || web.node().info().await.unwrap().blobs == blobs + 1).await;
 
     replace(&video, &numbered_clip(&video.dir, "25", 50, "320:180"), 202).await;
     video.owner.ready(&video.id).await;
@@ -152,7 +152,7 @@ async fn cancelled_and_expired_files_are_deleted() {
         .await
         .unwrap();
     web.restart().await;
-    eventually(READY_DEADLINE, async || web.node().head(&VideoRecord::original_part(id, 0)).await.is_err()).await;
+    web.tidy_until(async || web.node().head(&VideoRecord::original_part(id, 0)).await.is_err()).await;
     let video = EditedVideo { owner: video.owner.at(&web.origin), ..video };
     assert_eq!(video.owner.json(&video.path("")).await["files"]["former"], json!([]));
     video.cut(&[400..1600]).await;

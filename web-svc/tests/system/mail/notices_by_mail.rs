@@ -1,27 +1,30 @@
 //! Notices and reminders.
 
+use std::time::Duration;
+
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_metadata::journal::RecordKey;
-use triton_testkit::eventually;
+use triton_testkit::{Work, fast_forward};
 
 use super::{MailServer, PUBLIC_URL, add_pupil, token, until_outbox_is_empty};
-use crate::{
-    SETTLE_DEADLINE,
-    support::{
-        callers::Caller,
-        test_app::{TestApp, pass_hours},
-    },
+use crate::support::{
+    callers::Caller,
+    test_app::{TestApp, pass_hours},
 };
 
-/// Creates a course that records attendance, and waits until the mailer has noted its starting point.
+/// Creates a course that records attendance, after the mailer has noted its starting point.
 async fn course(web: &TestApp, admin: &Caller, title: &str) -> String {
-    let (store, key) = (web.running().store(), RecordKey::notice_mails("daily"));
-    eventually(SETTLE_DEADLINE, async || store.get::<Value>(&key).await.unwrap().is_some()).await;
+    web.round(Work::NoticeMails).await;
     let details = json!({"title": title, "shared_with": {"groups": ["7b"], "users": []}});
     let id = admin.add_collection(details).await;
     admin.send(Method::PATCH, &format!("/api/v1/collections/{id}"), json!({"takes_attendance": true}), 200).await;
     id
+}
+
+/// Lets the quiet time after the last notice pass, and queues the mails.
+async fn mail_notices(web: &TestApp) {
+    web.pass(Duration::from_secs(10)).await;
+    web.round(Work::NoticeMails).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -36,9 +39,11 @@ async fn many_videos_make_one_mail_at_once_or_daily_until_people_unsubscribe() {
     add_pupil(&admin, "tom", json!({"mail_notices": "daily", "language": "de"})).await;
     add_pupil(&admin, "uli", json!({})).await;
     admin.send(Method::PATCH, "/api/v1/videos", json!({"ids": videos, "set": {"collection": id}}), 200).await;
+    mail_notices(&web).await;
     let mail = server.mail("ida", 1).await;
     assert_eq!(mail["headers"]["subject"], "25 new videos in “Biology”");
     pass_hours(24);
+    mail_notices(&web).await;
     assert_eq!(server.mail("tom", 1).await["headers"]["subject"], "25 neue Videos in „Biology“");
     until_outbox_is_empty(&web).await;
     assert_eq!(server.mails().len(), 2);
@@ -74,11 +79,12 @@ async fn waiting_mails_respect_lost_rights_and_keep_titles_as_text() {
     let reminders = format!("/api/v1/collections/{id}/reminders");
     admin.send(Method::POST, &reminders, json!({}), 200).await;
     admin.send(Method::POST, &reminders, json!({}), 429).await;
-    eventually(SETTLE_DEADLINE, async || web.running().store().waiting_messages("mail").await.unwrap().0 == 6).await;
+    mail_notices(&web).await;
+    assert_eq!(web.running().store().waiting_messages("mail").await.unwrap().0, 6);
     admin.send(Method::PATCH, &tom, json!({"groups": []}), 200).await;
     admin.send(Method::PATCH, &uli, json!({"mail_notices": "never"}), 200).await;
     server.process.restart();
-    until_outbox_is_empty(&web).await;
+    fast_forward(&[&web], until_outbox_is_empty(&web)).await;
 
     assert_eq!((server.mails().len(), server.mails_to("ida").len()), (2, 2));
     for mail in server.mails() {

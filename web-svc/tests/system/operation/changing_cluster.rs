@@ -10,7 +10,6 @@ use std::{
 
 use tokio::task::JoinHandle;
 use triton_api::NodeUrl;
-use triton_http::long_timer::SHORT_TIMERS;
 use triton_testkit::{StorageNode, WebService, clips, eventually};
 
 use crate::{
@@ -38,7 +37,7 @@ pub(crate) async fn four_nodes(args: &[&str]) -> Fixture {
     }
     let urls: Vec<NodeUrl> = nodes.iter().map(|node| node.url.clone()).collect();
     let args: Vec<&str> = ["--reclaim-grace-seconds", "1"].into_iter().chain(args.iter().copied()).collect();
-    let web = WebService::start_on_with(&urls, &args, |program| program.env(SHORT_TIMERS, "1")).await;
+    let web = WebService::start_on(&urls, &args).await;
     let video = web.upload(&clip).await;
     let video = web.ready(video.id, READY_DEADLINE).await;
     let viewer = Viewer::new(&web.origin);

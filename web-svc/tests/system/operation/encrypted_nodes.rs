@@ -4,7 +4,6 @@ use std::{net::SocketAddr, time::Duration};
 
 use tempfile::TempDir;
 use triton_api::{NodeUrl, Page, rest::cluster::Node};
-use triton_http::long_timer::SHORT_TIMERS;
 use triton_testkit::{Process, Program, Proxy, WebService, clips, free_port};
 
 use super::changing_cluster::{BackgroundViewer, Fixture};
@@ -54,7 +53,7 @@ fn shows(seen: &[u8], clip: &[u8]) -> bool {
 }
 
 fn with_secret(program: Program) -> Program {
-    program.env(SECRET_VARIABLE, SECRET).env(SHORT_TIMERS, "1")
+    program.env(SECRET_VARIABLE, SECRET)
 }
 
 /// Returns the output of `tritonctl node`, as an error if the command fails.

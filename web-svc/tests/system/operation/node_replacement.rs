@@ -13,7 +13,7 @@ use triton_api::{
         rebalance::RebalancePhase,
     },
 };
-use triton_testkit::{WebService, clips, eventually};
+use triton_testkit::{WebService, Work, clips, eventually};
 
 use super::changing_cluster::{BackgroundViewer, four_nodes};
 use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::hls_viewer::Viewer};
@@ -67,6 +67,9 @@ async fn failed_node_is_replaced_and_reinstated_without_failed_reads_or_resurrec
     assert!(node(&replaced, failed_id).health_since.is_some());
     assert!(replaced.replacements[0].contains(&failed_id.to_string()), "{:?}", replaced.replacements);
     fixture.web.client().delete_permanently(deleted.id).await.unwrap();
+    // A node changes its state at most once a minute.
+    fixture.web.pass(Duration::from_secs(60)).await;
+    fixture.web.round(Work::Janitor).await;
 
     fixture.nodes[1].restart().await;
     let reinstated = wait_until_stable(&fixture.web, failed_id, NodeState::Active).await;

@@ -3,7 +3,7 @@
 use std::{fs, os::unix::fs::PermissionsExt as _};
 
 use triton_api::rest::video::VideoPatch;
-use triton_testkit::{Program, SmallDisk, WebService, clips, eventually};
+use triton_testkit::{Program, SmallDisk, WebService, clips};
 
 use crate::SETTLE_DEADLINE;
 
@@ -34,7 +34,7 @@ async fn full_disk_is_reported_and_a_deletion_frees_space() {
     let (status, text) = readiness(&web).await;
     assert!(status == 503 && text.contains("The disk of the server is full"), "{status} {text}");
     web.client().delete_permanently(id).await.unwrap();
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 
     fs::remove_file(filler).unwrap();
     assert_eq!(readiness(&web).await.0, 200);

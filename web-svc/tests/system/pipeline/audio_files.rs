@@ -2,9 +2,9 @@
 
 use std::process::Command;
 
-use triton_testkit::{WebService, clips, eventually};
+use triton_testkit::{WebService, clips};
 
-use crate::{READY_DEADLINE, SETTLE_DEADLINE};
+use crate::READY_DEADLINE;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn audio_file_plays_with_generated_video_and_is_deleted_completely() {
@@ -31,5 +31,5 @@ async fn audio_file_plays_with_generated_video_and_is_deleted_completely() {
     }
     assert!(playback.poster.is_some() && playback.storyboard.is_some());
     web.client().delete_permanently(video.id).await.unwrap();
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }

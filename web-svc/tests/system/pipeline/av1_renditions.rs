@@ -8,7 +8,7 @@ use triton_api::rest::{
 };
 use triton_testkit::{WebService, clips, eventually};
 
-use crate::{READY_DEADLINE, SETTLE_DEADLINE};
+use crate::READY_DEADLINE;
 
 /// The smallest frame size with an AV1 rendition.
 const SIZE: &str = "854x480";
@@ -37,7 +37,7 @@ async fn video_plays_in_both_codecs_and_is_deleted_completely() {
     }
     assert!(!web.process.log().contains("unexpected box"), "a warning for every chunk");
     web.client().delete_permanently(video.id).await.unwrap();
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }
 
 /// Returns a `PATH` that begins with a fake ffmpeg. It lists the AV1 encoder but cannot use it, and makes no posters.

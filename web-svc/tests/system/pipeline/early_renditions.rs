@@ -11,7 +11,7 @@ use triton_media::segment_file;
 use triton_testkit::{PausableProgram, Site, WebService, clips, eventually};
 
 use crate::{
-    READY_DEADLINE, SETTLE_DEADLINE,
+    READY_DEADLINE,
     support::{
         fixture::{clicks, frame_numbers, make, numbered},
         test_app::{TestApp, pass_hours},
@@ -143,7 +143,7 @@ async fn open_player_continues_after_the_video_is_ready_until_it_is_cut() {
     for file in ["early/index.m3u8", "early/seg-00040.m4s", "early/seg-00050.m4s", "audio-0-early/seg-00020.m4s"] {
         assert_eq!(held.get(&format!("1/{file}")).await.status(), 404, "{file}");
     }
-    eventually(SETTLE_DEADLINE, async || early_blobs(&held.web, held.id).await == 0).await;
+    held.web.tidy_until(async || early_blobs(&held.web, held.id).await == 0).await;
     assert_eq!(pieces(&held.web).await, [""; 0]);
 }
 
@@ -157,7 +157,7 @@ async fn early_renditions_of_a_ready_video_expire_after_twelve_hours() {
     assert_eq!(status("early/seg-00040.m4s").await, 200);
     assert_eq!(early_blobs(&web, id).await, 4);
     pass_hours(2);
-    eventually(SETTLE_DEADLINE, async || early_blobs(&web, id).await == 0 && pieces(&web).await.is_empty()).await;
+    web.tidy_until(async || early_blobs(&web, id).await == 0 && pieces(&web).await.is_empty()).await;
     assert_eq!(status("early/seg-00050.m4s").await, 404);
     assert_eq!(status("audio-0-early/seg-00020.m4s").await, 200, "the page keeps this address");
 }
@@ -172,7 +172,7 @@ async fn deleted_video_causes_no_work_and_leaves_nothing() {
     }
     assert_eq!(pieces(&held.web).await.len(), 2);
     held.web.client().delete_permanently(held.id).await.unwrap();
-    eventually(SETTLE_DEADLINE, async || held.web.node().info().await.unwrap().blobs == 0).await;
+    held.web.tidy_until(async || held.web.node().info().await.unwrap().blobs == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

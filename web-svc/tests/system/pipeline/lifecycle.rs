@@ -33,7 +33,7 @@ async fn video_becomes_ready_plays_downloads_unchanged_and_is_deleted_completely
 
     web.client().delete_permanently(video.id).await.unwrap();
     assert!(matches!(web.client().video(video.id).await, Err(error) if error.is_not_found()));
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     let metrics = web.text("/metrics").await;
     for name in ["triton_jobs_total{", "triton_jobs{state=\"done\"}", "http_requests_total{"] {
         assert!(metrics.contains(name), "{name} is not among {metrics}");

@@ -4,7 +4,7 @@ use triton_api::rest::video::{FailureCause, Video, VideoState};
 use triton_metadata::records::VideoRecord;
 use triton_testkit::{WebService, clips, eventually};
 
-use crate::{READY_DEADLINE, SETTLE_DEADLINE, support::hls_viewer::Viewer};
+use crate::{READY_DEADLINE, support::hls_viewer::Viewer};
 
 /// Long enough for several chunks.
 const SECONDS: u32 = 50;
@@ -103,7 +103,7 @@ async fn video_deleted_during_transcoding_leaves_nothing() {
     web.client().delete_permanently(started.id).await.unwrap();
     let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
     assert_eq!(manifest.status(), 404);
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -122,5 +122,5 @@ async fn failed_transcoding_removes_published_segments() {
     assert!(failed.reason.is_some_and(|reason| reason.contains("could not be processed")));
     let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
     assert_eq!(manifest.status(), 404);
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }

@@ -6,7 +6,7 @@ use triton_api::rest::{caption::CaptionOrigin, video::VideoState};
 use triton_testkit::{WebService, eventually};
 
 use crate::{
-    READY_DEADLINE, SETTLE_DEADLINE,
+    READY_DEADLINE,
     api::videos::caption_files::{UPLOADED, blobs, listed, put, video_with_captions},
 };
 
@@ -33,7 +33,7 @@ async fn retry_keeps_uploaded_captions_and_reads_embedded_ones_again() {
     );
     assert!(web.text(&video.captions[1].url).await.contains("uploaded"));
     client.delete_permanently(id).await.unwrap();
-    eventually(SETTLE_DEADLINE, || async { blobs(&web).await == 0 }).await;
+    web.tidy_until(|| async { blobs(&web).await == 0 }).await;
 }
 
 /// Returns a `PATH` with a fake ffmpeg that fails to encode while the file `broken` exists.

@@ -6,8 +6,7 @@ use std::{
 };
 
 use triton_api::{ProblemType, VideoId, rest::video::VideoState};
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{Etcd, Program, WebService, clips, eventually};
+use triton_testkit::{Etcd, Program, Site, WebService, clips, eventually, fast_forward};
 
 use super::s3_fixture::{Fixture, assert_original, expect, get, wait_for_verdict};
 use crate::{
@@ -31,8 +30,7 @@ async fn upload_plays_through_two_services_and_an_outage_loses_nothing() {
     let etcd = Etcd::start(1).await;
     let url = etcd.url();
     let args = ["--storage", STORAGE, "--metadata", &url, "--transcode-slots", "0"];
-    // The outage has to last longer than the retries of a write.
-    let adapt = |program: Program| fixture.with_keys(program).env(SHORT_TIMERS, "1");
+    let adapt = |program: Program| fixture.with_keys(program);
     let (first, second) = tokio::join!(WebService::start_with(&args, adapt), WebService::start_with(&args, adapt));
     // The worker learns the address from the metadata.
     let worker = WebService::worker_with(&url, &[], adapt).await;
@@ -58,9 +56,11 @@ async fn upload_plays_through_two_services_and_an_outage_loses_nothing() {
     worker.process.resume();
     let stopped_at = Instant::now();
 
-    assert_eq!(tus.patch(&upload, cut as u64, &bytes[cut..cut + 1000]).await.status, 503);
+    // The outage has to last longer than the retries of a write.
+    let sites: [&Site; 3] = [&first, &second, &worker];
+    assert_eq!(fast_forward(&sites, tus.patch(&upload, cut as u64, &bytes[cut..cut + 1000])).await.status, 503);
     let form = reqwest::multipart::Part::bytes(fs::read(&early.1).unwrap()).file_name("refused.mp4");
-    let refused = second.client().upload(None, None, form).await.unwrap_err();
+    let refused = fast_forward(&sites, second.client().upload(None, None, form)).await.unwrap_err();
     assert_eq!(refused.problem_type(), Some(ProblemType::Unavailable), "{refused}");
     assert_eq!(get(&first, &paths[0]).await.status(), 503);
     assert_eq!(Viewer::new(&second.origin).watch(&paths).await.unwrap(), segments, "cached segments still play");

@@ -1,7 +1,6 @@
 //! Tests work that is distributed over several processes.
 
 use triton_api::rest::{job::JobState, video::VideoState};
-use triton_http::long_timer::SHORT_TIMERS;
 use triton_testkit::{WebService, clips, eventually};
 
 use super::installation::Installation;
@@ -49,8 +48,7 @@ async fn another_worker_takes_over_the_job_of_a_killed_one() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn other_web_service_deletes_the_upload_of_a_killed_one() {
-    let mut installation =
-        Installation::start_with(1, &["--transcode-slots", "0"], |program| program.env(SHORT_TIMERS, "1")).await;
+    let mut installation = Installation::start(1, &["--transcode-slots", "0"]).await;
     let clip = std::fs::read(installation.clip(3)).unwrap();
     let mut body = b"--x\r\ncontent-disposition: form-data; name=\"file\"; filename=\"c.mp4\"\r\n\r\n".to_vec();
     body.extend(&clip);
@@ -66,5 +64,5 @@ async fn other_web_service_deletes_the_upload_of_a_killed_one() {
     eventually(SETTLE_DEADLINE, || async { other.videos().await.len() == 1 }).await;
     installation.webs[0].process.kill();
     let other = &installation.webs[1];
-    eventually(SETTLE_DEADLINE, || async { other.videos().await.is_empty() }).await;
+    other.tidy_until(|| async { other.videos().await.is_empty() }).await;
 }

@@ -4,8 +4,7 @@ use std::{fs, path::Path, process::Command, sync::LazyLock, time::Duration};
 
 use serde_json::json;
 use triton_api::VideoId;
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{Etcd, EtcdCertificates, EtcdOptions, Program, WebService, clips, eventually};
+use triton_testkit::{Etcd, EtcdCertificates, EtcdOptions, Program, WebService, Work, clips, eventually};
 
 use crate::{READY_DEADLINE, SETTLE_DEADLINE};
 
@@ -25,7 +24,7 @@ fn follow_guide(etcd: &Etcd, dir: &Path, name: &str) {
 
 async fn start_web(etcd: &Etcd, args: &[&str]) -> WebService {
     let url = etcd.url();
-    WebService::start_with(&[&["--metadata", &url], args].concat(), |program| program.env(SHORT_TIMERS, "1")).await
+    WebService::start(&[&["--metadata", &url], args].concat()).await
 }
 
 async fn send(request: impl FnOnce(reqwest::Client) -> reqwest::RequestBuilder) -> (u16, String) {
@@ -48,10 +47,12 @@ async fn accepts_changes(web: &WebService) {
 }
 
 async fn has_finding(web: &WebService, code: &str) -> bool {
+    web.round(Work::EtcdUpkeep).await;
     web.client().health().await.unwrap().findings.iter().any(|finding| finding.code == code)
 }
 
 async fn metric(web: &WebService, name: &str) -> f64 {
+    web.round(Work::EtcdUpkeep).await;
     let metrics = web.text("/metrics").await;
     metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok()).unwrap_or(0.0)
 }
@@ -150,7 +151,11 @@ async fn leader_compacts_early_if_the_history_would_fill_etcd() {
     for _ in 0..15 {
         assert!(write(&etcd, 0).await);
     }
-    eventually(SETTLE_DEADLINE, || async { !shell(&etcd, Path::new("."), &read_old) }).await;
+    eventually(SETTLE_DEADLINE, || async {
+        web.round(Work::EtcdUpkeep).await;
+        !shell(&etcd, Path::new("."), &read_old)
+    })
+    .await;
     assert!(shell(&etcd, Path::new("."), "etcdctl get key"));
 }
 
@@ -166,7 +171,9 @@ async fn history_of_other_programs_stays_until_etcd_is_almost_full() {
             assert!(write(&etcd, 0).await);
         }
         // Without the other key, one of the next three checks would compact.
-        tokio::time::sleep(Duration::from_secs(4)).await;
+        for _ in 0..3 {
+            web.round(Work::EtcdUpkeep).await;
+        }
         assert!(has_history());
         // This makes 74 % of the quota. The file also has free pages, so etcd may refuse the last writes.
         for _ in 0..16 {

@@ -10,8 +10,7 @@ use triton_api::{
         video::VideoState,
     },
 };
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{WebService, clips, eventually};
+use triton_testkit::{WebService, Work, clips, eventually};
 
 use super::installation::Installation;
 use crate::{READY_DEADLINE, SETTLE_DEADLINE};
@@ -22,7 +21,7 @@ fn http() -> reqwest::Client {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_web_service_knows_the_names_the_history_and_an_outage_of_etcd() {
-    let mut installation = Installation::start_with(1, &[], |program| program.env(SHORT_TIMERS, "1")).await;
+    let mut installation = Installation::start(1, &[]).await;
     let (leader, follower) = installation.leader().await;
     let (web, other) = (&installation.webs[leader], installation.webs[follower].client());
     web.ready(web.upload(&installation.clip(1)).await.id, READY_DEADLINE).await;
@@ -34,6 +33,7 @@ async fn every_web_service_knows_the_names_the_history_and_an_outage_of_etcd() {
     let id = installation.nodes[2].id;
     assert_eq!([rename(id, "a\nb").await, rename(id, &"x".repeat(65)).await], [422, 422]);
     assert_eq!([rename(NodeId::generate(), "attic").await, rename(id, " attic ").await], [404, 204]);
+    web.round(Work::Health).await;
     eventually(SETTLE_DEADLINE, || async {
         let health = other.health().await.unwrap();
         health.machines[0].switch_off.code == "videos-stop"

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use reqwest::Method;
 use serde_json::json;
 use triton_api::rest::feature::Feature;
-use triton_testkit::{Etcd, EtcdGateway, Fault, Proxy, StorageNode, WebService, eventually};
+use triton_testkit::{Etcd, EtcdGateway, Fault, Proxy, StorageNode, WebService, Work, eventually};
 
 use crate::{
     READY_DEADLINE,
@@ -33,16 +33,19 @@ async fn counts_are_exact_with_competing_commits_and_a_lost_answer() {
         let report = |at: usize, range_ms| guests[at].send(Method::POST, &path, view(&[range_ms]), 204);
         tokio::join!(report(0, [0, 4000]), report(1, [3000, 5000]));
     }
+    other.round(Work::Statistics).await;
     course.figures(400).await;
     assert!(etcd.revision().await - before < 100, "reports are committed in batches");
 
     // etcd commits the next batch, but its sender cannot learn that in time.
     proxy.fault(Fault::Delay(ANSWER_DELAY));
     guests[1].send(Method::POST, &path, view(&[[8000, 9000]]), 204).await;
+    other.round(Work::Statistics).await;
     eventually(READY_DEADLINE, async || other.process.log().contains("cannot commit statistics")).await;
     proxy.fault(Fault::None);
     course.figures(401).await;
     guests[1].send(Method::POST, &path, view(&[[9000, 10_000]]), 204).await;
+    other.round(Work::Statistics).await;
     course.figures(402).await;
     guests[1].send(Method::POST, &path, view(&[[6000, 7000]]), 204).await;
     assert!(other.process.terminate(READY_DEADLINE).success());

@@ -14,14 +14,12 @@ use triton_api::{
         transcription::{SpeechState, SpeechStatus, TranscriptionState},
     },
 };
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{Program, WebService, clips, eventually};
+use triton_testkit::{Program, WebService, clips, eventually, fast_forward};
 
 const DEADLINE: Duration = Duration::from_secs(180);
 
-/// Starts a service with this model and short pauses after failures.
 async fn service(model: &str, adapt: impl FnOnce(Program) -> Program) -> WebService {
-    WebService::start_with(&["--speech-model", model], |program| adapt(program.env(SHORT_TIMERS, "1"))).await
+    WebService::start_with(&["--speech-model", model], adapt).await
 }
 
 /// Uploads a video with an audio track, so that the service needs its model.
@@ -36,24 +34,24 @@ async fn status(web: &WebService) -> SpeechStatus {
 }
 
 async fn await_state(web: &WebService, state: SpeechState) {
-    eventually(DEADLINE, || async { status(web).await.state == state }).await;
+    fast_forward(&[web], eventually(DEADLINE, || async { status(web).await.state == state })).await;
 }
 
 /// Waits for a finding whose advice has these words. It must not raise an alarm.
 async fn await_finding(web: &WebService, code: &str, words: &str) {
     let is_expected = |found: &Finding| found.code == code && found.advice.contains(words);
-    eventually(DEADLINE, || async {
+    let is_found = || async {
         let findings = web.client().health().await.unwrap().findings;
         let found = findings.into_iter().find(is_expected);
         found.inspect(|found| assert_eq!(found.severity, Severity::Advice)).is_some()
-    })
-    .await;
+    };
+    fast_forward(&[web], eventually(DEADLINE, is_found)).await;
 }
 
 /// Waits until the engine has listened to the video.
 async fn await_transcription(web: &WebService, id: VideoId) {
     let transcription = || async { web.client().video(id).await.unwrap().transcription.unwrap() };
-    eventually(DEADLINE, || async { !transcription().await.state.is_open() }).await;
+    fast_forward(&[web], eventually(DEADLINE, || async { !transcription().await.state.is_open() })).await;
     let ended = transcription().await;
     assert_ne!(ended.state, TranscriptionState::Failed, "{ended:?}");
 }

@@ -1,17 +1,16 @@
 //! Resumable uploads whose web service or storage node is killed.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 use triton_api::{UserId, rest::video::VideoState};
-use triton_http::long_timer::SHORT_TIMERS;
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
     records::UploadState,
     store::Store,
 };
-use triton_testkit::{StorageNode, WebService, eventually};
+use triton_testkit::{StorageNode, WebService, Work, eventually};
 
 use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
@@ -44,15 +43,17 @@ async fn any_request_finishes_a_complete_upload_after_a_crash() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn service_finishes_an_unattended_upload_after_a_crash() {
-    /// The minute after which an upload is unattended, as shortened by `SHORT_TIMERS`.
-    const UNATTENDED_AFTER: Duration = Duration::from_secs(6);
-    let mut web = WebService::start_with(&["--transcode-slots", "0"], |program| program.env(SHORT_TIMERS, "1")).await;
+    const UNATTENDED_AFTER: Duration = Duration::from_secs(60);
+    let mut web = WebService::start(NO_ENCODING).await;
     let content = clip(200_000);
     let [path] = kill_before_the_probe(&mut web, &content).await;
-    let began = Instant::now();
     web.restart().await;
+    web.round(Work::Janitor).await;
+    let has_begun = web.process.log().contains("finishing a complete upload");
+    assert!(!has_begun, "the service trusted the clock of another process");
+    web.pass(UNATTENDED_AFTER).await;
+    web.round(Work::Janitor).await;
     eventually(SETTLE_DEADLINE, || is_queued(&web, &path)).await;
-    assert!(began.elapsed() >= UNATTENDED_AFTER, "the service trusted the clock of another process");
     assert_download(&web, id_of(&path), &content).await;
     assert_parts_only(&web, PART).await;
 }
@@ -76,7 +77,7 @@ async fn concurrent_requests_that_finish_an_upload_create_one_generation() {
     let video = store.video(id_of(&path).parse().unwrap()).await.unwrap().unwrap().value;
     assert_eq!(video.generation.get(), 2);
     // The plan from before the crash leaves through the trash.
-    eventually(SETTLE_DEADLINE, async || store.list::<serde_json::Value>("plan/", 10).await.unwrap().len() == 1).await;
+    web.tidy_until(async || store.list::<serde_json::Value>("plan/", 10).await.unwrap().len() == 1).await;
     assert!(jobs.iter().all(|(_, job)| job.value["generation"] == video.generation.get()), "{jobs:?}");
     assert_eq!(jobs.iter().filter(|(_, job)| job.value["kind"]["name"] == "finalize").count(), 1);
 }

@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use triton_api::rest::video::{Video, VideoState};
-use triton_http::long_timer::SHORT_TIMERS;
-use triton_testkit::{WebService, clips, eventually};
+use triton_testkit::{WebService, Work, clips};
 
 use crate::{
     SETTLE_DEADLINE,
@@ -40,15 +38,12 @@ fn cut_off(name: &str, options: &str) -> Vec<u8> {
     content
 }
 
-async fn video(web: &WebService, path: &str) -> Video {
-    web.client().video(id_of(path).parse().unwrap()).await.unwrap()
-}
+const ABANDONED_AFTER: Duration = Duration::from_secs(300);
 
-/// One test for all cases, because each of them waits for the same 30 seconds.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn abandoned_recordings_become_videos_with_all_stored_bytes() {
     let (webm, mp4, long) = (cut_off("live.webm", WEBM), cut_off("live.mp4", MP4), clip(PART + 1_000));
-    let web = WebService::start_with(&["--x264-preset", "ultrafast"], |program| program.env(SHORT_TIMERS, "1")).await;
+    let web = WebService::start(&[]).await;
     let tus = Tus::new(&web);
     // These two begin first, so the janitor would also end them first.
     let paused = begin(&tus, "recording", &webm[..10_000]).await;
@@ -59,19 +54,13 @@ async fn abandoned_recordings_become_videos_with_all_stored_bytes() {
     let behind = begin(&tus, "recording", &long[..PART]).await;
     edit(&web, &behind, |record| record.offset_bytes = 0).await;
 
-    let pausing = async {
-        loop {
-            assert_eq!(tus.patch(&paused, 10_000, &[]).await.status, 204);
-            tokio::time::sleep(Duration::from_secs(1)).await;
-        }
-    };
-    let is_finished = || async {
-        let videos = [video(&web, &behind).await, video(&web, &cut_off[0].0).await, video(&web, &cut_off[1].0).await];
-        videos.iter().all(|video| video.state == VideoState::Ready)
-    };
-    tokio::select! {
-        () = eventually(SETTLE_DEADLINE, is_finished) => {}
-        never = pausing => never,
+    web.round(Work::Janitor).await;
+    web.pass(ABANDONED_AFTER / 2).await;
+    assert_eq!(tus.patch(&paused, 10_000, &[]).await.status, 204);
+    web.pass(ABANDONED_AFTER / 2).await;
+    web.round(Work::Janitor).await;
+    for path in [&behind, &cut_off[0].0, &cut_off[1].0] {
+        web.ready(id_of(path).parse().unwrap(), SETTLE_DEADLINE).await;
     }
 
     assert_download(&web, id_of(&behind), &long[..PART]).await;
@@ -86,7 +75,7 @@ async fn abandoned_recordings_become_videos_with_all_stored_bytes() {
         assert!(sent > 150 && (sent..=named + 1).contains(&played), "{played} of {sent} frames");
         assert_eq!(tus.head(path).await.header("upload-length"), Some(&*content.len().to_string()));
     }
-    eventually(SETTLE_DEADLINE, || async { tus.head(&empty).await.status == 410 }).await;
+    web.tidy_until(|| async { tus.head(&empty).await.status == 410 }).await;
     for path in [&paused, &unmarked] {
         assert_eq!(tus.head(path).await.header("upload-defer-length"), Some("1"));
     }

@@ -54,7 +54,7 @@ async fn upload_interrupted_by_a_kill_leaves_nothing_after_the_restart() {
     web.process.kill();
     web.restart().await;
     eventually(SETTLE_DEADLINE, || async { web.videos().await.is_empty() }).await;
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -114,7 +114,7 @@ async fn form_can_be_cancelled_like_any_other_upload_and_leaves_nothing() {
         cancel_upload(&web).await;
         let answer = upload.finish().await;
         assert!(answer.starts_with("HTTP/1.1 409") && answer.contains("has cancelled this upload"), "{answer}");
-        eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+        web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     }
 }
 
@@ -124,7 +124,7 @@ async fn form_cancelled_while_its_file_is_examined_leaves_nothing() {
     let (web, upload) = upload_until_check(&ffprobe).await;
     cancel_upload(&web).await;
     upload.disconnect().await;
-    eventually(SETTLE_DEADLINE, || async { web.node().info().await.unwrap().blobs == 0 }).await;
+    web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

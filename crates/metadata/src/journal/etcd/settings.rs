@@ -2,10 +2,8 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use triton_http::LongTimer;
-
 /// The time between two checks of etcd's size and history.
-const CHECK_INTERVAL: LongTimer = LongTimer::from_secs(10);
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The settings for the use of etcd. The default connects without TLS and without a password.
 #[derive(Debug, Clone)]
@@ -39,7 +37,7 @@ impl Default for EtcdSettings {
             history: Some(Duration::from_secs(Self::HISTORY_SECONDS)),
             spares_shared_history: true,
             quota_bytes: Self::QUOTA_BYTES,
-            check_interval: CHECK_INTERVAL.get(),
+            check_interval: CHECK_INTERVAL,
         }
     }
 }

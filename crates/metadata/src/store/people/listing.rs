@@ -9,8 +9,8 @@ use sqlx::{QueryBuilder, Row as _, Sqlite, sqlite::SqliteRow};
 use super::runs;
 use crate::store::{During, Store, StoreError, decode_row};
 
-/// The number of people in the window. In debug builds, a few people are enough to reach the indexes.
-const WINDOW: u32 = if cfg!(debug_assertions) { 20 } else { 2_000 };
+/// The number of people in the window.
+const WINDOW: u32 = 2_000;
 
 /// Selects people. The default selects everybody.
 #[derive(Debug, Clone, Default)]

@@ -1,8 +1,10 @@
 //! Backups, restores and recoveries.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
-use jiff::SignedDuration;
 use rand::{Rng as _, seq::IndexedRandom as _};
 use triton_api::{BlobHash, Generation, VideoId, clock, rest::storage::InventoryEntry};
 
@@ -120,7 +122,7 @@ impl World {
     }
 
     fn restart(&mut self, event: Event<'_>) {
-        clock::advance(SignedDuration::from_mins(10));
+        clock::advance(Duration::from_mins(10));
         let before = self.video.clone();
         self.kinds.insert(kind(&event));
         self.video.apply(event).unwrap();
