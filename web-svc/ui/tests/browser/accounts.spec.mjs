@@ -1,19 +1,10 @@
 /** An installation without accounts is protected. People sign in, are added or invited, and manage their own account. */
 
 import { button, expectSignedIn, fillSignIn, heading, holdUndo, passwordField, pickFromAccountMenu } from './support/everyday-steps.mjs';
-import { test as base, expect } from './support/fixtures.mjs';
+import { expect, test } from './support/fixtures.mjs';
 import { ADMIN } from './support/session.mjs';
 
 const FIREFOX = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:146.0) Gecko/20100101 Firefox/146.0';
-
-const test = base.extend({
-  admin: async ({ installation, openSession }, use) => {
-    await installation.startWeb();
-    const admin = await openSession();
-    await admin.setUp();
-    await use(admin);
-  },
-});
 
 const userNameField = (within) => within.getByLabel('User name', { exact: true });
 

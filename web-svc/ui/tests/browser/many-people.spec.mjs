@@ -2,19 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { button, heading, holdUndo, passwordField } from './support/everyday-steps.mjs';
-import { test as base, expect } from './support/fixtures.mjs';
+import { expect, test } from './support/fixtures.mjs';
 import { ADMIN, WIDTHS } from './support/session.mjs';
 
 const PASSWORD = 'a long password of a pupil';
-
-const test = base.extend({
-  admin: async ({ installation, openSession }, use) => {
-    await installation.startWeb();
-    const admin = await openSession();
-    await admin.setUp();
-    await use(admin);
-  },
-});
 
 /** Asserts on the groups that the server has, each with its number of members. */
 function expectGroups(admin) {

@@ -3,6 +3,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { countClicks } from './support/clicks.mjs';
+import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { ENCODING_MS } from './support/installation.mjs';
 import { WIDTHS } from './support/session.mjs';
@@ -84,7 +85,6 @@ const test = base.extend({
 });
 
 const videosOf = async (person, id) => (await person.send('GET', `/collections/${id}/videos`)).items;
-const button = (page, name) => page.getByRole('button', { name, exact: true });
 
 test('25 lectures go from a folder to a class on a desktop', async ({ teacher, write, shareLectures }) => {
   const { page } = teacher;

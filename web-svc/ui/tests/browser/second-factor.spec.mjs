@@ -3,19 +3,10 @@
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { button, expectSignedIn, fillSignIn, heading, passwordField, returnToTab } from './support/everyday-steps.mjs';
-import { test as base, expect } from './support/fixtures.mjs';
+import { expect, test } from './support/fixtures.mjs';
 import { ADMIN } from './support/session.mjs';
 
 const BEN = { name: 'ben', password: 'a long password of ben' };
-
-const test = base.extend({
-  admin: async ({ installation, openSession }, use) => {
-    await installation.startWeb();
-    const admin = await openSession();
-    await admin.setUp();
-    await use(admin);
-  },
-});
 
 /** The code that an app shows so many steps from now. The server accepts the next one, too. */
 function codeOf(secret, steps) {

@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { preventAutoplay } from './support/autoplay.mjs';
 import { countClicks } from './support/clicks.mjs';
+import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { WIDTHS } from './support/session.mjs';
 
@@ -52,8 +53,6 @@ const test = base.extend({
     site.close().closeAllConnections();
   },
 });
-
-const button = (page, name) => page.getByRole('button', { name, exact: true });
 
 test('a guest link and a sandboxed player on another website count, without a cookie', async ({ school, otherSite, openSession }) => {
   const { owner, video, figures } = school;

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { autoplayStart_s } from './support/autoplay.mjs';
+import { button } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { ENCODING_MS } from './support/installation.mjs';
 import { expectPlayer, openSetting, playFrom, untilLoaded } from './support/playback.mjs';
@@ -20,8 +21,6 @@ const DOWNLOADS = [
   { format: 'SubRip', extension: 'srt', start: /^1\r?\n00:00:0\d,\d{3} --> / },
   { format: 'WebVTT', extension: 'vtt', start: /^WEBVTT/ },
 ];
-
-const button = (within, name) => within.getByRole('button', { name, exact: true });
 
 // The conversion of the model and the transcription are the costly part, so all steps share one talk.
 test('a talk gets captions by itself, which people search, read and correct', async ({ installation, openSession }) => {

@@ -42,4 +42,12 @@ export const test = base.extend({
     const complaints = sessions.flatMap(({ pageErrors, foreignRequests }) => [...pageErrors, ...foreignRequests]);
     expect(complaints, 'errors of the page, and requests to other sites').toEqual([]);
   },
+
+  /** The browser of the first administrator, on a web service without videos. */
+  admin: async ({ installation, openSession }, use) => {
+    await installation.startWeb();
+    const admin = await openSession();
+    await admin.setUp();
+    await use(admin);
+  },
 });
