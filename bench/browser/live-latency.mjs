@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CHROMIUM, FLAGS } from '../../web-svc/ui/tests/browser/support/chromium.mjs';
 
 const require = createRequire(new URL('../../checkers/', import.meta.url));
-const { chromium } = require('@playwright/test');
+const { chromium } = require('playwright-core');
 
 const FRAME_MS = 1000 / 30;
 const START_TIMEOUT_MS = 40_000;

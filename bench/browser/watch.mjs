@@ -21,7 +21,7 @@ import { startRelay } from './relay.mjs';
 import { stepAt, traceOf } from './traces.mjs';
 
 const require = createRequire(new URL('../../checkers/', import.meta.url));
-const { chromium } = require('@playwright/test');
+const { chromium } = require('playwright-core');
 
 const ARGS = [...FLAGS, '--autoplay-policy=no-user-gesture-required'];
 const SCREEN = { width: 1920, height: 1080 };
