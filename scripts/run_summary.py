@@ -72,7 +72,8 @@ def read_tests(file: Path) -> list[Test]:
 
 
 def read_test(case: ElementTree.Element) -> Test:
-    failure = case.find("failure")
+    # Playwright reports everything but a failed assertion as an error.
+    failure = next((child for child in case if child.tag in ("failure", "error")), None)
     return Test(case.get("name", ""), float(case.get("time", 0)), None if failure is None else cause_of(failure))
 
 

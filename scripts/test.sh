@@ -116,9 +116,10 @@ stage_faults() {
 
 # playwright_test STAGE OPTION...
 playwright_test() {
-  export TRITON_PROGRAMS PLAYWRIGHT_JUNIT_OUTPUT_FILE=$TEST_REPORTS/$1.xml
   TRITON_PROGRAMS=$(realpath "$TARGET/debug")
-  with_low_priority npm --prefix web-svc/ui run test:browser -- "${@:2}"
+  PLAYWRIGHT_JUNIT_OUTPUT_FILE=$(realpath "$TEST_REPORTS")/$1.xml
+  export TRITON_PROGRAMS PLAYWRIGHT_JUNIT_OUTPUT_FILE
+  with_low_priority npm --prefix web-svc/ui run test:browser -- --output "$PWD/test-output/$1" "${@:2}"
 }
 
 # compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.
