@@ -34,6 +34,7 @@ use jiff::Timestamp;
 use reqwest::{Request, RequestBuilder, Response};
 use serde::de::DeserializeOwned;
 use thiserror::Error;
+use tokio::time::Instant;
 
 pub use event_stream::VideoEvents;
 pub use library_client::Download;
@@ -241,9 +242,10 @@ impl Caller {
         let response = loop {
             // A streamed body cannot be sent twice. Nodes never get one.
             let spare = request.try_clone();
+            let sent_at = Instant::now();
             let signed = self.sign(url, &mut request);
             let outcome = self.execute(url, request).await;
-            let Some(spare) = spare else { break outcome? };
+            let Some(mut spare) = spare else { break outcome? };
             match outcome {
                 Err(Unanswered::Closed(_)) if repeats < REPEATS_MAX && self.may_repeat(spare.method()) => repeats += 1,
                 Ok(refusal)
@@ -255,6 +257,8 @@ impl Caller {
                 }
                 outcome => break outcome?,
             }
+            // All attempts share one time limit.
+            *spare.timeout_mut() = spare.timeout().map(|limit| limit.saturating_sub(sent_at.elapsed()));
             request = spare;
         };
         if response.status().is_success() {

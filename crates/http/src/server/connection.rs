@@ -44,7 +44,8 @@ use crate::ApiError;
 
 /// The maximum time between connecting and the complete head of the first request, including a handshake.
 ///
-/// A pool keeps a connection that it has opened and then not needed, so a request can meet this limit. Our clients repeat it.
+/// A pool keeps a connection that it has opened and then not needed, so a request can meet this limit. Our clients repeat it
+/// if that is harmless.
 const FIRST_HEAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The maximum time between the end of a response and the complete head of the next request.

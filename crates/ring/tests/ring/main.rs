@@ -5,6 +5,7 @@
 mod blob_contract;
 mod deletes;
 mod hot_reads;
+mod idle_connections;
 mod layouts;
 mod reads;
 mod ring_fixture;

@@ -239,24 +239,6 @@ async fn two_stopped_replicas_are_replaced_by_fallbacks() {
 }
 
 #[tokio::test]
-async fn requests_are_repeated_if_the_node_closes_their_idle_connection() {
-    let cluster = Cluster::start(1, 1).await;
-    let (proxy, content) = (&cluster.nodes[0].proxy, content(1, MIB));
-    cluster.ring.put(&key("a/first"), content.clone()).await.unwrap();
-    let key = key("a/b");
-
-    proxy.expire_connections();
-    cluster.ring.put(&key, content.clone()).await.unwrap();
-    proxy.expire_connections();
-    assert!(cluster.ring.read_all(&key, MIB as u64).await.unwrap() == content);
-    proxy.expire_connections();
-    cluster.ring.head(&key).await.unwrap();
-    proxy.expire_connections();
-    cluster.ring.delete(&key).await.unwrap();
-    assert!(cluster.ring.health()[0].last_error.is_none(), "the node counts as healthy");
-}
-
-#[tokio::test]
 async fn keys_are_used_once() {
     let cluster = Cluster::start(3, 3).await;
     let key = key("a/b");
