@@ -7,8 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 scripts/install.sh system
 [ "$(id -u)" -eq 0 ] || say "Not root: cannot mount separate disks, so the faults that need them are skipped"
 say "Building"
-# Only a debug build can kill a process at a chosen step of a migration. Without
-# optimisation, two processors are so busy that reads take too long.
+# This build keeps its debug assertions. Without optimisation, two processors are so busy that reads take too long.
 BUILD="$TARGET/optimized-debug"
 CARGO_PROFILE_DEV_OPT_LEVEL=1 cargo build --target-dir "$BUILD" --no-default-features --locked -p storage-svc -p web-svc -p triton-faults --bins
 say "Seeds ${SEEDS:=1..=100}"

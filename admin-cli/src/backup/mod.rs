@@ -33,6 +33,7 @@ pub(crate) struct BackupArguments {
     key_file: Option<PathBuf>,
     /// For tests, because the clock of an S3 server cannot be moved. All commands on a destination need the same value
     #[arg(long, global = true, hide = true, env = "TRITON_TEST_LOCK_SECONDS", default_value_t = lock::STALE_AFTER_SECONDS)]
+    #[arg(value_parser = clap::value_parser!(u64).range(15..))]
     test_lock_seconds: u64,
 }
 

@@ -31,6 +31,9 @@ pub fn listen(socket: &Path) -> io::Result<AbortOnDropHandle<()>> {
         fs::remove_file(socket)?;
     }
     let listener = UnixListener::bind(socket)?;
+    tracing::warn!(
+        "{SOCKET_VARIABLE} is set, so a test can move the clock and end the trash early: never set it on a real site"
+    );
     Ok(AbortOnDropHandle::new(tokio::spawn(async move {
         let mut connections = JoinSet::new();
         while let Ok((connection, _)) = listener.accept().await {
