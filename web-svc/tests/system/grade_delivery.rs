@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_testkit::{Dialect, LearningPlatform, Visit, WebService, Work, clips, eventually, fast_forward};
+use triton_api::clock;
+use triton_testkit::{Dialect, LearningPlatform, Visit, WebService, Work, clips, eventually};
 
 use crate::{
     SETTLE_DEADLINE,
@@ -34,6 +35,8 @@ async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
     watch([0, 1000]).await;
     watch([0, 1000]).await;
     web.round(Work::Statistics).await;
+    // The platform reads the clock of this process, and refuses tokens from its future.
+    clock::advance(WATCHING_PAUSE);
     web.pass(WATCHING_PAUSE).await;
     eventually(SETTLE_DEADLINE, async || !platform.scores().is_empty()).await;
 
@@ -45,8 +48,10 @@ async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
     web.process.kill();
     platform.fail_scores(0);
     web.restart().await;
-    web.pass(WATCHING_PAUSE).await;
-    fast_forward(&[&web], eventually(SETTLE_DEADLINE, async || platform.scores().len() >= 2)).await;
+    // The restart has set the service's clock back. The second minute skips the pause before the next attempt.
+    clock::advance(WATCHING_PAUSE);
+    web.pass(2 * WATCHING_PAUSE).await;
+    eventually(SETTLE_DEADLINE, async || platform.scores().len() >= 2).await;
 
     let share = |score: &Value| score["scoreGiven"].as_f64().unwrap() / score["scoreMaximum"].as_f64().unwrap();
     let shares: Vec<f64> = platform.scores().iter().map(share).collect();

@@ -5,10 +5,11 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::{CommentId, UserId, VideoId, clock};
 use triton_metadata::records::{CommentRecord, DiscussionId};
-use triton_testkit::Work;
+use triton_testkit::{Work, eventually, fast_forward};
 
 use super::{allow, lesson, read, write};
 use crate::{
+    SETTLE_DEADLINE,
     api::{
         accounts::many_people::user_id,
         collections::{School, collection, loans, unzip},
@@ -16,12 +17,16 @@ use crate::{
     support::test_app::{TestApp, pass_hours},
 };
 
+async fn records(web: &TestApp) -> usize {
+    web.running().store().list::<Value>("comment/", 99).await.unwrap().len()
+}
+
 async fn assert_swept_to(web: &TestApp, count: usize) {
     // The second round deletes the replies to the threads that the first one has deleted.
     for _ in 0..2 {
         web.round(Work::CommentSweep).await;
     }
-    assert_eq!(web.running().store().list::<Value>("comment/", 99).await.unwrap().len(), count);
+    assert_eq!(records(web).await, count);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -68,5 +73,6 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     owner.send(Method::POST, &format!("{video}/restore"), Value::Null, 200).await;
     assert_eq!(read(owner, &video, "own=true").await, ["own"]);
     assert_eq!(owner.status(Method::DELETE, &format!("{video}?now=true")).await, 204);
-    assert_swept_to(web, 0).await;
+    // A deletion also starts the sweep by itself.
+    fast_forward(&[web], eventually(SETTLE_DEADLINE, async || records(web).await == 0)).await;
 }
