@@ -1,7 +1,8 @@
 /** Browsers throttle the timers of a hidden tab, but a recording must not depend on them. */
 
+import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { button, changeTimes, elapsed, openPlainBrowser, preview, recordUntil, start } from './support/recording-steps.mjs';
+import { changeTimes, elapsed, openPlainBrowser, preview, recordUntil, start } from './support/recording-steps.mjs';
 
 /**
  * A throttled timer fires once per second, so no second would have more than two frames. The devices give 30. A busy machine drops many
@@ -41,6 +42,7 @@ test('screen and camera both keep moving while the tab is hidden', async ({ inst
     const times_s = (await changeTimes(`${video}/download`, crop)).filter((time_s) => time_s >= from_s);
     const counts = times_s.map((first_s) => times_s.filter((time_s) => time_s >= first_s && time_s < first_s + 1).length);
     expect(Math.max(0, ...counts), `the best second of the ${name}, which changes at [${times_s}]`).toBeGreaterThanOrEqual(FRAMES_MIN);
+    expect(times_s.at(-1), `the last change of the ${name}`).toBeGreaterThan(from_s + HIDDEN_S / 2);
   }
 });
 

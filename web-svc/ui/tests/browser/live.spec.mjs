@@ -2,9 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { expectPlayer, expectProgress, markPlayer, pauseAt, playing, setSpeed, untilLoaded } from './support/playback.mjs';
-import { ALLOW_DEVICES, button, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
+import { ALLOW_DEVICES, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
 import { Sender } from './support/sender.mjs';
 
 const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.light.min.js');

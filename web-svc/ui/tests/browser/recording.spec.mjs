@@ -1,11 +1,11 @@
 /** Recording with Chromium's fake devices. */
 
 import { readFile } from 'node:fs/promises';
+import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { expectStart, untilLoaded } from './support/playback.mjs';
 import {
   ALLOW_DEVICES,
-  button,
   changeTimes,
   countBytes,
   counts,

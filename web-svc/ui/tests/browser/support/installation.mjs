@@ -24,7 +24,7 @@ export const SHORT_VIDEOS = 5;
 
 /** The path of a file that prepare.setup.mjs makes. Tests must not change it. */
 export function prepared(name) {
-  return path.join(process.env.TRITON_PREPARED ?? path.join(ROOT, 'test-output/prepared'), name);
+  return path.join(ROOT, 'test-output/prepared', name);
 }
 
 /** The default size is the smallest usual one with two qualities. Few frames save time in the encoder and in the browser. */

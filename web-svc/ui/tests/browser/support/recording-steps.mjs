@@ -9,13 +9,12 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { chromium, expect } from '@playwright/test';
 import { CHROMIUM, FLAGS } from './chromium.mjs';
+import { button } from './everyday-steps.mjs';
 
 /** Two cameras, three microphones and a screen, all with moving test pictures or beeps. */
 export const FAKE_DEVICES = '--use-fake-device-for-media-stream=fps=30,device-count=2';
 export const ALLOW_DEVICES = '--use-fake-ui-for-media-stream';
 export const PROCESSING_MS = 180_000;
-
-export const button = (page, name) => page.getByRole('button', { name, exact: true });
 
 /** Makes the pictures small and turns audio filters off, so that a busy machine can still record in real time. */
 export function shrinkDevices(page, fps = 30) {
