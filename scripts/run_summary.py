@@ -58,7 +58,8 @@ def read_lines(file: Path) -> list[str]:
 
 def read_stage(folder: Path, line: str) -> Stage:
     tier, name, budget, began, ended, status, manner = line.split()
-    tests = [test for file in folder.glob(f"{name}*.xml") for test in read_tests(file)]
+    files = [*folder.glob(f"{name}.xml"), *folder.glob(f"{name}-*.xml")]
+    tests = [test for file in files for test in read_tests(file)]
     return Stage(tier, name, int(budget), int(began), int(ended), status != "0", manner == "beside", tests)
 
 
