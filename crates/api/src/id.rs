@@ -66,7 +66,7 @@ macro_rules! textual {
                     .schema_type(Type::String)
                     .description(Some($description))
                     .examples([$example])
-                    $(.format(Some(SchemaFormat::KnownFormat($format))))?
+                    $(.format(Some($format)))?
                     $(.max_length(Some($chars_max)))?
                     $(.pattern(Some($pattern)))?
                     .into()
@@ -253,7 +253,12 @@ impl FromStr for NodeId {
     }
 }
 
-textual!(NodeId, "A storage node's UUID.", "5b7bcdcb-9f13-4a2b-9a39-0f7b9c1d2e3f", format = KnownFormat::Uuid);
+textual!(
+    NodeId,
+    "A storage node's UUID.",
+    "5b7bcdcb-9f13-4a2b-9a39-0f7b9c1d2e3f",
+    format = SchemaFormat::KnownFormat(KnownFormat::Uuid)
+);
 
 /// The address of a storage node: `http://host:port`, without a path or trailing slash.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -307,7 +312,7 @@ textual!(
     NodeUrl,
     "The address of a storage node.",
     "http://127.0.0.1:8091",
-    format = KnownFormat::Uri,
+    format = SchemaFormat::Custom("uri".to_owned()),
     pattern = r"^http://([A-Za-z0-9._-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?/?$"
 );
 
