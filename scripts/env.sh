@@ -26,6 +26,8 @@ readonly TARGET="${CARGO_TARGET_DIR:-$PWD/target}"
 if [ ! -t 2 ]; then
   export CARGO_TERM_PROGRESS_WHEN=never
 fi
+# With huge pages, the allocator of the compiler causes fewer page faults. The allocator of our programs ignores this variable.
+export MALLOC_CONF=thp:always,metadata_thp:always
 export npm_config_audit=false npm_config_fund=false npm_config_progress=false npm_config_update_notifier=false
 
 say() { printf '\n== %s\n' "$*"; }

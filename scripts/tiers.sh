@@ -3,8 +3,6 @@
 
 # Clippy compiles our crates, and so lints them in the same pass. `cargo clippy` would go through all dependencies again.
 export RUSTC_WORKSPACE_WRAPPER=clippy-driver
-# With huge pages, the allocator of the compiler causes fewer page faults. The allocator of our programs ignores this variable.
-export MALLOC_CONF=thp:always,metadata_thp:always
 
 # With a list of packages, cargo would choose other features of the dependencies, and compile them again. The only default
 # feature is jemalloc, which takes minutes to build.
