@@ -18,6 +18,7 @@ use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
     comments::CommentRates,
+    config::PageFiles,
     https::Https,
     live::Live,
     lti::Lti,
@@ -106,6 +107,8 @@ pub struct App {
     pub(crate) https: Option<Https>,
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.
     pub embed_origins: Option<Arc<str>>,
+    /// The files of the web page.
+    pub(crate) page_files: PageFiles,
     /// Stops all tasks that would otherwise run forever.
     pub shutdown: CancellationToken,
 }

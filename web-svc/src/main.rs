@@ -1,5 +1,7 @@
 //! The web service's binary: parses the arguments, starts the service, announces it, waits for a signal, and drains.
 
+mod embedded_page;
+
 use std::{io::Write as _, process::ExitCode};
 
 use anyhow::Context as _;
@@ -13,7 +15,7 @@ use triton_http::{
 use triton_media::sandbox;
 use web_svc::{
     config::{Config, Role},
-    service, transfer,
+    service,
 };
 
 #[cfg(feature = "jemalloc")]
@@ -37,11 +39,12 @@ async fn serve() -> ExitCode {
     }
 }
 
-/// Adds the commit here, because a new commit would otherwise recompile the library.
+/// Adds the commit and the page here, because a change of either would otherwise recompile the library.
 fn parse_arguments() -> Config {
     let matches = Config::command().version(triton_version::version!()).get_matches();
     let mut config = Config::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     config.commit = triton_version::commit!();
+    config.page_files = embedded_page::EmbeddedPage::get;
     config
 }
 
@@ -52,13 +55,7 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     let socket = std::env::var_os(test_clock::SOCKET_VARIABLE);
     let _test_clock =
         socket.map(|path| test_clock::listen(path.as_ref())).transpose().context("cannot open the clock for tests")?;
-    let report = match &config.role {
-        Some(Role::Recover) => Some(transfer::recover::recover(config).await?),
-        Some(Role::MoveStorage(args)) => Some(Box::pin(transfer::move_storage::move_storage(config, args)).await?),
-        Some(Role::TakeOver { empty_metadata }) => Some(service::take_over(config, *empty_metadata).await?),
-        Some(Role::Worker) | None => None,
-    };
-    if let Some(report) = report {
+    if let Some(report) = service::run_command(config).await? {
         return Ok(write!(std::io::stdout(), "{report}")?);
     }
     let running = service::start(config).await?;

@@ -49,6 +49,10 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(2);
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(30);
 /// The shortest time between two replacements or returns of one storage node, whatever `--replace-after-seconds` says.
 const REPLACE_INTERVAL_MIN: Duration = Duration::from_secs(60);
+const NO_PAGE: PageFiles = |_| None;
+
+/// Returns the file of the web page that has this path.
+pub type PageFiles = fn(&str) -> Option<rust_embed::EmbeddedFile>;
 
 /// TritonTube's web service: upload, transcode and play videos; without any flag all in one process.
 #[derive(Debug, Clone, Parser)]
@@ -60,6 +64,9 @@ pub struct Config {
     /// The commit from which the program was built.
     #[arg(skip)]
     pub commit: Option<&'static str>,
+    /// The files of the web page, which the binary contains.
+    #[arg(skip = NO_PAGE)]
+    pub page_files: PageFiles,
     /// The program that confines ffmpeg. A test that runs the service in its own process names `web-svc` here.
     #[arg(skip = triton_media::sandbox::Sandbox::own_launcher())]
     pub launcher: PathBuf,

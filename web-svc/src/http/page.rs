@@ -8,7 +8,7 @@ use axum::{
 };
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use percent_encoding::percent_decode_str;
-use rust_embed::{EmbeddedFile, RustEmbed};
+use rust_embed::EmbeddedFile;
 use triton_api::{
     CollectionId, VideoId,
     rest::lti::{self, LtiStep},
@@ -18,11 +18,6 @@ use triton_metadata::store::StoreError;
 
 use super::{immutable_content::IMMUTABLE, link_preview};
 use crate::{app::App, site};
-
-#[derive(RustEmbed)]
-#[folder = "ui/dist"] // If it is missing, run `scripts/ui.sh`, or `cargo install` without `CARGO_TARGET_DIR`.
-#[cfg_attr(clippy, allow_missing = true)]
-struct Files;
 
 /// Allows browsers to load resources from this service only.
 const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:; \
@@ -48,9 +43,9 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
         Ok(None) => {}
         Err(error) => return ApiError::from(error).into_response(),
     }
-    match Files::get(path) {
+    match (app.page_files)(path) {
         Some(file) => {
-            let compressed = compressed(path, &request);
+            let compressed = compressed(&app, path, &request);
             let is_compressed = compressed.is_some();
             let file = compressed.unwrap_or(file);
             let mut response = answer(&app, uri.path(), path, file.data, file.metadata.sha256_hash(), &request);
@@ -62,7 +57,7 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
         }
         // Answer 404 for a missing asset. The HTML page in its place would only be confusing.
         None if path.starts_with("assets/") => StatusCode::NOT_FOUND.into_response(),
-        None => match Files::get("index.html") {
+        None => match (app.page_files)("index.html") {
             Some(index) => {
                 let (content, hash) = match with_tags(&app, path, &index.data, &request).await {
                     Some(page) => {
@@ -86,7 +81,7 @@ pub(super) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
 
 /// The page for a step of a launch. It contains secrets, so other sites may not read it, and only `frames` may show it.
 pub(super) async fn with_step(app: &App, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
-    let Some(index) = Files::get("index.html") else {
+    let Some(index) = (app.page_files)("index.html") else {
         return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
     };
     let page = with_tags(app, "", &index.data, request)
@@ -129,10 +124,10 @@ fn without_punctuation(path: &str) -> Option<&str> {
 }
 
 /// The compressed form of a file, which the build of the page has made.
-fn compressed(path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
+fn compressed(app: &App, path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
     let accepted = request.get(header::ACCEPT_ENCODING)?.to_str().ok()?;
     let accepts_gzip = accepted.split(',').any(|coding| coding.trim() == "gzip");
-    accepts_gzip.then(|| Files::get(&format!("{path}.gz")))?
+    accepts_gzip.then(|| (app.page_files)(&format!("{path}.gz")))?
 }
 
 /// Adds the settings of the site and the tags for link previews to the page. Without them, the page still works.

@@ -13,7 +13,10 @@ use std::{
     time::Duration,
 };
 
-use futures_util::{FutureExt as _, future::OptionFuture};
+use futures_util::{
+    FutureExt as _,
+    future::{LocalBoxFuture, OptionFuture},
+};
 use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::{Accounts, AccountsConfig};
@@ -52,11 +55,12 @@ use crate::{
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     speech::{ModelChoice, Preparer, Speech},
     statistics::{self, Reports},
+    transfer::{move_storage::move_storage, recover::recover},
     uploads::{UploadCleaner, Uploads},
     videos::{caption_indexer::CaptionIndexer, job_summary::JobSummaries, lifecycle::backlog::Beginning},
 };
 
-pub use self::{error::StartError, open_storage::take_over};
+pub use self::error::StartError;
 
 /// The time that background tasks have to end, after the last request.
 const WORK_TIMEOUT: Duration = Duration::from_secs(10);
@@ -78,7 +82,24 @@ pub struct Running {
 }
 
 /// Starts the service. It accepts requests when this function returns.
-pub async fn start(config: &Config) -> Result<Running, StartError> {
+pub fn start(config: &Config) -> LocalBoxFuture<'_, Result<Running, StartError>> {
+    // The caller of an `async fn` would compile it again, with everything that it awaits.
+    Box::pin(start_parts(config))
+}
+
+/// Runs the role if it is a command that ends by itself, and returns its text for the operator.
+pub fn run_command(config: &Config) -> LocalBoxFuture<'_, anyhow::Result<Option<String>>> {
+    Box::pin(async move {
+        Ok(match &config.role {
+            Some(Role::Recover) => Some(recover(config).await?),
+            Some(Role::MoveStorage(args)) => Some(Box::pin(move_storage(config, args)).await?),
+            Some(Role::TakeOver { empty_metadata }) => Some(open_storage::take_over(config, *empty_metadata).await?),
+            Some(Role::Worker) | None => None,
+        })
+    })
+}
+
+async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let (secret, tls, smtp) = (config.secret.load()?, config.tls()?, config.smtp()?.map(Arc::new));
     let listeners = Listeners::bind(config.listen(), tls.as_ref(), secret.as_ref()).await?;
     let rtmp = RtmpListeners::bind(config.rtmp()?).await?;
@@ -221,6 +242,7 @@ async fn build_app(
         public_url: config.public_url.clone().map(Arc::new),
         smtp: None,
         https: None,
+        page_files: config.page_files,
         embed_origins: config.embed_origins().map(Into::into),
         webhooks: config.webhook_sender(),
         lti: crate::lti::Lti::default(),

@@ -124,7 +124,7 @@ pub(crate) async fn start_node(
 }
 
 /// `web-svc take-over`: makes this installation the owner of its prefix, and returns a text for the operator.
-pub async fn take_over(config: &Config, accepts_empty_metadata: bool) -> Result<String, StartError> {
+pub(super) async fn take_over(config: &Config, accepts_empty_metadata: bool) -> Result<String, StartError> {
     let Storage::S3(address) = &config.storage else { return Err(StartError::TakeOverWithoutS3) };
     dirs::make_dir(&config.data_dir)?;
     dirs::check_user(&config.data_dir)?;

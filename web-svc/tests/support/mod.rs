@@ -3,6 +3,8 @@
 pub(crate) mod authenticator;
 pub(crate) mod backups;
 pub(crate) mod callers;
+#[path = "../../src/embedded_page.rs"]
+mod embedded_page;
 #[expect(dead_code, reason = "the tests of the media crate use more of it")]
 #[path = "../../../crates/media/tests/media/fixture.rs"]
 pub(crate) mod fixture;

@@ -72,7 +72,7 @@ impl TestApp {
             test_clock::listen(&self.site.clock_socket()).unwrap()
         });
         let start = move || {
-            let running = runtime.block_on(Box::pin(service::start(&config))).unwrap();
+            let running = runtime.block_on(service::start(&config)).unwrap();
             (runtime, running)
         };
         self.service = Some(tokio::task::spawn_blocking(start).await.unwrap());
@@ -97,6 +97,7 @@ impl TestApp {
         let command = Config::command().args_override_self(true).mut_args(|argument| argument.env(None));
         let mut config = Config::from_arg_matches(&command.try_get_matches_from(&self.arguments).unwrap()).unwrap();
         config.launcher = env!("CARGO_BIN_EXE_web-svc").into();
+        config.page_files = super::embedded_page::EmbeddedPage::get;
         config
     }
 }
