@@ -40,6 +40,13 @@ fail() {
 # Succeeds if Compose works, as a part of `docker` or as the older program.
 has_compose() { docker compose version >/dev/null 2>&1 || docker-compose version >/dev/null 2>&1; }
 
+# exec_when_idle PROGRAM...: replaces this shell with a program that gets only idle processors.
+exec_when_idle() {
+  # With `nice` alone, it would compete with transcoding, and other programs would often share a processor while it has its own.
+  if chrt --idle 0 true 2>/dev/null; then set -- chrt --idle 0 "$@"; fi
+  exec nice -n 19 "$@"
+}
+
 # wait_until SECONDS COMMAND...: repeats a command until it succeeds. Fails after this time.
 wait_until() {
   local deadline=$((SECONDS + $1))

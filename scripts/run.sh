@@ -3,9 +3,17 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh run
-scripts/ui.sh
 say "Building the server (the first time takes some minutes)"
-cargo build --profile quick --no-default-features --locked --package web-svc --package storage-svc --package admin-cli
+build() {
+  cargo build --profile quick --no-default-features --locked --package web-svc --package storage-svc --package admin-cli "$@"
+}
+# Without this folder, cargo would build the page itself.
+mkdir -p web-svc/ui/dist
+trap 'rmdir --ignore-fail-on-non-empty web-svc/ui/dist' EXIT
+# Only the binary needs the page. The largest library leaves processors idle, and the page gets those.
+# Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
+exec_when_idle scripts/ui.sh >&2 | build --lib
+build
 
 listen="${TRITON_LISTEN:-127.0.0.1:8080}"
 # web-svc accepts only IP addresses.

@@ -13,13 +13,11 @@ server_runs() { grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$SERVER_PID/s
 has_started_or_ended() { ! server_runs || curl -sfg -o /dev/null --noproxy '*' --max-time 2 "http://$ADDRESS/healthz"; }
 
 build() {
-  local builder priority=(nice -n 19)
-  # With this policy, the build also yields to transcoding, which has a low priority itself.
-  if chrt --idle 0 true 2>/dev/null; then priority+=(chrt --idle 0); fi
+  local builder
   # An interrupted installation would leave the package manager broken, so this short step may finish.
   nice -n 19 scripts/install.sh speech || return
   # `timeout` passes a signal on to all compilers.
-  "${priority[@]}" timeout 1d cargo build --profile "$PROFILE" --locked --package triton-speech &
+  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked --package triton-speech &
   builder=$!
   trap 'kill "$builder"; exit' HUP TERM
   while kill -0 "$builder" 2>/dev/null; do
