@@ -27,7 +27,9 @@ export default defineConfig({
     locale: 'en-GB',
     // Without a graphics card, animations cost much processor time, and so would a film of each test.
     contextOptions: { reducedMotion: 'reduce' },
-    trace: { mode: 'retain-on-failure', screenshots: false, sources: false },
+    // A copy of the page at each step makes the tests a fifth slower.
+    trace: { mode: 'retain-on-failure', snapshots: Boolean(process.env.TRITON_FULL_TRACE), screenshots: false, sources: false },
+    screenshot: 'only-on-failure',
   },
   projects: [
     { name: 'journey', testMatch: JOURNEY },
