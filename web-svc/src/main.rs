@@ -7,6 +7,7 @@ use std::{io::Write as _, process::ExitCode};
 use anyhow::Context as _;
 use clap::{CommandFactory as _, FromArgMatches as _};
 use triton_http::{
+    migration_step::FAIL_FILE,
     monitoring::{metrics, telemetry},
     private,
     server::shutdown,
@@ -52,6 +53,7 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     private::restrict_umask();
     telemetry::init(&config.log)?;
     metrics::init();
+    warn_about_test_variables();
     let socket = std::env::var_os(test_clock::SOCKET_VARIABLE);
     let _test_clock =
         socket.map(|path| test_clock::listen(path.as_ref())).transpose().context("cannot open the clock for tests")?;
@@ -78,4 +80,14 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     let drained = running.stop().await;
     tracing::info!(%drained, "stopped");
     Ok(())
+}
+
+/// The clock for tests has a warning of its own.
+fn warn_about_test_variables() {
+    for (name, _) in std::env::vars_os() {
+        let name = name.to_string_lossy();
+        if name == FAIL_FILE || (name.starts_with("TRITON_TEST_") && name != test_clock::SOCKET_VARIABLE) {
+            tracing::warn!("{name} is only for tests: remove it from the environment of a real site");
+        }
+    }
 }
