@@ -49,9 +49,9 @@ stage_build() {
   compile test --no-run "${FAST_TARGETS[@]}"
 }
 
-stage_unit() { scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
+stage_unit() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
 
-stage_api() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
+stage_api() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
 
 stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
 
@@ -66,7 +66,7 @@ stage_build_system() {
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
-stage_integration() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+stage_integration() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
 
 stage_ffmpeg7_cuts() {
   if [ ! -x .run/ffmpeg7/bin/ffmpeg ]; then
@@ -87,7 +87,7 @@ stage_browser() {
 
 stage_checkers() {
   scripts/alerts.sh
-  with_quick_ffmpeg with_low_priority scripts/checkers.sh
+  with_quick_ffmpeg with_one_priority scripts/checkers.sh
 }
 
 stage_build_release() {
@@ -103,7 +103,7 @@ stage_package() { scripts/package-test.sh; }
 
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
 
-stage_long_tests() { with_low_priority scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
+stage_long_tests() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
 
 stage_schemathesis() { scripts/checkers.sh long; }
 
@@ -119,7 +119,7 @@ playwright_test() {
   TRITON_PROGRAMS=$(realpath "$TARGET/debug")
   PLAYWRIGHT_JUNIT_OUTPUT_FILE=$(realpath "$TEST_REPORTS")/$1.xml
   export TRITON_PROGRAMS PLAYWRIGHT_JUNIT_OUTPUT_FILE
-  with_low_priority npm --prefix web-svc/ui run test:browser -- --output "$PWD/test-output/$1" "${@:2}"
+  with_one_priority npm --prefix web-svc/ui run test:browser -- --output "$PWD/test-output/$1" "${@:2}"
 }
 
 # compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.

@@ -25,13 +25,13 @@ with_quick_ffmpeg() {
   PATH="$PWD/.run/quick-ffmpeg:$PATH" "$@"
 }
 
-# with_low_priority PROGRAM...
-# The services give ffmpeg the lowest priority. With a higher one, the tests that wait for it would use up its processor time.
-with_low_priority() {
-  # As root, Chromium would raise its own priority again.
+# with_one_priority PROGRAM...
+# The services give ffmpeg a low priority. Other tests and other programs would then use up the time that a test waits for it.
+with_one_priority() {
+  # As root, Chromium would raise its own priority.
   local fixed=(setpriv --bounding-set -sys_nice --inh-caps -sys_nice)
   "${fixed[@]}" true 2>/dev/null || fixed=()
-  nice -n 19 "${fixed[@]}" "$@"
+  TRITON_TEST_ONE_PRIORITY=1 "${fixed[@]}" "$@"
 }
 
 # Keeps temporary files in memory until this shell ends. Deleting thousands of them takes some disks longer than the tests.

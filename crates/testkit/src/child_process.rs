@@ -101,8 +101,11 @@ impl Program {
     fn spawn(&self) -> Child {
         let log = open_log(&self.log);
         let mut command = Command::new(&self.path);
-        for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("TRITON_")) {
-            command.env_remove(name);
+        for (name, _) in std::env::vars_os() {
+            let text = name.to_string_lossy();
+            if text.starts_with("TRITON_") && !text.starts_with("TRITON_TEST_") {
+                command.env_remove(&name);
+            }
         }
         command
             // No test may download a speech model by accident. Arguments of a test take precedence.

@@ -82,9 +82,8 @@ pub fn generate(file: &Path, arguments: &[&str]) {
 }
 
 fn encode(file: &Path, arguments: &[&str]) {
-    // Like the pipeline's own processes, this leaves the processors to other tests, which may have time limits.
-    let mut command = Command::new("nice");
-    let output = command.args(["ffmpeg", "-v", "error", "-nostdin", "-y"]).args(arguments).arg(file).output().unwrap();
+    let mut command = Command::new("ffmpeg");
+    let output = command.args(["-v", "error", "-nostdin", "-y"]).args(arguments).arg(file).output().unwrap();
     assert!(output.status.success(), "ffmpeg {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
 }
 

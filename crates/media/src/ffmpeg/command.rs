@@ -14,6 +14,9 @@ use crate::{
     sandbox::{Policy, ProcessLimits},
 };
 
+/// If this variable is set, ffmpeg keeps the priority of the service. Tests wait for it, also on a busy machine.
+const ONE_PRIORITY: &str = "TRITON_TEST_ONE_PRIORITY";
+
 /// Decoders that may process untrusted files: the formats that cameras, phones, editors and browsers write.
 const DECODERS: &str = "h264,hevc,vp8,vp9,libvpx,libvpx-vp9,av1,libdav1d,libaom-av1,mpeg4,mpeg1video,mpeg2video,mpegvideo,mjpeg,\
     prores,dnxhd,cfhd,theora,vc1,wmv1,wmv2,wmv3,msmpeg4,msmpeg4v1,msmpeg4v2,h263,h263p,flv,vp6,vp6f,rawvideo,huffyuv,ffvhuff,\
@@ -249,7 +252,7 @@ impl Pipeline {
             memory_bytes_max: limits.memory_bytes_max,
             file_bytes_max: if directory.is_some() { limits.file_bytes_max } else { 0 },
             cpu_time_max: wall_time_max * cores,
-            niceness: limits.niceness,
+            niceness: if std::env::var_os(ONE_PRIORITY).is_some() { 0 } else { limits.niceness },
         };
         let sandbox = &self.settings.sandbox;
         let policy = Policy {

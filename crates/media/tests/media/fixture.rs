@@ -8,8 +8,7 @@ const BITS: usize = 16;
 
 /// Runs a program to its end, and returns its standard output and standard error.
 pub(crate) fn run(program: &str, arguments: &[&str]) -> (Vec<u8>, String) {
-    // Like the pipeline's own processes, these leave the processors to other tests, which may have time limits.
-    let output = Command::new("nice").arg(program).args(arguments).output().unwrap();
+    let output = Command::new(program).args(arguments).output().unwrap();
     let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
     assert!(output.status.success(), "{program} {arguments:?}: {stderr}");
     (output.stdout, stderr)

@@ -167,6 +167,7 @@ export class Installation {
     // With these variables, web-svc takes 127.0.0.2, 127.0.0.3 and so on for other machines, downloads no speech model, and reads no slides.
     const env = {
       PATH: process.env.PATH,
+      TRITON_TEST_ONE_PRIORITY: '1',
       TRITON_TEST_LOOPBACK_MACHINES: '1',
       TRITON_TEST_CLOCK: this.#clockSocket(name),
       TRITON_SPEECH_MODEL: 'off',
