@@ -42,7 +42,7 @@ has_compose() { docker compose version >/dev/null 2>&1 || docker-compose version
 
 # exec_when_idle PROGRAM...: replaces this shell with a program that gets only idle processors.
 exec_when_idle() {
-  # With `nice` alone, it would compete with transcoding, and other programs would often share a processor while it has its own.
+  # With `nice` alone, it would compete with transcoding, and the kernel would count its processor as busy.
   if chrt --idle 0 true 2>/dev/null; then set -- chrt --idle 0 "$@"; fi
   exec nice -n 19 "$@"
 }

@@ -10,9 +10,13 @@ build() {
 # Without this folder, cargo would build the page itself.
 mkdir -p web-svc/ui/dist
 trap 'rmdir --ignore-fail-on-non-empty web-svc/ui/dist' EXIT
-# Only the binary needs the page. The largest library leaves processors idle, and the page gets those.
+# Only the binary needs the page. The largest library leaves processors idle, and the page gets those, unless other programs do.
+build_page() {
+  if [ "$(cut -d . -f 1 /proc/loadavg)" -ge "$(nproc)" ]; then exec scripts/ui.sh; fi
+  exec_when_idle scripts/ui.sh
+}
 # Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
-exec_when_idle scripts/ui.sh >&2 | build --lib
+build_page >&2 | build --lib || fail "the build failed. If cargo shows no error, run scripts/ui.sh to see the error of the page"
 build
 
 listen="${TRITON_LISTEN:-127.0.0.1:8080}"
