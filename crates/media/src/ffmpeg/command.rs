@@ -14,7 +14,7 @@ use crate::{
     sandbox::{Policy, ProcessLimits},
 };
 
-/// If this variable is set, ffmpeg keeps the priority of the service. Tests wait for it, also on a busy machine.
+/// If this variable is set, ffmpeg keeps the priority of the service. On a busy machine, tests would otherwise time out.
 const ONE_PRIORITY: &str = "TRITON_TEST_ONE_PRIORITY";
 
 /// Decoders that may process untrusted files: the formats that cameras, phones, editors and browsers write.

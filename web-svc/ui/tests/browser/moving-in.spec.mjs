@@ -12,7 +12,7 @@ import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/u
 const CLICKS_MAX = 10;
 /** The system's dialog for files needs one click to select, and one to confirm. */
 const SYSTEM_CLICKS = 2;
-/** The server checks each file with a low priority, which takes long on a busy machine. */
+/** The server checks each file with ffprobe, which takes long on a busy machine. */
 const CHECKED = { timeout: ENCODING_MS };
 const CLASS = 'Class 7b';
 const PUPIL = { name: 'ada', password: 'a long password of ada' };

@@ -8,7 +8,7 @@ import { WIDTHS } from './support/session.mjs';
 import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/upload-steps.mjs';
 
 const LETTER = 'This is a letter, not a video.\n'.repeat(200);
-/** The server checks each file with a low priority, which takes long on a busy machine. */
+/** The server checks each file with ffprobe, which takes long on a busy machine. */
 const CHECKED = { timeout: ENCODING_MS };
 
 const test = base.extend({
