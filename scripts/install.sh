@@ -18,7 +18,7 @@ readonly NODE_OLDEST=20.19.0
 readonly NODE_FALLBACK=22.23.3
 RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 readonly RUST_OLDEST
-# web-svc/src/speech/models.rs pins the same commit.
+# web-svc/src/ingest/speech/models.rs pins the same commit.
 readonly TINY_MODEL=openai/whisper-tiny/resolve/169d4a4341b33bc18d8881c4b69c2e104e1cc0af
 readonly TINY_WEIGHTS_SHA256=7ebd0e69e78190ffe1438491fa05cc1f5c1aa3a4c4db3bc1723adbb551ea2395
 

@@ -22,7 +22,7 @@ from safetensors.numpy import load_file
 from tokenizers import Tokenizer
 
 REPOSITORY = "openai/whisper-base"
-# web-svc/src/speech/models.rs pins the same commit.
+# web-svc/src/ingest/speech/models.rs pins the same commit.
 COMMIT = "e37978b90ca9030d5170a5c07aadb050351a65bb"
 FILES = ["config.json", "preprocessor_config.json", "vocab.json", "model.safetensors", "tokenizer.json"]
 

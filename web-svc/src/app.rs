@@ -17,21 +17,18 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
-    comments::CommentRates,
     config::PageFiles,
-    https::Https,
-    live::Live,
-    lti::Lti,
-    mail::smtp::Smtp,
-    playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
-    speech::Speech,
-    statistics::Reports,
-    uploads::Uploads,
-    videos::{
-        job_summary::{JobSummaries, JobSummary},
-        lifecycle::backlog::Beginning,
+    ingest::{live::Live, speech::Speech, uploads::Uploads},
+    library::{
+        playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
+        videos::{
+            job_summary::{JobSummaries, JobSummary},
+            lifecycle::backlog::Beginning,
+        },
     },
-    webhooks::sender::Sender,
+    messages::{mail::smtp::Smtp, webhooks::sender::Sender},
+    operation::https::Https,
+    teaching::{comments::CommentRates, lti::Lti, statistics::Reports},
 };
 
 /// The state of the service. Cloning is cheap.

@@ -1,32 +1,11 @@
 //! TritonTube's web service: REST API, uploads, transcode pipeline, cluster control and the embedded web page.
 
-mod access;
 mod app;
-mod collections;
-mod comments;
+pub mod base;
 pub mod config;
-mod handover;
-pub mod http;
-mod https;
-pub mod jobs;
-mod leader_tasks;
-mod links;
-mod live;
-mod lti;
-mod machines;
-mod mail;
-mod notices;
-mod outbox;
-mod personal_data;
-pub mod playback;
+pub mod ingest;
+pub mod library;
+mod messages;
+mod operation;
 pub mod service;
-mod site;
-pub mod speech;
-mod statistics;
-mod streams;
-pub mod transfer;
-mod upkeep;
-pub mod uploads;
-pub mod videos;
-mod webhooks;
-mod year_end;
+mod teaching;

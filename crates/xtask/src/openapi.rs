@@ -9,7 +9,7 @@ use utoipa::openapi::OpenApi;
 type Document = (&'static str, fn() -> OpenApi);
 
 /// Every service with the document that it serves at `/openapi.json`.
-const DOCUMENTS: [Document; 2] = [("web", web_svc::http::openapi), ("storage", storage_svc::openapi)];
+const DOCUMENTS: [Document; 2] = [("web", web_svc::service::router::openapi), ("storage", storage_svc::openapi)];
 
 /// Writes every document.
 pub(crate) fn write() -> anyhow::Result<()> {

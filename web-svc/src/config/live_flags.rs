@@ -8,7 +8,7 @@ use std::{
 use url::Url;
 
 use super::{IfSet, TlsArgsError};
-use crate::live::{Ports, Settings};
+use crate::ingest::live::{Ports, Settings};
 
 const RTMPS_PORT: u16 = 1936;
 /// The video of a broadcast has to stay below the limit of 12 hours for all videos.

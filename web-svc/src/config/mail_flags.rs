@@ -10,7 +10,7 @@ use thiserror::Error;
 use triton_http::{PublicUrl, private};
 use url::Url;
 
-use crate::mail::smtp::{Encryption, Smtp};
+use crate::messages::mail::smtp::{Encryption, Smtp};
 
 /// The mail server.
 #[derive(Debug, Clone, Args)]

@@ -30,8 +30,8 @@ use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
 
 use self::embed_origins::EmbedOrigins;
-use crate::webhooks::{address_rule::AddressRule, sender::Sender};
-use crate::{mail::smtp::Smtp, speech::ModelChoice};
+use crate::messages::webhooks::{address_rule::AddressRule, sender::Sender};
+use crate::{ingest::speech::ModelChoice, messages::mail::smtp::Smtp};
 
 pub use etcd::EtcdArgsError;
 pub(crate) use live_flags::RtmpAddresses;

@@ -25,7 +25,7 @@ pub enum StartError {
     MailArgs(#[from] crate::config::MailArgsError),
     /// A file for HTTPS is unusable.
     #[error("HTTPS: {0}")]
-    Https(#[from] crate::https::HttpsError),
+    Https(#[from] crate::operation::https::HttpsError),
     /// The service cannot listen on the address.
     #[error(transparent)]
     Bind(#[from] BindError),

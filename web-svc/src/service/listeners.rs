@@ -23,7 +23,7 @@ use super::StartError;
 use crate::{
     app::App,
     config::{RtmpAddresses, TlsSettings},
-    live,
+    ingest::live,
 };
 
 /// The time for which running requests may continue after a stop.

@@ -2,9 +2,13 @@
 
 pub(crate) mod dirs;
 mod error;
+pub(crate) mod leader_tasks;
 mod listeners;
+pub mod move_storage;
 pub(crate) mod open_metadata;
 pub(crate) mod open_storage;
+pub mod recover;
+pub mod router;
 
 use std::{
     fs::File,
@@ -45,19 +49,28 @@ use self::{
 };
 use crate::{
     app::App,
-    comments::CommentRates,
     config::{Config, Role, RtmpAddresses},
-    http::{self, HttpsSite},
-    https::Renewer,
-    jobs::Worker,
-    leader_tasks,
-    live::{self, Live},
-    playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
-    speech::{ModelChoice, Preparer, Speech},
-    statistics::{self, Reports},
-    transfer::{move_storage::move_storage, recover::recover},
-    uploads::{UploadCleaner, Uploads},
-    videos::{caption_indexer::CaptionIndexer, job_summary::JobSummaries, lifecycle::backlog::Beginning},
+    ingest::{
+        jobs::Worker,
+        live::{self, Live},
+        speech::{ModelChoice, Preparer, Speech},
+        uploads::{UploadCleaner, Uploads},
+    },
+    library::{
+        playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
+        search::caption_indexer::CaptionIndexer,
+        videos::{job_summary::JobSummaries, lifecycle::backlog::Beginning},
+    },
+    operation::https::Renewer,
+    service::{
+        move_storage::move_storage,
+        recover::recover,
+        router::{self as http, HttpsSite},
+    },
+    teaching::{
+        comments::CommentRates,
+        statistics::{self, Reports},
+    },
 };
 
 pub use self::error::StartError;
@@ -245,7 +258,7 @@ async fn build_app(
         page_files: config.page_files,
         embed_origins: config.embed_origins().map(Into::into),
         webhooks: config.webhook_sender(),
-        lti: crate::lti::Lti::default(),
+        lti: crate::teaching::lti::Lti::default(),
         shutdown: stop,
     })
 }

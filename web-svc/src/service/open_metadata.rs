@@ -15,9 +15,9 @@ use uuid::Uuid;
 
 use super::StartError;
 use crate::{
-    collections::deletion_day,
     config::{self, Config, Role},
-    outbox,
+    library::collections::deletion_day,
+    messages::outbox,
 };
 
 /// The parts of this process that need open metadata.

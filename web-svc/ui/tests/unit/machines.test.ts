@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { nodeUrl } from '../../src/machines/changes/machine-changes';
 import { describeFinding, describeReason } from '../../src/machines/verdict-texts';
 
-const VERDICTS = new URL('../../../src/machines/verdicts/', import.meta.url);
+const VERDICTS = new URL('../../../src/operation/machines/verdicts/', import.meta.url);
 
 /** The codes in a file of the server: each stands right before its English text. */
 function codesIn(file: string): string[] {

@@ -1,0 +1,159 @@
+//! Handles a failed attempt: schedules a retry, or fails the video with a reason that its uploader understands.
+//!
+//! A failure does not count if its cause is the worker's machine, full storage, or an outage of the storage or the
+//! metadata. Such a job is retried without a limit. A damaged passthrough starts a new generation without passthrough.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+use triton_api::{
+    clock,
+    rest::{
+        job::JobState,
+        video::{FailureCause, VideoState},
+    },
+};
+use triton_http::{background::jittered, error_chain};
+use triton_media::PipelineError;
+use triton_metadata::{
+    journal::{Change, JournalError},
+    records::{Event, JobKind, JobRecord},
+};
+
+use super::{WorkError, lease::Leased, slides_job, speech_job};
+use crate::{
+    app::App,
+    library::videos::lifecycle::{Commit, generation},
+};
+
+/// The pause after the first attempt. It doubles with each further one.
+const BACKOFF: Duration = Duration::from_secs(2);
+/// The pause while the storage nodes or the database are unavailable.
+const OUTAGE_PAUSE: Duration = Duration::from_secs(8);
+
+/// Records a failed attempt.
+pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
+    let failures = leased.job.failures;
+    tracing::warn!(cause = error_chain(error), earlier_failures = failures, "an attempt failed");
+    if let WorkError::Journal(JournalError::Conflict { .. }) = error {
+        return retry(app, leased, failures, Duration::ZERO, "the video was changed at the same moment").await;
+    }
+    if let WorkError::Journal(_) | WorkError::Store(_) = error {
+        return retry(app, leased, failures, OUTAGE_PAUSE, "the metadata cannot be written or read").await;
+    }
+    if error.is_storage_outage() {
+        return retry(app, leased, failures, OUTAGE_PAUSE, "the storage nodes do not answer").await;
+    }
+    if error.blames_machines() {
+        // Such failures are not counted, but leases are.
+        let attempts = u32::try_from(leased.job.leases).unwrap_or(u32::MAX);
+        return retry(app, leased, failures, pause_after(attempts), &error_chain(error)).await;
+    }
+    let failures = failures + 1;
+    if let WorkError::Pipeline(PipelineError::PassthroughFailed(_)) = error {
+        // Retry once, because a broken connection can look like a damaged source.
+        return match failures {
+            0..=1 => retry(app, leased, failures, BACKOFF, &error_chain(error)).await,
+            _ => encode_all(app, leased).await,
+        };
+    }
+    if error.is_permanent() || failures >= JobRecord::FAILED_ATTEMPTS_MAX {
+        return match leased.job.kind {
+            kind if kind.rules().is_needed => fail_video(app, leased, error).await,
+            JobKind::Speech(piece) => speech_job::give_up(app, leased, piece).await,
+            JobKind::Slides(piece) => Box::pin(slides_job::give_up(app, leased, piece)).await,
+            _ => skip(app, leased, &error_chain(error)).await,
+        };
+    }
+    retry(app, leased, failures, pause_after(failures), &error_chain(error)).await
+}
+
+/// The pause after a number of attempts: at most 64 seconds.
+fn pause_after(attempts: u32) -> Duration {
+    BACKOFF * 2_u32.pow(attempts.clamp(1, 6) - 1)
+}
+
+async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_error: &str) -> Result<(), WorkError> {
+    let pause = SignedDuration::try_from(jittered(pause)).unwrap_or(SignedDuration::ZERO);
+    leased
+        .write(app, Change::new(), |job| {
+            job.state = JobState::Waiting;
+            job.lease = None;
+            job.failures = failures;
+            job.progress = 0.0;
+            job.not_before = clock::now() + pause;
+            job.last_error = Some(last_error.to_owned());
+        })
+        .await
+}
+
+/// Ends a job that the video does not need, without a result. Manifests list only complete renditions, so they omit an
+/// extra one with this gap.
+async fn skip(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
+    tracing::error!(last_error, "the job gives up, and the video goes without its result");
+    leased
+        .write(app, Change::new(), |job| {
+            job.state = JobState::Done;
+            job.lease = None;
+            job.failures += 1;
+            job.last_error = Some(last_error.to_owned());
+        })
+        .await
+}
+
+/// Marks the video as failed, deletes all its jobs and schedules their output for deletion.
+async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
+    let (cause, reason) = explain(error);
+    let video = app.store.video(leased.job.video_id).await?.ok_or(WorkError::Gone)?;
+    let mut failed = video.value.clone();
+    failed.apply(Event::Failed(leased.job.generation, cause, reason.clone()))?;
+    let (commit, change) = Commit::prepare::<WorkError>(app, video, failed).await?;
+    // If a crash prevents the deletion of the jobs, no worker leases this one again.
+    leased
+        .write(app, change, |job| {
+            job.state = JobState::Failed;
+            job.lease = None;
+            job.failures += 1;
+            job.last_error = Some(reason);
+        })
+        .await?;
+    commit.follow_up().await;
+    Ok(())
+}
+
+/// Starts a new generation that encodes every rendition instead of copying the source's video track or uncut segments, and
+/// drops this one. If anything fails before that, this job still exists and is retried.
+async fn encode_all(app: &App, leased: &Leased) -> Result<(), WorkError> {
+    let (id, generation) = (leased.job.video_id, leased.job.generation);
+    let plan = app.store.plan(id, generation).await?.ok_or(WorkError::Gone)?;
+    let video = app.store.video(id).await?.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
+    if video.value.state == VideoState::Ready {
+        return skip(app, leased, "the frames cannot be copied").await;
+    }
+    generation::begin::<WorkError>(app, &video.value, &plan.without_passthrough(), |_| Ok(())).await?;
+    tracing::info!("the frames cannot be copied: all renditions are encoded");
+    Ok(())
+}
+
+/// Describes the failure to the person who uploaded the video. Only faults of the source are described in detail: the
+/// operator finds all other causes in the log.
+fn explain(error: &WorkError) -> (FailureCause, String) {
+    match error {
+        WorkError::Pipeline(PipelineError::Source(_)) | WorkError::Empty => (FailureCause::File, error.to_string()),
+        _ => {
+            let reason = "The video could not be processed on this server. Try again. If it fails again, ask the \
+                          operator to search the log for the cause.";
+            (FailureCause::Server, reason.to_owned())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pause_doubles_with_each_further_attempt_up_to_a_minute() {
+        assert_eq!([1, 2, 3, 6, u32::MAX].map(|attempts| pause_after(attempts).as_secs()), [2, 4, 8, 64, 64]);
+    }
+}

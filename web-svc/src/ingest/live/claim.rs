@@ -1,0 +1,173 @@
+//! Decides who may send, and commits the runs of broadcasts.
+
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+use triton_accounts::may_upload_into;
+use triton_api::{BlobKey, CollectionId, ProblemType, UserId, VideoId, rest::feature::Feature};
+use triton_http::ApiError;
+use triton_media::live::LiveFormat;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey},
+    records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, StreamRecord, VideoRecord},
+    store::{StoreError, Stored},
+};
+use triton_ring::{Ring, RingError};
+
+use super::{Slot, commit, ending, report};
+use crate::{app::App, library::streams};
+
+/// The time without a new slice after which another sender takes over.
+const SILENCE: Duration = Duration::from_secs(3);
+/// A sender that has just left may store slices for this long.
+const LAST_WRITES: Duration = Duration::from_millis(1500);
+
+/// Returns true if the owner may upload a video with this home.
+pub(super) async fn may_send(app: &App, owner: Option<UserId>, home: Option<CollectionId>) -> Result<bool, StoreError> {
+    let Some(owner) = owner.filter(|owner| *owner != UserId::LOCAL) else { return Ok(true) };
+    let Some(owner) = app.accounts.identity_of(owner).await? else { return Ok(false) };
+    let home = if let Some(id) = home { app.store.collection(id).await? } else { None };
+    Ok(owner.require_upload().is_ok() && home.is_none_or(|home| may_upload_into(&owner, &home.value)))
+}
+
+/// The bytes that a broadcast may have within the quota, if there is one. The owner's other broadcasts count, but unfinished
+/// uploads do not, because they can be repeated.
+pub(super) async fn space_left(
+    app: &App,
+    owner: Option<UserId>,
+    own: Option<VideoId>,
+) -> Result<Option<u64>, StoreError> {
+    let Some(person) = owner else { return Ok(None) };
+    let Some(left) = app.accounts.quota_left(person).await? else { return Ok(None) };
+    Ok(Some(left.saturating_sub(report::arriving_bytes_of(app, person, own).await?)))
+}
+
+/// Checks everything that a run needs, before its sender begins. `own` is the video that it continues.
+pub(super) async fn check(
+    app: &App,
+    (owner, home): (Option<UserId>, Option<CollectionId>),
+    own: Option<VideoId>,
+) -> Result<(), ApiError> {
+    app.membership.require(Feature::Live)?;
+    if !may_send(app, owner, home).await? {
+        let detail = "The owner of this stream may no longer upload there. Ask an administrator.";
+        return Err(ApiError::new(ProblemType::Forbidden, detail));
+    }
+    if space_left(app, owner, own).await? == Some(0) {
+        let detail = "The owner's space is full. Delete videos permanently, or ask an administrator for more.";
+        return Err(ApiError::new(ProblemType::InsufficientStorage, detail));
+    }
+    Ok(())
+}
+
+/// The broadcast of a stream that has not ended.
+pub(super) async fn open_broadcast(app: &App, stream: &StreamRecord) -> Result<Option<VideoRecord>, StoreError> {
+    let Some(id) = stream.video else { return Ok(None) };
+    let video = app.store.video(id).await?.map(|video| video.value);
+    Ok(video.filter(|video| video.deleted_at.is_none() && video.arriving().is_some_and(|one| one.end.is_none())))
+}
+
+/// Waits until the sender of a broadcast has left or is silent. Refuses if it sends on.
+pub(super) async fn wait_for_turn(app: &App, id: VideoId) -> Result<(), ApiError> {
+    let (started, mut last) = (Instant::now(), None::<(u32, Instant)>);
+    loop {
+        let video = app.store.video(id).await?.map(|video| video.value);
+        let broadcast = video.as_ref().and_then(|video| video.arriving());
+        let is_running = |one: &&BroadcastRecord| one.is_over_http || app.membership.is_live(&one.process);
+        let Some(broadcast) = broadcast.filter(|one| one.stop.is_none()).filter(is_running) else { return Ok(()) };
+        let mut slices = last.map_or(broadcast.reached().slices, |(slices, _)| slices);
+        count(&app.ring, &mut slices, |number| Some(broadcast.slice(id, number))).await?;
+        match last {
+            Some((before, since)) if before == slices && since.elapsed() >= SILENCE => {
+                let detail = "The server is still storing what was sent before. Try again in a moment.";
+                let is_storing = report::is_storing(app, id, broadcast).await?;
+                return if is_storing { Err(ApiError::new(ProblemType::Unavailable, detail)) } else { Ok(()) };
+            }
+            Some((before, _)) if before == slices => {}
+            Some(_) if started.elapsed() > LAST_WRITES => {
+                let detail =
+                    "Somebody is already sending to this stream. Stop the other sender, or use another stream.";
+                return Err(ApiError::new(ProblemType::Conflict, detail));
+            }
+            _ => last = Some((slices, Instant::now())),
+        }
+        sleep(Duration::from_millis(100)).await;
+    }
+}
+
+/// Commits a new broadcast with its first run. With a stream, this ends its former broadcast.
+pub(super) async fn begin(
+    app: &App,
+    mut video: VideoRecord,
+    stream: Option<&Stored<StreamRecord>>,
+    is_over_http: bool,
+) -> Result<(VideoRecord, Slot), ApiError> {
+    let former = stream.and_then(|stream| stream.value.video);
+    let slot = app.live.reserve(video.id, former)?;
+    let change = match stream {
+        Some(stream) => streams::begin_broadcast(app, stream, &mut video).await?,
+        None => Change::new(),
+    };
+    let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
+    video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }))?;
+    video.recorded_at = Some(video.created_at);
+    let change = Box::pin(crate::messages::notices::announce(app, change, None, Some(&video))).await?;
+    app.journal.commit(change.put(RecordKey::video(video.id), Expect::Absent, &video)?).await?;
+    if let Some(stream) = stream
+        && let Some(former) = open_broadcast(app, &stream.value).await?
+        && let Err(error) = ending::end(app, former.id, EndReason::Changed).await
+    {
+        tracing::warn!(video.id = %former.id, ?error, "the former broadcast of a stream ends only after a minute");
+    }
+    Ok((video, slot))
+}
+
+/// Commits the next run of a broadcast. It begins after everything that the former one has stored.
+pub(super) async fn take_over(
+    app: &App,
+    id: VideoId,
+    former: &BroadcastRecord,
+) -> Result<(VideoRecord, Slot), ApiError> {
+    let (slot, start) = (app.live.reserve(id, Some(id))?, measure(app, id, former).await?);
+    let event = BroadcastEvent::Continued { run: former.run() + 1, start, process: app.process_id.to_string() };
+    Ok((commit(app, id, event).await?, slot))
+}
+
+/// Asks the storage how far the last run has come.
+pub(super) async fn measure(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Mark, ApiError> {
+    let mut mark = Mark { bytes: report::received_bytes(app, id, broadcast).await?, ..broadcast.reached() };
+    if broadcast.stop.is_none() {
+        count_segments(&app.ring, id, broadcast, &mut mark.segments).await?;
+        count(&app.ring, &mut mark.slices, |number| Some(broadcast.slice(id, number))).await?;
+    }
+    Ok(mark)
+}
+
+pub(super) async fn count_segments(
+    ring: &Ring,
+    id: VideoId,
+    broadcast: &BroadcastRecord,
+    known: &mut u32,
+) -> Result<(), RingError> {
+    let audio = LiveFormat::audio();
+    count(ring, known, |before| broadcast.segment(id, audio.as_str(), before + 1)).await
+}
+
+/// Raises `known` to the number of blobs in a series that is stored in order. `key` counts from 0.
+///
+/// # Cancel safety
+/// `known` is correct at any time, but may be too small.
+pub(super) async fn count(ring: &Ring, known: &mut u32, key: impl Fn(u32) -> Option<BlobKey>) -> Result<(), RingError> {
+    let (mut step, mut is_growing) = (1, true);
+    while let Some(key) = key(*known + step - 1) {
+        if ring.written_bytes(&key).await?.is_some() {
+            *known += step;
+            step *= if is_growing { 2 } else { 1 };
+        } else if step > 1 {
+            (step, is_growing) = (step / 2, false);
+        } else {
+            break;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,34 @@
+//! Starts an upload: creates the video's record first, so that the janitor can clean up after a crash.
+
+use triton_api::{UserId, VideoId, rest::video::Visibility};
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey},
+    records::VideoRecord,
+};
+
+use super::UploadError;
+use crate::{app::App, library::site};
+
+/// Creates the record of a video that this process is receiving.
+///
+/// The video is private until the form is complete, because a later field may say so. Without accounts it has the
+/// audience of new uploads, because the page lists only public videos.
+pub(super) async fn begin(
+    app: &App,
+    id: VideoId,
+    owner: Option<UserId>,
+    replaces: Option<VideoId>,
+    file_name: &str,
+) -> Result<VideoRecord, UploadError> {
+    let visibility = if replaces.is_some() || app.accounts.is_protected().await? {
+        Visibility::Private
+    } else {
+        site::default_visibility(&app.store).await?
+    };
+    let mut record = VideoRecord::uploading(id, owner, file_name);
+    (record.visibility, record.replaces) = (visibility, replaces);
+    record.receiving_process = Some(app.process_id.to_string());
+    let change = Change::new().put(RecordKey::video(id), Expect::Absent, &record)?;
+    app.journal.commit(change).await?;
+    Ok(record)
+}

@@ -1,0 +1,131 @@
+//! Resumable uploads with the tus protocol, version 1.0.0. They survive a restart and can continue at any web service.
+//!
+//! No state of an upload is kept in a process: its record is in the journal, its bytes are on the ring. A request that
+//! sends bytes claims the record ([`claim`]), appends complete parts and commits after each of them ([`append`]). It
+//! stores the remaining bytes as a tail. Once all bytes have arrived, the upload is examined and queued ([`complete`]),
+//! by a request or by the janitor. Every step can safely be repeated.
+
+mod append;
+mod chunk_checksum;
+mod claim;
+mod complete;
+mod concat;
+mod create;
+mod end;
+mod error;
+mod recording;
+mod sweep;
+mod touch;
+mod tus_metadata;
+
+use std::{future::Future, time::Duration};
+
+use futures_util::{StreamExt, TryStreamExt};
+use tokio::time::timeout;
+use tracing::Instrument as _;
+use triton_api::VideoId;
+use triton_metadata::{
+    records::{UploadKind, UploadRecord},
+    store::Stored,
+};
+
+use super::UploadError;
+use crate::{app::App, base::http::shared_body::SharedBody};
+use claim::Claim;
+
+pub use chunk_checksum::Checksum;
+pub use claim::{find, find_any};
+pub(crate) use complete::FINISHED_RECORD_TTL;
+pub use complete::queue_if_complete;
+pub use concat::join;
+pub use create::{NewUpload, create};
+pub use end::end;
+pub use error::TusError;
+pub use sweep::{LastChanges, sweep};
+
+/// How often a change is retried after a conflict with another one.
+const CONFLICTS_MAX: u32 = 8;
+
+/// The bytes that a request appends to an upload.
+pub struct Chunk {
+    /// The offset of the first byte.
+    pub offset: u64,
+    /// The declared number of bytes, or 0 if it is unknown.
+    pub declared_bytes: u64,
+    /// The length of the whole upload, if the request declares it.
+    pub len_bytes: Option<u64>,
+    pub body: SharedBody,
+    /// The expected checksum of the bytes.
+    pub checksum: Option<Checksum>,
+    /// The longest wait for the check of a complete file. After that, it continues in the background.
+    pub check_wait_max: Duration,
+}
+
+/// Appends a chunk, and queues the video if it was the last one. Returns the updated record.
+///
+/// The work continues if the caller is dropped, so that received bytes are kept.
+///
+/// # Errors
+/// [`TusError::Offset`] leaves the upload unchanged. A refused file ends it and deletes its bytes. After any other
+/// error, committed bytes are kept.
+pub async fn receive(app: &App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
+    // Boxed because the future is large.
+    detached(app, Box::pin(receive_now(app.clone(), id, chunk))).await
+}
+
+/// Runs work that continues if the caller is dropped, which happens when its client disconnects.
+async fn detached<T>(app: &App, work: impl Future<Output = Result<T, TusError>> + Send + 'static) -> Result<T, TusError>
+where
+    T: Send + 'static,
+{
+    app.tasks.spawn(work.in_current_span()).await.map_err(TusError::Panicked)?
+}
+
+async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
+    let Chunk { offset, declared_bytes, len_bytes, body, checksum, check_wait_max } = chunk;
+    let is_current = move |record: &UploadRecord| record.offset_bytes >= offset;
+    let Stored { value: mut record, .. } = claim::find_current(&app, id, is_current).await?;
+    if record.kind == UploadKind::Final {
+        return Err(TusError::Final);
+    }
+    let is_complete = record.is_complete() && record.offset_bytes == offset;
+    claim::declare(&mut record, len_bytes)?;
+    if offset.saturating_add(declared_bytes) > record.len_bytes {
+        return Err(TusError::too_long(&record));
+    }
+    if !is_complete {
+        let client = body.client();
+        let appended = match checksum {
+            None => {
+                let claim = Claim::take(&app, id, Some(offset), len_bytes).await?;
+                append::append(claim, client, body.map_err(interrupted).boxed()).await
+            }
+            Some(checksum) => {
+                claim::check_offset(&record, offset)?;
+                let chunk = checksum.verify(&app, body.map_err(interrupted).boxed(), &record).await?;
+                let claim = Claim::take(&app, id, Some(offset), len_bytes).await?;
+                append::append(claim, client, chunk).await
+            }
+        };
+        end_if_refused(&app, id, appended).await?;
+    }
+    if let Ok(checked) = timeout(check_wait_max, queue_if_complete(&app, id)).await {
+        checked?;
+    }
+    Ok(find(&app, id).await?.value)
+}
+
+/// Ends the upload if its file turned out not to be a video, does not fit into the quota, or cannot replace another.
+async fn end_if_refused(app: &App, id: VideoId, done: Result<(), TusError>) -> Result<(), TusError> {
+    if let Err(error) = &done
+        && let Some(refusal) = error.refusal()
+    {
+        end(app, id, Some(refusal)).await?;
+    }
+    done
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is a function for map_err")]
+fn interrupted(error: axum::Error) -> TusError {
+    UploadError::Interrupted(error.to_string()).into()
+}

@@ -1,0 +1,309 @@
+//! The janitor's work on uploads: ends expired ones, finishes abandoned recordings and complete uploads that no
+//! request is working on, and deletes the records of ended ones once nothing else is left of them.
+
+use std::{collections::HashMap, time::Duration};
+
+use futures_util::FutureExt as _;
+use jiff::Timestamp;
+use tokio::time::Instant;
+use triton_api::{VideoId, clock};
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, Revision},
+    records::{UploadKind, UploadRecord, UploadState},
+    store::{StoreError, Stored},
+};
+
+use super::{
+    TusError,
+    claim::{delete_tails, is_conflict},
+    complete::queue_if_complete,
+    concat::join,
+    end::end,
+    recording,
+};
+use crate::{
+    app::App,
+    ingest::uploads::interrupted::{forget_upload, has_part, was_processed},
+};
+
+/// The maximum number of uploads read in one round.
+const UPLOADS_PER_ROUND_MAX: u32 = 10_000;
+/// The maximum number of uploads processed in one round.
+const STEPS_MAX: usize = 32;
+/// An upload is unattended if its record has not changed for this time. Requests that work on an upload update it more
+/// often.
+const UNATTENDED_AFTER: Duration = Duration::from_secs(60);
+
+/// The revision of each upload and the time at which this process first saw it. Clocks of different
+/// machines are never compared.
+#[derive(Debug, Default)]
+pub struct LastChanges(HashMap<VideoId, (Revision, Instant)>);
+
+impl LastChanges {
+    /// Records the current revisions, and returns for how long each upload has been unchanged.
+    fn update(&mut self, uploads: &[Stored<UploadRecord>], now: Instant) -> Vec<Duration> {
+        let mut current = HashMap::with_capacity(uploads.len());
+        let unchanged = uploads.iter().map(|Stored { value, revision }| {
+            let since = match self.0.get(&value.id) {
+                Some((seen, since)) if seen == revision => *since,
+                _ => now,
+            };
+            current.insert(value.id, (*revision, since));
+            now.duration_since(since)
+        });
+        let unchanged = unchanged.collect();
+        self.0 = current;
+        unchanged
+    }
+}
+
+/// The next step for an upload.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    /// End it, because it has expired.
+    End,
+    /// Finish it, because all its bytes are available and no request is working on it.
+    Finish,
+    /// Finish it with the bytes that have arrived, because it is a recording whose sender is gone.
+    FinishRecording,
+    /// Delete its remaining tails, and its record once that has expired.
+    CleanUp,
+}
+
+/// Decides on the next step for an upload, if one is due.
+fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Option<Step> {
+    let is_unattended = unchanged_for >= UNATTENDED_AFTER;
+    let can_finish = match record.kind {
+        UploadKind::Single => record.is_complete(),
+        UploadKind::Partial => false,
+        UploadKind::Final => true,
+    };
+    match record.state {
+        // A recording does not expire, even if no web service has run for days.
+        UploadState::Open if recording::is_running(record) => {
+            (unchanged_for >= recording::ABANDONED_AFTER).then_some(Step::FinishRecording)
+        }
+        // Expiry takes hours, so differences between wall clocks do not matter.
+        UploadState::Open if record.has_expired(now) => Some(Step::End),
+        UploadState::Open if is_unattended && can_finish => Some(Step::Finish),
+        UploadState::Open => None,
+        UploadState::Finished | UploadState::Ended => {
+            (record.expires_at <= now || !record.tails.is_empty()).then_some(Step::CleanUp)
+        }
+    }
+}
+
+/// Runs the steps that are due.
+pub async fn sweep(app: &App, last_changes: &mut LastChanges) -> Result<(), StoreError> {
+    let uploads = app.store.list::<UploadRecord>("upload/", UPLOADS_PER_ROUND_MAX).await?;
+    let uploads: Vec<_> = uploads.into_iter().map(|(_, upload)| upload).collect();
+    let (unchanged, now) = (last_changes.update(&uploads, clock::instant()), clock::now());
+    let due = uploads.into_iter().zip(unchanged).filter_map(|(upload, unchanged_for)| {
+        let step = step(&upload.value, unchanged_for, now)?;
+        Some((step, upload))
+    });
+    for (step, upload) in due.take(STEPS_MAX) {
+        let id = upload.value.id;
+        let done = match step {
+            _ if app.shutdown.is_cancelled() => return Ok(()),
+            Step::End => end_expired(app, &upload.value).await,
+            Step::Finish => finish_unattended(app, upload).await,
+            Step::FinishRecording => finish_recording(app, upload).await,
+            Step::CleanUp => clean_up(app, id).await,
+        };
+        match done {
+            Ok(()) | Err(TusError::Superseded) => {}
+            Err(error) => tracing::warn!(upload.id = %id, %error, "cannot clean up after an upload yet"),
+        }
+    }
+    Ok(())
+}
+
+/// Ends an expired upload. If the metadata comes from a backup, the upload may have been completed after it. Then its
+/// file stays.
+async fn end_expired(app: &App, upload: &UploadRecord) -> Result<(), TusError> {
+    let is_complete_on_nodes = match upload.kind {
+        UploadKind::Partial => Some(false),
+        UploadKind::Single if !upload.is_complete() && !upload.is_length_deferred => {
+            has_part(app, upload.id, upload.parts().saturating_sub(1)).await
+        }
+        UploadKind::Single | UploadKind::Final => was_processed(app, upload.id).await,
+    };
+    match is_complete_on_nodes {
+        Some(true) => forget_upload(app, upload.id).await,
+        Some(false) => end(app, upload.id, None).await?,
+        // A later round asks the nodes again.
+        None => {}
+    }
+    Ok(())
+}
+
+/// Gives an abandoned recording the length that it has reached, and finishes it. If the metadata comes from a backup, the
+/// recording may have become a video after it. Then its file stays.
+async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
+    let Stored { value: record, revision } = upload;
+    match was_processed(app, record.id).await {
+        Some(true) => forget_upload(app, record.id).await,
+        Some(false) => {
+            let record = recording::with_stored_length(&app.ring, record).await?;
+            tracing::info!(upload.id = %record.id, len_bytes = record.len_bytes, "ending an abandoned recording");
+            let value = UploadRecord { expires_at: clock::now() + app.uploads.expiry, ..record };
+            finish_unattended(app, Stored { value, revision }).await?;
+        }
+        // A later round asks the nodes again.
+        None => {}
+    }
+    Ok(())
+}
+
+/// Updates the upload's record, which only one web service can do, and then finishes the upload in the background.
+async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
+    let Stored { value: record, revision } = upload;
+    let record = UploadRecord { touched_at: clock::now(), ..record };
+    let (id, kind) = (record.id, record.kind);
+    app.journal.commit(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?).await?;
+    tracing::info!(upload.id = %id, "finishing a complete upload that no request is working on");
+    let worker = app.clone();
+    app.tasks.spawn(
+        async move {
+            let finished = match kind {
+                UploadKind::Final => join(&worker, id).await,
+                UploadKind::Single | UploadKind::Partial => queue_if_complete(&worker, id).await,
+            };
+            if let Err(error) = finished {
+                tracing::warn!(upload.id = %id, %error, "cannot finish a complete upload yet");
+            }
+        }
+        .boxed(),
+    );
+    Ok(())
+}
+
+/// Deletes the remaining tails of a finished or ended upload, and its record once that has expired.
+pub(super) async fn clean_up(app: &App, id: VideoId) -> Result<(), TusError> {
+    let key = RecordKey::upload(id);
+    let Some(Stored { value: mut record, revision }) = app.store.get::<UploadRecord>(&key).await? else {
+        return Ok(());
+    };
+    if record.state == UploadState::Open {
+        return Ok(());
+    }
+    let deleted = delete_tails(app, id, &record.tails).await;
+    if deleted.is_empty() && !record.tails.is_empty() {
+        return Ok(());
+    }
+    record.tails.retain(|token| !deleted.contains(token));
+    let is_over = record.tails.is_empty() && record.expires_at <= clock::now();
+    let change = match is_over {
+        true => Change::new().delete(key, Expect::At(revision)),
+        false if deleted.is_empty() => return Ok(()),
+        false => Change::new().put(key, Expect::At(revision), &record)?,
+    };
+    match app.journal.commit(change).await {
+        Ok(_) => Ok(()),
+        // Another process is doing the same.
+        Err(error) if is_conflict(&error) => Ok(()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::SignedDuration;
+
+    use super::*;
+    use crate::ingest::uploads::tus::touch::TOUCH_EVERY;
+    use triton_api::UnknownFields;
+
+    fn upload(kind: UploadKind, state: UploadState, offset_bytes: u64, left_s: i64) -> UploadRecord {
+        let now = Timestamp::now();
+        UploadRecord {
+            v: 1,
+            id: VideoId::generate(),
+            kind,
+            state,
+            reason: None,
+            refusal: None,
+            hand_in_link: None,
+            len_bytes: 10,
+            is_length_deferred: false,
+            offset_bytes,
+            token: 1,
+            tail: None,
+            tails: Vec::new(),
+            client: None,
+            owner: None,
+            metadata: String::new(),
+            pieces: Vec::new(),
+            // Written by a machine whose clock is a day behind.
+            touched_at: now - SignedDuration::from_hours(24),
+            expires_at: now + SignedDuration::from_secs(left_s),
+            rest: UnknownFields::new(),
+        }
+    }
+
+    #[test]
+    fn expired_uploads_end_and_complete_ones_are_finished() {
+        use UploadKind::{Final, Partial, Single};
+        use UploadState::{Ended, Finished, Open};
+        const WEEK_S: i64 = 7 * 24 * 3_600;
+        for (kind, state, offset, unchanged_s, left_s, expected) in [
+            (Single, Open, 5, 3_600, 1, None),
+            (Single, Open, 5, 3_600, 0, Some(Step::End)),
+            (Single, Open, 10, 59, 1, None),
+            (Single, Open, 10, 60, 1, Some(Step::Finish)),
+            (Single, Open, 10, 59, 0, None),
+            (Single, Open, 10, 60, 0, Some(Step::Finish)),
+            (Single, Open, 10, 60, -WEEK_S, Some(Step::End)),
+            (Partial, Open, 10, 60, 1, None),
+            (Partial, Open, 10, 60, 0, Some(Step::End)),
+            (Final, Open, 5, 60, 1, Some(Step::Finish)),
+            (Final, Open, 5, 60, 0, Some(Step::End)),
+            (Single, Finished, 10, 60, 1, None),
+            (Single, Finished, 10, 60, 0, Some(Step::CleanUp)),
+            (Single, Ended, 5, 60, 0, Some(Step::CleanUp)),
+        ] {
+            let record = upload(kind, state, offset, left_s);
+            let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
+            assert_eq!(step, expected, "{kind:?} {state:?} {offset} {unchanged_s} {left_s}");
+        }
+    }
+
+    #[test]
+    fn only_silent_recordings_are_finished_without_their_length() {
+        use UploadKind::{Partial, Single};
+        for (kind, metadata, is_length_deferred, unchanged_s, left_s, expected) in [
+            (Single, "recording", true, 299, 1, None),
+            (Single, "recording", true, 300, 1, Some(Step::FinishRecording)),
+            (Single, "title YQ==,Recording MQ==", true, 300, 1, Some(Step::FinishRecording)),
+            (Single, "recording", true, 299, 0, None),
+            (Single, "recording", true, 300, 0, Some(Step::FinishRecording)),
+            (Single, "recording", false, 300, 1, None),
+            (Single, "recordings,title recording", true, 300, 1, None),
+            (Partial, "recording", true, 300, 1, None),
+        ] {
+            let record = upload(kind, UploadState::Open, 5, left_s);
+            let record = UploadRecord { metadata: metadata.to_owned(), is_length_deferred, ..record };
+            let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
+            assert_eq!(step, expected, "{kind:?} {metadata} {is_length_deferred} {unchanged_s} {left_s}");
+        }
+    }
+
+    #[test]
+    fn unchanged_time_starts_when_a_revision_is_first_seen() {
+        let record = upload(UploadKind::Single, UploadState::Open, 10, 3_600);
+        let (mut last_changes, start) = (LastChanges::default(), Instant::now());
+        let mut seen = |revision, after_s| {
+            let upload = Stored { value: record.clone(), revision: Revision::new(revision) };
+            last_changes.update(&[upload], start + Duration::from_secs(after_s))[0].as_secs()
+        };
+        assert_eq!([seen(1, 0), seen(1, 59), seen(1, 61)], [0, 59, 61]);
+        // The record was updated.
+        assert_eq!([seen(2, 62), seen(2, 70)], [0, 8]);
+    }
+
+    #[test]
+    fn touches_are_frequent_enough() {
+        assert!(UNATTENDED_AFTER >= 3 * TOUCH_EVERY);
+    }
+}

@@ -1,0 +1,110 @@
+//! The sender of an upload, and how much they may send.
+
+use futures_util::future::OptionFuture;
+use triton_accounts::Identity;
+use triton_api::{ProblemType, UserId, VideoId};
+use triton_http::{ApiError, ClientAddress};
+use triton_metadata::{records::PART_BYTES, store::StoreError};
+
+use super::UploadError;
+use crate::{app::App, ingest::live};
+
+/// The time after which clients should retry when too many videos are queued, in seconds.
+const QUEUE_RETRY_SECONDS: u32 = 60;
+
+/// The sender of an upload.
+#[derive(Debug, Clone, Copy)]
+pub struct Uploader {
+    /// The client, for limits.
+    pub client: ClientAddress,
+    /// The person. Without one, the video belongs to the administrators.
+    pub owner: Option<UserId>,
+}
+
+impl Uploader {
+    /// Checks that the caller may upload videos.
+    pub async fn of(app: &App, caller: &Identity, client: ClientAddress) -> Result<Self, ApiError> {
+        caller.require_upload()?;
+        check_queue(app, caller).await?;
+        Ok(Self { client, owner: caller.user_id() })
+    }
+}
+
+/// The maximum size of an upload. It changes while other uploads of the same person arrive or end.
+#[derive(Debug, Clone, Copy)]
+pub struct SizeLimit {
+    bytes_max: u64,
+    /// True if the person's quota is the reason for this maximum.
+    is_quota: bool,
+    /// The size of the upload at which the limit is determined again.
+    valid_until_bytes: u64,
+    /// The video that gets the file.
+    replaces: Option<VideoId>,
+}
+
+impl SizeLimit {
+    /// The limit for an upload of this person: for `upload`, or for a new one. A replacement can use the space of the present file, and
+    /// also has to fit into the quota of the video's owner.
+    pub(crate) async fn of(
+        app: &App,
+        sender: Option<UserId>,
+        upload: Option<VideoId>,
+        replaces: Option<VideoId>,
+    ) -> Result<Self, StoreError> {
+        let replaced = OptionFuture::from(replaces.map(|id| app.store.video(id))).await.transpose()?.flatten();
+        let (owner, freed_bytes) =
+            replaced.map_or((None, 0), |video| (video.value.access.owner, video.value.quota_bytes()));
+        let mut left = u64::MAX;
+        for person in [sender, owner].into_iter().flatten() {
+            if let Some(bytes_left) = app.accounts.quota_left(person).await? {
+                let arriving =
+                    app.store.uploading_bytes_of(person, upload).await? + app.uploads.form_bytes_of(person, upload);
+                let arriving = arriving.saturating_add(live::arriving_bytes_of(app, person, None).await?);
+                left = left.min(bytes_left.saturating_add(freed_bytes).saturating_sub(arriving));
+            }
+        }
+        let is_quota = left < app.upload_bytes_max;
+        Ok(Self { bytes_max: left.min(app.upload_bytes_max), is_quota, valid_until_bytes: 0, replaces })
+    }
+
+    /// Refuses a file of this size if it is too large.
+    pub fn check(self, len_bytes: u64) -> Result<(), UploadError> {
+        let Self { bytes_max, is_quota, .. } = self;
+        match len_bytes > bytes_max {
+            false => Ok(()),
+            true if is_quota => Err(UploadError::OverQuota { bytes_left: bytes_max }),
+            true => Err(UploadError::TooLarge { bytes_max }),
+        }
+    }
+
+    /// Like [`Self::check`], for an upload of unknown length. Determines the limit again after each part, and before a
+    /// refusal.
+    pub(super) async fn check_received(
+        &mut self,
+        app: &App,
+        owner: Option<UserId>,
+        upload: VideoId,
+        received_bytes: u64,
+    ) -> Result<(), UploadError> {
+        if received_bytes > self.valid_until_bytes.min(self.bytes_max) {
+            *self = Self::of(app, owner, Some(upload), self.replaces).await?;
+            self.valid_until_bytes = received_bytes + PART_BYTES;
+        }
+        self.check(received_bytes)
+    }
+}
+
+/// Refuses more work for a person whose videos already keep the transcoders busy for long. Administrators have no
+/// limit.
+pub async fn check_queue(app: &App, caller: &Identity) -> Result<(), ApiError> {
+    let Some(id) = caller.user_id().filter(|_| !caller.is_admin()) else { return Ok(()) };
+    let (queued, max) = (app.store.queued_time_of(id).await?.as_secs() / 60, u64::from(app.queued_minutes_max));
+    if queued < max {
+        return Ok(());
+    }
+    let detail = format!(
+        "Your videos that are still being processed have {queued} minutes together, and the limit is {max} minutes. Wait \
+         until some of them are ready, or ask an administrator."
+    );
+    Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(QUEUE_RETRY_SECONDS))
+}

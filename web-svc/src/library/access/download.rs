@@ -1,0 +1,142 @@
+//! Decides who may download the original of a video. It can reveal more than playback, such as the place of the recording.
+
+use axum::extract::FromRequestParts;
+use http::request::Parts;
+use triton_accounts::{
+    Action, Identity,
+    grant::{self, Reason},
+    may, may_download, watching_ends_at,
+};
+use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
+use triton_http::ApiError;
+use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord, api_view};
+
+use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
+use crate::{app::App, library::playback::download_file::DownloadFile};
+
+/// Returns true if the caller, or the grant in the path of the request, permits the download.
+pub(super) async fn is_permitted(
+    app: &App,
+    grant: Option<GrantInPath>,
+    caller: &Identity,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+) -> Result<bool, ApiError> {
+    if may_download(caller, video, home) {
+        return Ok(true);
+    }
+    let Some(GrantInPath(grant)) = grant else { return Ok(false) };
+    Ok(match app.accounts.grants().await?.verify(&grant, video.id, clock::now()) {
+        Some(Reason::Download { person: UserId::LOCAL, epoch }) => epoch == video.access.epoch,
+        Some(Reason::Download { person, epoch }) if epoch == video.access.epoch => {
+            app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, home))
+        }
+        Some(Reason::Link(id)) => has_download_link(id, video, home),
+        _ => false,
+    })
+}
+
+/// Returns true if guests with this link may download the original.
+pub(super) fn link_downloads(link: &LinkRecord, video: &VideoRecord) -> bool {
+    link.download && !video.downloads_off && !video.is_withheld()
+}
+
+fn has_download_link(id: LinkId, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+    let home = home.filter(|home| !home.has_ended(clock::now()));
+    let mut links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
+    links.any(|link| link.id == id && link.is_live(clock::now()) && link_downloads(link, video))
+}
+
+/// The address at which the caller can download the original without a cookie or a token; `None` if they may not.
+pub(super) async fn address(
+    app: &App,
+    caller: &Identity,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+) -> Result<Option<String>, ApiError> {
+    if !may_download(caller, video, home) {
+        return Ok(None);
+    }
+    let path = api_view::download_path(video);
+    if may_download(&Identity::ANYBODY, video, home) {
+        return Ok(Some(path));
+    }
+    let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch: video.access.epoch };
+    // The grant also plays the video.
+    let ends_at = watching_ends_at(caller, video, home.into());
+    let grant = app.accounts.grants().await?.issue(video.id, reason, clock::now(), ends_at);
+    Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
+}
+
+/// The address of a collection's ZIP file. For guests, it contains a grant of their link.
+pub(crate) async fn collection_address(
+    app: &App,
+    id: CollectionId,
+    link: Option<&LinkRecord>,
+) -> Result<String, ApiError> {
+    let path = collection::route::DOWNLOAD.replace("{id}", &id.to_string());
+    let Some(link) = link else { return Ok(path) };
+    let grant = app.accounts.grants().await?.issue(subject(id), Reason::Link(link.id), clock::now(), link.expires_at);
+    Ok(format!("{}{grant}{path}", grant::PREFIX))
+}
+
+/// Grants name a video. No video has the id of a collection, because both are UUIDs.
+fn subject(id: CollectionId) -> VideoId {
+    VideoId::from_bytes(*id.as_bytes())
+}
+
+/// Somebody who downloads several videos. As an extractor, it also has the collection in the path of the request.
+pub(crate) struct Downloader {
+    pub(crate) caller: Identity,
+    pub(crate) collection: Option<CollectionRecord>,
+    link: Option<LinkId>,
+}
+
+impl Downloader {
+    /// Somebody who downloads a selection.
+    pub(crate) fn of(caller: Identity) -> Self {
+        Self { caller, collection: None, link: None }
+    }
+
+    /// The video, if they may download it now. A download can take hours, so this also checks their session again. Only
+    /// people who manage the video learn who has handed it in.
+    pub(crate) async fn permitted(&self, app: &App, id: VideoId) -> Result<Option<VideoRecord>, ApiError> {
+        let caller = app.accounts.current(&self.caller).await?.unwrap_or(Identity::ANYBODY);
+        let video = app.store.video(id).await?.map(|video| video.value);
+        let Some(video) =
+            video.filter(|video| video.deleted_at.is_none() && DownloadFile::for_viewers(video).is_some())
+        else {
+            return Ok(None);
+        };
+        let home = app.store.home_of(&video).await?;
+        let has_link = self.link.is_some_and(|link| has_download_link(link, &video, home.as_ref()));
+        if !has_link && !may_download(&caller, &video, home.as_ref()) {
+            return Ok(None);
+        }
+        let knows_sender = may(&caller, Action::Manage, &video, home.as_ref());
+        let mut video = video;
+        video.hand_in.take_if(|_| !knows_sender);
+        Ok(Some(video))
+    }
+}
+
+impl FromRequestParts<App> for Downloader {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+        let Some(GrantInPath(grant)) = parts.extensions.get().cloned() else {
+            let authorized = AuthorizedCollection::<Watch>::from_request_parts(parts, app).await?;
+            return Ok(Self { caller: authorized.caller, collection: Some(authorized.collection), link: None });
+        };
+        let (caller, id) = (Identity::from_request_parts(parts, app).await?, path_id(parts).await?);
+        let now = clock::now();
+        let Some(Reason::Link(link)) = app.accounts.grants().await?.verify(&grant, subject(id), now) else {
+            return Err(no_collection(id));
+        };
+        let has_link = |found: &CollectionRecord| {
+            !found.has_ended(now) && found.links.iter().any(|other| other.id == link && other.is_live(now))
+        };
+        let collection = app.store.collection(id).await?.map(|found| found.value).filter(has_link);
+        Ok(Self { caller, collection: Some(collection.ok_or_else(|| no_collection(id))?), link: Some(link) })
+    }
+}

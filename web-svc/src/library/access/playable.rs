@@ -1,0 +1,159 @@
+//! Decides who may play a video. Players send no cookies, so this depends on the video and on the grant in the path.
+
+use std::sync::Arc;
+
+use axum::{
+    Router,
+    extract::{FromRequestParts, Request},
+};
+use http::{Uri, request::Parts, uri::PathAndQuery};
+use tower::{Layer as _, util::MapRequestLayer};
+use triton_accounts::grant::{self, Grants, Reason};
+use triton_api::{BlobKey, Generation, VideoId, clock};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::RecordKey,
+    records::{BlobSet, BroadcastRecord},
+    store::{MediaAudience, MediaState, Publication},
+};
+
+use super::{path_id, wait_for_record};
+use crate::{app::App, library::videos::not_found};
+
+/// The grant that the path of a request contained.
+#[derive(Debug, Clone)]
+pub(crate) struct GrantInPath(pub(super) String);
+
+/// How long clients may use media without asking again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Freshness {
+    /// Forever, because the content at this URL never changes.
+    Immutable,
+    /// Clients have to ask each time if the content is still the same.
+    Revalidate,
+}
+
+/// Proof that the client may play a video. It is needed to read the video's media.
+#[derive(Debug, Clone)]
+pub(crate) struct Playable {
+    id: VideoId,
+    state: MediaState,
+}
+
+impl Playable {
+    /// The video.
+    pub(crate) fn id(&self) -> VideoId {
+        self.id
+    }
+
+    /// The generation that plays, or the reason why none does.
+    pub(crate) fn publication(&self) -> Publication {
+        self.state.publication
+    }
+
+    /// Returns true if players get no files of generations other than the one that plays.
+    pub(crate) fn hides_other_generations(&self) -> bool {
+        self.state.hides_other_generations
+    }
+
+    /// The broadcast, if this is its live generation and players get it.
+    pub(crate) fn broadcast(&self, generation: Generation) -> Option<&BroadcastRecord> {
+        self.state.broadcast.as_deref().filter(|_| generation == BroadcastRecord::GENERATION)
+    }
+
+    /// The broadcast, if new players get its live generation.
+    pub(crate) fn playing_broadcast(&self) -> Option<&BroadcastRecord> {
+        if let Publication::Playing(generation) = self.publication() { self.broadcast(generation) } else { None }
+    }
+
+    /// The key of the poster that somebody chose.
+    pub(crate) fn chosen_poster(&self) -> Option<BlobKey> {
+        self.state.chosen_poster.as_deref().and_then(|name| BlobSet::Poster(name.to_owned()).key(self.id))
+    }
+
+    /// The value of `Cache-Control`. Only the media of public videos may be stored in shared caches, which forget them
+    /// after five minutes, because the video may become private.
+    pub(crate) fn cache_control(&self, freshness: Freshness) -> &'static str {
+        match (self.state.audience(), freshness) {
+            (MediaAudience::Public, Freshness::Immutable) => "public, max-age=31536000, s-maxage=300, immutable",
+            (MediaAudience::Public, Freshness::Revalidate) => "public, no-cache",
+            (_, Freshness::Immutable) => "private, max-age=31536000, immutable",
+            (_, Freshness::Revalidate) => "private, no-cache",
+        }
+    }
+
+    /// Checks a request without waiting. `None` if the answer is not in memory, or is no.
+    pub(crate) fn from_memory(app: &App, id: VideoId, grant: Option<&str>) -> Option<Self> {
+        let state = app.store.cached_media_state(id)?;
+        let grant = match grant {
+            Some(grant) => Some((grant, app.accounts.cached_grants()?)),
+            None => None,
+        };
+        Self::decide(id, state, grant)
+    }
+
+    /// Decides if a request may play a video. Nothing else creates a `Playable`, so no path to the media can have other
+    /// rules.
+    fn decide(id: VideoId, state: MediaState, grant: Option<(&str, &Grants)>) -> Option<Self> {
+        let is_open = state.audience() != MediaAudience::GrantOnly;
+        let may_play = is_open || grant.is_some_and(|(grant, grants)| is_granted(id, &state, grant, grants));
+        may_play.then_some(Self { id, state })
+    }
+}
+
+impl FromRequestParts<Arc<App>> for Playable {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, ApiError> {
+        let id = path_id(parts).await?;
+        let mut state = app.store.media_state(id).await?;
+        let grant = match parts.extensions.get() {
+            Some(GrantInPath(grant)) => Some((grant.as_str(), app.accounts.grants().await?)),
+            None => None,
+        };
+        if grant.is_none() && state.publication == Publication::Unknown && !app.membership.is_alone() {
+            wait_for_record(app, RecordKey::video(id)).await?;
+            state = app.store.media_state(id).await?;
+        }
+        Self::decide(id, state, grant).ok_or_else(|| not_found(id))
+    }
+}
+
+fn is_granted(id: VideoId, state: &MediaState, grant: &str, grants: &Grants) -> bool {
+    let Some(reason) = grants.verify(grant, id, clock::now()) else { return false };
+    match (state.publication, reason) {
+        (Publication::Deleted, _) => false,
+        // Another web service has just issued the grant, and the video's record has not arrived here yet.
+        (Publication::Unknown, _) => true,
+        (_, Reason::Epoch(epoch)) => epoch == state.access_epoch,
+        (_, Reason::Home { epoch, home_epoch }) => epoch == state.access_epoch && Some(home_epoch) == state.home_epoch,
+        // The right to download may have come from the home, whose epoch this grant does not know.
+        (_, Reason::Download { epoch, .. }) => epoch == state.access_epoch && state.collection.is_none(),
+        (_, Reason::Loan { epoch, loan_epoch, borrower_epoch }) => {
+            epoch == state.access_epoch && state.has_loan(loan_epoch, borrower_epoch)
+        }
+        (_, Reason::Link(link)) => state.admits_link(link),
+    }
+}
+
+/// Removes the grant from the path of each request before the router sees it. So every media route exists only once.
+pub(crate) fn with_grants_in_paths(router: Router) -> Router {
+    Router::new().fallback_service(MapRequestLayer::new(take_grant).layer(router))
+}
+
+fn take_grant(mut request: Request) -> Request {
+    let Some((grant, path)) = grant::split(request.uri().path()) else { return request };
+    let grant = GrantInPath(grant.to_owned());
+    let target = match request.uri().query() {
+        Some(query) => format!("{path}?{query}"),
+        None => path.to_owned(),
+    };
+    let mut uri = request.uri().clone().into_parts();
+    let Ok(target) = PathAndQuery::try_from(target) else { return request };
+    uri.path_and_query = Some(target);
+    if let Ok(uri) = Uri::from_parts(uri) {
+        *request.uri_mut() = uri;
+        request.extensions_mut().insert(grant);
+    }
+    request
+}

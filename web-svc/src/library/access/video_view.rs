@@ -1,0 +1,137 @@
+//! Shows a video to a caller: with addresses that work for them, and only what they may know.
+
+use triton_accounts::{
+    Action, Identity, Watchable, finds,
+    grant::{self, Reason},
+    may, may_borrowed, may_collection, watching_ends_at,
+};
+use triton_api::{
+    CollectionId, clock,
+    rest::{
+        collection::VideoHome,
+        file_notice::{FileNotice, kind},
+        hand_in::HandedIn,
+        video::Video,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    records::{EndReason, LinkRecord, People, VideoCollections, VideoRecord, Within, api_view},
+    store::StoreError,
+};
+
+use super::{audience, download, loan_view};
+use crate::{app::App, library::collections::people};
+
+/// Converts a video to its API type for a caller who may watch it.
+pub(crate) async fn view(app: &App, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
+    view_through(app, caller, record, &app.store.collections_of(record).await?, None).await
+}
+
+/// Like [`view`], for a caller who may have come `through` a collection, and so knows it even if it is unlisted.
+pub(crate) async fn view_through(
+    app: &App,
+    caller: &Identity,
+    record: &VideoRecord,
+    collections: &VideoCollections,
+    through: Option<CollectionId>,
+) -> Result<Video, ApiError> {
+    let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
+    let mut video = api_view::video(record, app.jobs_of(record).await?.progress, &prefix);
+    video.download = video.download.and(download::address(app, caller, record, home).await?);
+    video.can_manage = may(caller, Action::Manage, record, home);
+    video.can_own = may(caller, Action::Own, record, home);
+    video.owner = people::owner_name(app, caller, &record.access).await?;
+    if video.can_manage {
+        (video.cuts, video.files) = (record.cuts_view(true), Some(api_view::files(record)));
+        video.notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
+        let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \
+                       preview image. Then release it.";
+        let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
+        video.notices.extend(record.needs_review.then(notice));
+        if let Some(broadcast) = &record.broadcast {
+            video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);
+            let reason = broadcast.end.map(|(reason, _)| reason).filter(|reason| reason.is_unwanted());
+            let notice =
+                |reason: EndReason| FileNotice { kind: kind::STOPPED.to_owned(), message: reason.message().to_owned() };
+            video.notices.extend(reason.map(notice));
+        }
+        video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
+        if let Some(transcription) = &mut video.transcription {
+            transcription.speech_is_off = transcription.state.is_open() && !app.membership.has_speech();
+        }
+        if record.deleted_at.is_none() {
+            video.audience = Some(audience(app, caller, Watchable::Video(record, collections.into())).await?);
+        }
+        video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
+            from: hand_in.from.clone(),
+            was_signed_in: hand_in.sender.is_some(),
+            assignment: hand_in.assignment.clone(),
+            released: hand_in.is_released,
+        });
+    }
+    if let Some(home) = home {
+        let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
+        video.collection = is_known.then_some(home.id);
+        if is_known || video.can_manage {
+            let shared_with = if may_collection(caller, Action::Manage, home) {
+                Some(people::names(app, People::of(&home.access)).await?)
+            } else {
+                None
+            };
+            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(clock::now())));
+            let title = is_known.then(|| home.title.clone());
+            video.home = Some(VideoHome { title, visibility: home.visibility, shared_with, has_links });
+        }
+    }
+    loan_view::complete(app, caller, record, collections, through, &mut video).await?;
+    Ok(video)
+}
+
+/// Converts a video to its API type for somebody who has opened a link of the video or of one of its collections.
+pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
+    let now = clock::now();
+    let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
+    let progress = app.jobs_of(record).await?.progress;
+    let mut video = api_view::video(record, progress, &format!("{}{grant}", grant::PREFIX));
+    video.download = video.download.filter(|_| download::link_downloads(link, record));
+    Ok(video)
+}
+
+/// The name of the person who created a link.
+pub(crate) async fn link_maker(app: &App, link: &LinkRecord) -> Result<Option<String>, StoreError> {
+    let Some(id) = link.created_by else { return Ok(None) };
+    Ok(app.accounts.user(id).await?.map(|user| user.display_name))
+}
+
+/// The beginning of the addresses of a video's media. Those of a restricted video contain a grant, which ends with the
+/// caller's reason for watching. An edit can take the right from its own caller, who then gets no grant.
+pub(crate) async fn media_prefix(
+    app: &App,
+    caller: &Identity,
+    record: &VideoRecord,
+    collections: &VideoCollections,
+    through: Option<CollectionId>,
+) -> Result<String, ApiError> {
+    let (epoch, home) = (record.access.epoch, collections.home.as_ref());
+    let (reason, within) = match home {
+        _ if may(&Identity::ANYBODY, Action::Watch, record, home) => return Ok(String::new()),
+        _ if may(caller, Action::Watch, record, None) => (Reason::Epoch(epoch), Within::default()),
+        Some(home) if may(caller, Action::Watch, record, Some(home)) => {
+            (Reason::Home { epoch, home_epoch: home.access.epoch }, Some(home).into())
+        }
+        _ => {
+            let admitting = collections.borrowers.iter().filter(|borrower| may_borrowed(caller, record, borrower));
+            let borrower = admitting.max_by_key(|borrower| Some(borrower.id) == through);
+            let Some((borrower, loan)) = borrower.and_then(|borrower| Some((borrower, record.loan_to(borrower.id)?)))
+            else {
+                return Ok(String::new());
+            };
+            let reason = Reason::Loan { epoch, loan_epoch: loan.epoch, borrower_epoch: borrower.access.epoch };
+            (reason, Within::loan_to(borrower))
+        }
+    };
+    let ends_at = watching_ends_at(caller, record, within);
+    let grant = app.accounts.grants().await?.issue(record.id, reason, clock::now(), ends_at);
+    Ok(format!("{}{grant}", grant::PREFIX))
+}

@@ -1,0 +1,247 @@
+//! Lends videos to collections, and keeps their editors from passing them on. `crates/accounts` ends the loans whose
+//! lenders have lost the right.
+
+use jiff::Timestamp;
+use triton_accounts::{Action, AuditDetail, Identity, NotedChange, may};
+use triton_api::{
+    CollectionId, ProblemType, UserId, VideoId,
+    rest::{
+        feature::Feature,
+        loan::{FOREIGN_LOANS_NAMED_MAX, LOANS_MAX, NamedVideo},
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord},
+    store::{AlikeLoans, LoanScope, StoreError},
+};
+
+use super::{entries, noted};
+use crate::{
+    app::App,
+    base::events::causes,
+    library::{
+        access::{Authorized, Manage, visible_video},
+        videos::details::checked_time,
+    },
+};
+
+/// Lends videos to a collection that the caller manages, and puts them before another one or at the end. All videos are
+/// checked before the first one is lent. Those at home in the collection only change their place.
+pub(crate) async fn lend(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    ids: &[VideoId],
+    before: Option<VideoId>,
+) -> Result<(), ApiError> {
+    app.membership.require(Feature::Loans)?;
+    if collection.saver().is_some() {
+        return Err(ApiError::new(ProblemType::Unprocessable, "Your saved videos take only shortcuts."));
+    }
+    for id in ids {
+        check_lendable(&Authorized::<Manage>::of(app, caller, *id).await?.video.value, collection.id)?;
+    }
+    entries::check_places(app, collection, ids, before).await?;
+    let lent = commit(app, caller, collection.id, ids).await?;
+    app.accounts.note(caller, lent.into_iter().map(|id| noted_loan("video-lent", id, collection.id)).collect()).await;
+    entries::place(app, collection, ids, before).await
+}
+
+/// Lends videos that the caller manages. Returns those that were not lent before.
+pub(super) async fn commit(
+    app: &App,
+    caller: &Identity,
+    collection: CollectionId,
+    ids: &[VideoId],
+) -> Result<Vec<VideoId>, ApiError> {
+    let add = |video: &mut VideoRecord| {
+        check_lendable(video, collection)?;
+        if video.collection != Some(collection) && video.loan_to(collection).is_none() {
+            video.loans.push(LoanRecord::new(collection, caller.user_id()));
+        }
+        Ok(())
+    };
+    let lent = app.accounts.edit_loans_with_notices(ids, announced(caller, add)).await?;
+    // The caller may have lost a right since the check.
+    app.accounts.end_unentitled_loans(LoanScope::To(collection)).await?;
+    Ok(lent)
+}
+
+/// Lets an edit return the notices that it causes.
+fn announced(
+    caller: &Identity,
+    edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError>,
+) -> impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError> {
+    move |video| {
+        let before = video.clone();
+        edit(video).map(|()| causes::of_video(Some(&before), video, caller.user_id()))
+    }
+}
+
+pub(crate) fn check_lendable(video: &VideoRecord, collection: CollectionId) -> Result<(), ApiError> {
+    // The upload of a form ends by writing its own record.
+    if video.receiving_process.is_some() {
+        video.check_received()?;
+    }
+    if video.loans.len() >= LOANS_MAX && video.loan_to(collection).is_none() && video.collection != Some(collection) {
+        let detail =
+            format!("“{}” is lent to {LOANS_MAX} collections, which is the maximum. End a loan first.", video.title);
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    }
+    Ok(())
+}
+
+/// Ends a loan, if there is one. The caller manages the video or the collection.
+pub(crate) async fn end(
+    app: &App,
+    caller: &Identity,
+    video: VideoId,
+    collection: CollectionId,
+) -> Result<(), ApiError> {
+    let ended = app.accounts.end_loans(&[video], collection).await?;
+    app.accounts.note(caller, ended.into_iter().map(|id| noted_loan("loan-ended", id, collection)).collect()).await;
+    Ok(())
+}
+
+/// Changes the start of a loan to a collection that the caller manages.
+pub(crate) async fn schedule(
+    app: &App,
+    caller: &Identity,
+    id: VideoId,
+    collection: CollectionId,
+    from: Option<Timestamp>,
+) -> Result<(), ApiError> {
+    let from = from.map(|time| checked_time("available_from", time)).transpose()?;
+    let set = |video: &mut VideoRecord| {
+        let loan = video.loans.iter_mut().find(|loan| loan.collection == collection).ok_or_else(not_lent)?;
+        if from > loan.available_from {
+            loan.epoch = loan.epoch.wrapping_add(1);
+        }
+        loan.available_from = from;
+        Ok(())
+    };
+    if !app.accounts.edit_loans_with_notices(&[id], announced(caller, set)).await?.is_empty() {
+        let detail = from.as_ref().map(AuditDetail::new);
+        app.accounts.note(caller, vec![NotedChange { detail, ..noted_loan("loan-scheduled", id, collection) }]).await;
+    }
+    Ok(())
+}
+
+pub(crate) fn not_lent() -> ApiError {
+    ApiError::new(ProblemType::Conflict, "The video is not lent to this collection.")
+}
+
+/// The loans to a collection, as one of its managers sees them.
+pub(crate) struct Borrowed {
+    /// The number of lent videos, without the trash.
+    pub(crate) count: usize,
+    /// Those that the caller does not manage.
+    foreign: Vec<VideoId>,
+    foreign_in_trash: Vec<VideoId>,
+}
+
+impl Borrowed {
+    pub(crate) async fn of(app: &App, caller: &Identity, collection: CollectionId) -> Result<Self, StoreError> {
+        let mut borrowed = Self { count: 0, foreign: Vec::new(), foreign_in_trash: Vec::new() };
+        for loans in app.store.loans(LoanScope::To(collection)).await? {
+            let Some(video) = app.accounts.sample_of(&loans).await? else { continue };
+            borrowed.count += if loans.are_deleted { 0 } else { loans.videos.len() };
+            if !may(caller, Action::Manage, &video, app.store.home_of(&video).await?.as_ref()) {
+                let list = if loans.are_deleted { &mut borrowed.foreign_in_trash } else { &mut borrowed.foreign };
+                list.extend(loans.videos);
+            }
+        }
+        borrowed.foreign.sort_unstable();
+        Ok(borrowed)
+    }
+
+    /// The first videos that the caller does not manage.
+    pub(crate) async fn named_foreign(&self, app: &App, caller: &Identity) -> Result<Vec<NamedVideo>, StoreError> {
+        let mut named = Vec::new();
+        for id in self.foreign.iter().take(FOREIGN_LOANS_NAMED_MAX) {
+            named.push(NamedVideo { id: *id, title: visible_video(app, caller, *id).await?.map(|video| video.title) });
+        }
+        Ok(named)
+    }
+}
+
+/// Call this last before a collection reaches more people. It refuses a caller who does not manage all lent videos. Videos
+/// in the trash are no obstacle, because nobody could remove them: their loans end instead.
+pub(crate) async fn prepare_widening(app: &App, caller: &Identity, collection: CollectionId) -> Result<(), ApiError> {
+    let borrowed = Borrowed::of(app, caller, collection).await?;
+    if borrowed.foreign.is_empty() {
+        return app.accounts.end_loans(&borrowed.foreign_in_trash, collection).await.map(drop);
+    }
+    let name = |NamedVideo { id, title }| {
+        title.map_or_else(|| format!("{id} (not available now)"), |title: String| format!("“{title}”"))
+    };
+    let mut names: Vec<String> = borrowed.named_foreign(app, caller).await?.into_iter().map(name).collect();
+    let more = borrowed.foreign.len() - names.len();
+    names.extend((more > 0).then(|| format!("and {more} more")));
+    Err(caller.refusal(&format!(
+        "Others have lent videos to this collection, so you cannot show it to more people: {}. Remove these videos, or ask \
+         somebody who manages them to make this change.",
+        names.join(", ")
+    )))
+}
+
+/// The loans of a leaving person, which outlast their rights for now. While videos and collections change hands, neither
+/// they nor their heir has the right to lend. The mark is stored, so a repeated request finds the same loans.
+pub(crate) struct LoansInTransit(Vec<AlikeLoans>);
+
+impl LoansInTransit {
+    pub(crate) async fn take(app: &App, leaver: UserId) -> Result<Self, ApiError> {
+        app.accounts.end_unentitled_loans(LoanScope::By(leaver)).await?;
+        let all = app.store.loans(LoanScope::By(leaver)).await?;
+        for loans in &all {
+            edit_alike(app, loans, |loan| loan.is_in_transit = true).await?;
+        }
+        Ok(Self(all))
+    }
+
+    /// Lets the loans depend on their lender again.
+    pub(crate) async fn give_back(self, app: &App) -> Result<(), ApiError> {
+        for loans in &self.0 {
+            edit_alike(app, loans, |loan| loan.is_in_transit = false).await?;
+        }
+        Ok(())
+    }
+
+    /// Gives each loan to the heir, or else to the owner of its video or collection. It goes to the administrator if
+    /// none of them has the right.
+    pub(crate) async fn deliver(self, app: &App, admin: &Identity, heir: Option<UserId>) -> Result<(), ApiError> {
+        for loans in self.0 {
+            let of_video = app.accounts.sample_of(&loans).await?.and_then(|video| video.access.owner);
+            let of_borrower = app.store.collection(loans.collection).await?.and_then(|one| one.value.access.owner);
+            let mut person = admin.user_id();
+            for candidate in [heir, of_video, of_borrower] {
+                let Some(id) = candidate.filter(|_| candidate != loans.lender) else { continue };
+                if let Some(identity) = app.accounts.identity_of(id).await?
+                    && app.accounts.could_lend(&identity, &loans).await?
+                {
+                    person = candidate;
+                    break;
+                }
+            }
+            edit_alike(app, &loans, |loan| (loan.lender, loan.is_in_transit) = (person, false)).await?;
+            app.accounts
+                .note(admin, vec![NotedChange { person, ..noted("loans-handed-over", loans.collection) }])
+                .await;
+        }
+        Ok(())
+    }
+}
+
+async fn edit_alike(app: &App, loans: &AlikeLoans, edit: impl Fn(&mut LoanRecord) + Sync) -> Result<(), ApiError> {
+    let is_meant = |loan: &&mut LoanRecord| (loan.collection, loan.lender) == (loans.collection, loans.lender);
+    let set = |video: &mut VideoRecord| {
+        video.loans.iter_mut().filter(is_meant).for_each(&edit);
+        Ok(())
+    };
+    app.accounts.edit_loans(&loans.videos, set).await.map(drop)
+}
+
+fn noted_loan(event: &'static str, video: VideoId, collection: CollectionId) -> NotedChange {
+    NotedChange { video: Some(video), ..noted(event, collection) }
+}

@@ -1,0 +1,284 @@
+//! Links for people without an account: guest links play a video, a collection or a stream, and hand-in links accept
+//! uploads.
+//!
+//! The links are part of the record of their target, so one change ends a link everywhere. A small record
+//! per link finds the target of its token.
+
+pub(crate) mod hand_ins;
+pub(crate) mod routes;
+pub(crate) mod stream_links;
+
+use triton_accounts::{Action, Identity, NotedChange, links, may, may_collection};
+use triton_api::{
+    CollectionId, LinkId, ProblemType, StreamId, clock,
+    rest::{
+        account::NAME_CHARS_MAX,
+        activity::ActivityKind,
+        hand_in::HAND_IN_LINKS_MAX,
+        share::{LINKS_MAX, NewShareLink},
+        stream::STREAM_LINKS_MAX,
+    },
+};
+use triton_http::{ApiError, ClientAddress};
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, StreamLinkTarget, VideoRecord},
+    store::{StoreError, Stored},
+};
+
+use crate::{
+    app::App,
+    library::{
+        access::{Manage, Permit, require_on_collection},
+        collections, streams, videos,
+    },
+};
+
+/// The guest links of a video or a stream, or the guest links or hand-in links of a collection.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Links<'a> {
+    Video(&'a Permit<Manage>),
+    Collection(CollectionId),
+    HandIn(CollectionId),
+    Stream(StreamId),
+}
+
+impl Links<'_> {
+    /// Creates a guest link.
+    pub(crate) async fn create(self, app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
+        self.check_room(app, caller).await?;
+        self.add(app, caller, new_link(app, caller, new).await?).await
+    }
+
+    /// Ends a link, or makes it work again. It then rests on the caller's right, because its maker may have lost theirs.
+    pub(crate) async fn set_ended(
+        self,
+        app: &App,
+        caller: &Identity,
+        id: LinkId,
+        ended: bool,
+    ) -> Result<LinkRecord, ApiError> {
+        self.commit(app, caller, |list| {
+            let link = list.iter_mut().find(|link| link.id == id);
+            let link = link.ok_or_else(|| ApiError::not_found("There is no such link."))?;
+            if link.ended_at.is_some() && !ended {
+                link.created_by = caller.user_id();
+            }
+            link.ended_at = ended.then(clock::now);
+            Ok((link.clone(), Change::new()))
+        })
+        .await
+    }
+
+    /// Hashing a password takes long, so this comes first.
+    async fn check_room(self, app: &App, caller: &Identity) -> Result<(), ApiError> {
+        self.prepare(app, caller, |list| Ok(((), self.make_room(list)?))).await.map(drop)
+    }
+
+    async fn add(self, app: &App, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
+        self.commit(app, caller, |list| {
+            let (change, key) = (self.make_room(list)?, self.key(&link.token));
+            list.push(link.clone());
+            let change = match self {
+                Self::Video(permit) => change.put(key, Expect::Absent, &LinkTarget { v: 1, video_id: permit.id() }),
+                Self::Collection(id) | Self::HandIn(id) => {
+                    change.put(key, Expect::Absent, &CollectionLinkTarget { v: 1, collection_id: id })
+                }
+                Self::Stream(id) => change.put(key, Expect::Absent, &StreamLinkTarget { v: 1, stream_id: id }),
+            };
+            Ok((link.clone(), change?))
+        })
+        .await
+    }
+
+    fn make_room(self, list: &mut Vec<LinkRecord>) -> Result<Change, ApiError> {
+        let max = match self {
+            Self::Video(_) | Self::Collection(_) => LINKS_MAX,
+            Self::HandIn(_) => HAND_IN_LINKS_MAX,
+            Self::Stream(_) => STREAM_LINKS_MAX,
+        };
+        let Some(ended) = remove_ended(list, max)? else { return Ok(Change::new()) };
+        Ok(Change::new().delete(self.key(&ended.token), Expect::Anything))
+    }
+
+    fn key(self, token: &str) -> RecordKey {
+        match self {
+            Self::Video(_) => link_key(token),
+            Self::Collection(_) | Self::HandIn(_) => collection_link_key(token),
+            Self::Stream(_) => stream_links::target_key(token),
+        }
+    }
+
+    /// Commits the edit of one link. For a collection or a stream, also notes it for administrators.
+    async fn commit(
+        self,
+        app: &App,
+        caller: &Identity,
+        edit: impl Fn(&mut Vec<LinkRecord>) -> Result<(LinkRecord, Change), ApiError>,
+    ) -> Result<LinkRecord, ApiError> {
+        let link = decide(&*app.journal, || self.prepare(app, caller, &edit)).await?;
+        let noted = match (self, link.ended_at) {
+            (Self::Video(_), _) => return Ok(link),
+            (Self::Collection(id), None) => collections::noted("collection-link-created", id),
+            (Self::Collection(id), Some(_)) => collections::noted("collection-link-ended", id),
+            (Self::HandIn(id), None) => collections::noted("hand-in-link-created", id),
+            (Self::HandIn(id), Some(_)) => collections::noted("hand-in-link-ended", id),
+            (Self::Stream(id), None) => streams::noted("stream-link-created", id),
+            (Self::Stream(id), Some(_)) => streams::noted("stream-link-ended", id),
+        };
+        let kind = if link.ended_at.is_none() { ActivityKind::LinkCreated } else { ActivityKind::AudienceChanged };
+        app.accounts.note(caller, vec![NotedChange { kind, ..noted }]).await;
+        Ok(link)
+    }
+
+    /// Reads the list, runs `edit` on it, and adds the edited record to the change. Commits nothing.
+    async fn prepare<T>(
+        self,
+        app: &App,
+        caller: &Identity,
+        edit: impl Fn(&mut Vec<LinkRecord>) -> Result<(T, Change), ApiError>,
+    ) -> Result<(T, Option<Change>), ApiError> {
+        match self {
+            Self::Video(permit) => {
+                let Stored { mut value, revision } = videos::find_changeable(app, permit.id()).await?;
+                let (answer, change) = edit(&mut value.links)?;
+                Ok((answer, Some(change.put(RecordKey::video(permit.id()), Expect::At(revision), &value)?)))
+            }
+            Self::Collection(id) | Self::HandIn(id) => {
+                let Stored { mut value, revision } = collections::find(app, id).await?;
+                require_on_collection(caller, Action::Manage, &value)?;
+                let list = if matches!(self, Self::HandIn(_)) { &mut value.hand_in_links } else { &mut value.links };
+                let is_live = |link: &&LinkRecord| link.is_live(clock::now());
+                let former: Vec<LinkId> = list.iter().filter(is_live).map(|link| link.id).collect();
+                let (answer, mut change) = edit(list)?;
+                let has_new = list.iter().filter(is_live).any(|link| !former.contains(&link.id));
+                if has_new && matches!(self, Self::Collection(_)) {
+                    change = collections::with_widening(app, caller, id, change).await?;
+                } else if has_new && !value.takes_hand_ins() {
+                    let detail = "The collection is archived or has ended, so it takes no hand-ins. Change that first.";
+                    return Err(ApiError::new(ProblemType::Conflict, detail));
+                }
+                Ok((answer, Some(change.put(RecordKey::collection(id), Expect::At(revision), &value)?)))
+            }
+            Self::Stream(id) => {
+                let Stored { mut value, revision } = streams::find_managed(app, caller, id).await?;
+                let former: Vec<LinkId> = value.links.iter().map(|link| link.id).collect();
+                let (answer, change) = edit(&mut value.links)?;
+                let change = stream_links::copy_to_running(app, caller, &mut value, &former, change).await?;
+                Ok((answer, Some(change.put(RecordKey::stream(id), Expect::At(revision), &value)?)))
+            }
+        }
+    }
+}
+
+/// If the list is full, removes a link that has ended. Such links are only kept so that people can undo that.
+fn remove_ended(list: &mut Vec<LinkRecord>, max: usize) -> Result<Option<LinkRecord>, ApiError> {
+    let ended = list.iter().position(|link| !link.is_live(clock::now()));
+    links::check_limit(list.len(), max, ended.is_some(), "links", "End one first.")?;
+    Ok(ended.filter(|_| list.len() >= max).map(|ended| list.remove(ended)))
+}
+
+/// The record that finds the video of a token.
+pub(crate) fn link_key(token: &str) -> RecordKey {
+    RecordKey::link(&blake3::hash(token.as_bytes()).to_hex())
+}
+
+/// The record that finds the collection of a token.
+pub(crate) fn collection_link_key(token: &str) -> RecordKey {
+    RecordKey::collection_link(&blake3::hash(token.as_bytes()).to_hex())
+}
+
+/// Checks the details of a link, and gives it a token.
+async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
+    let unprocessable = |detail: String| ApiError::new(ProblemType::Unprocessable, detail);
+    let name = new.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
+    if name.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
+        return Err(unprocessable(format!("The name of a link has at most {NAME_CHARS_MAX} characters.")));
+    }
+    let now = clock::now();
+    if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
+        return Err(unprocessable("`expires_at` is in the past.".to_owned()));
+    }
+    let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
+        Some(password) => Some(app.accounts.hash_link_password(password).await?),
+        None => None,
+    };
+    Ok(LinkRecord {
+        id: LinkId::generate(),
+        token: links::new_secret(),
+        name: name.map(str::to_owned),
+        password_hash,
+        download: new.download,
+        expires_at: new.expires_at,
+        created_at: now,
+        created_by: caller.user_id(),
+        ended_at: None,
+        quota_bytes: None,
+        downloads_off: false,
+        is_listed: false,
+        all_broadcasts: false,
+        broadcast: None,
+    })
+}
+
+/// Finds the video of a link that works. The caller checks the password.
+pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, LinkRecord), ApiError> {
+    let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
+    let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
+    let link = find_live(&video.links, token)?;
+    if plays(app, &video, &link).await? { Ok((video, link)) } else { Err(no_link()) }
+}
+
+/// Returns true if a link of the video, which has not ended, plays it now.
+async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
+    if video.deleted_at.is_some() || video.is_withheld() {
+        return Ok(false);
+    }
+    if video.collection.is_none() {
+        return Ok(true);
+    }
+    let home = app.store.home_of(video).await?;
+    Ok(!app.accounts.is_unentitled(link, |maker| may(maker, Action::Manage, video, home.as_ref())).await?)
+}
+
+/// Finds the collection of a link that works and is in `list`. The caller checks the password.
+pub(crate) async fn open_collection(
+    app: &App,
+    token: &str,
+    list: fn(&CollectionRecord) -> &[LinkRecord],
+) -> Result<(CollectionRecord, LinkRecord), ApiError> {
+    let target = app.store.get::<CollectionLinkTarget>(&collection_link_key(token)).await?.ok_or_else(no_link)?;
+    let collection = app.store.collection(target.value.collection_id).await?.ok_or_else(no_link)?.value;
+    let link = find_live(if collection.has_ended(clock::now()) { &[] } else { list(&collection) }, token)?;
+    check_maker(app, &link, |maker| may_collection(maker, Action::Manage, &collection)).await?;
+    Ok((collection, link))
+}
+
+fn find_live(list: &[LinkRecord], token: &str) -> Result<LinkRecord, ApiError> {
+    let link = list.iter().find(|link| link.is_live(clock::now()) && links::is_same_secret(token, &link.token));
+    link.cloned().ok_or_else(no_link)
+}
+
+/// The links of a former editor end in a later commit than their right, and a crash can come in between.
+async fn check_maker(app: &App, link: &LinkRecord, has_right: impl Fn(&Identity) -> bool) -> Result<(), ApiError> {
+    if app.accounts.is_unentitled(link, has_right).await? { Err(no_link()) } else { Ok(()) }
+}
+
+/// The error for a link that does not work.
+fn no_link() -> ApiError {
+    ApiError::not_found("This link does not exist, or it has ended. Ask the person who sent it for a new one.")
+}
+
+/// Checks the password, if the link needs one.
+pub(crate) async fn check_password(
+    app: &App,
+    client: ClientAddress,
+    link: &LinkRecord,
+    password: Option<&str>,
+) -> Result<(), ApiError> {
+    let Some(hash) = &link.password_hash else { return Ok(()) };
+    let unauthorized = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
+    let password = password.ok_or_else(|| unauthorized("This link needs a password."))?;
+    let is_right = app.accounts.check_link_password(link.id, client, password, hash).await?;
+    if is_right { Ok(()) } else { Err(unauthorized("The password is wrong.")) }
+}

@@ -1,0 +1,164 @@
+//! The API for hand-in links. The files arrive as resumable uploads.
+
+use axum::{extract::State, response::IntoResponse};
+use http::{HeaderMap, StatusCode, header::LOCATION};
+use jiff::Timestamp;
+use triton_accounts::Identity;
+use triton_api::{
+    CollectionId, LinkId, Page, clock,
+    rest::hand_in::{HandInLink, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink, route},
+};
+use triton_http::{
+    ApiError,
+    public_url::page_address,
+    request::extract::{Json, Path, Query},
+};
+use triton_metadata::records::LinkRecord;
+
+use crate::{
+    app::App,
+    library::{
+        access::{AuthorizedCollection, Manage},
+        links::{Links, hand_ins, routes::share_links::LinkPath},
+    },
+};
+
+async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
+    Ok(HandInLink {
+        id: link.id,
+        name: link.name.clone(),
+        url: page_address(app.public_url.as_deref(), headers, &hand_ins::page_path(link)),
+        expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
+        quota_bytes: link.quota_bytes.unwrap_or_default(),
+        used_bytes: app.store.handed_in_bytes(link.id).await?,
+        allow_download: Some(!link.downloads_off),
+        listed: link.is_listed,
+        created_at: link.created_at,
+    })
+}
+
+/// List the hand-in links of a collection.
+///
+/// Ended links are not included, and expired ones only on request.
+#[utoipa::path(
+    get, path = route::LINKS, tag = "collections", operation_id = "listHandInLinks", params(("id" = CollectionId, Path, description = "The id of the collection."), HandInLinkQuery),
+    responses(
+        (status = 200, description = "The links, oldest first.", body = Page<HandInLink>),
+        (status = 404, description = "The collection does not exist."),
+    )
+)]
+pub(crate) async fn list(
+    State(app): State<App>,
+    AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
+    Query(query): Query<HandInLinkQuery>,
+    headers: HeaderMap,
+) -> Result<Json<Page<HandInLink>>, ApiError> {
+    let mut items = Vec::new();
+    for link in &collection.hand_in_links {
+        if link.is_live(clock::now()) || (query.expired && link.ended_at.is_none()) {
+            items.push(view(&app, &headers, link).await?);
+        }
+    }
+    Ok(Json(Page { items, next_cursor: None }))
+}
+
+/// Create a hand-in link.
+///
+/// Everybody who has the link can upload into the collection, and nothing else. The videos belong to the collection's owner.
+/// Only the owner, the editors and a sender who was signed in see them until one of them sets `released`.
+#[utoipa::path(
+    post, path = route::LINKS, tag = "collections", operation_id = "createHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    request_body = NewHandInLink,
+    responses(
+        (status = 201, description = "The new link.", body = HandInLink,
+         headers(("location" = String, description = "The path of the link."))),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "The collection has too many hand-in links, or a service is too old for them."),
+        (status = 422, description = "The name, the end or the quota is not allowed."),
+    )
+)]
+pub(crate) async fn create(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    headers: HeaderMap,
+    Json(new): Json<NewHandInLink>,
+) -> Result<impl IntoResponse, ApiError> {
+    let link = hand_ins::create(&app, &caller, collection.id, new).await?;
+    let location = route::LINK.replace("{id}", &collection.id.to_string()).replace("{link_id}", &link.id.to_string());
+    Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, &link).await?)))
+}
+
+/// End a hand-in link.
+///
+/// The videos that have arrived stay.
+#[utoipa::path(
+    delete, path = route::LINK, tag = "collections", operation_id = "deleteHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
+    responses(
+        (status = 204, description = "The link has ended."),
+        (status = 404, description = "The collection or the link does not exist."),
+    )
+)]
+pub(crate) async fn delete(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+) -> Result<StatusCode, ApiError> {
+    Links::HandIn(collection.id).set_ended(&app, &caller, link_id, true).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// List the people who have not handed in.
+///
+/// The list covers the people and groups with whom the collection is shared, without its editors. For administrators, an
+/// internal collection covers all accounts. It also works after the link has expired.
+#[utoipa::path(
+    get, path = route::MISSING, tag = "collections", operation_id = "listMissingHandIns", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link."), MissingQuery),
+    responses(
+        (status = 200, description = "The people.", body = MissingHandIns),
+        (status = 404, description = "The collection or the link does not exist."),
+        (status = 422, description = "The collection is not shared with the group."),
+    )
+)]
+pub(crate) async fn missing(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+    Query(MissingQuery { group }): Query<MissingQuery>,
+) -> Result<Json<MissingHandIns>, ApiError> {
+    hand_ins::missing(&app, &caller, &collection, link_id, group).await.map(Json)
+}
+
+/// Open a hand-in link.
+///
+/// To hand in a file, send a resumable upload whose requests have the token in the header `Hand-In-Token`.
+#[utoipa::path(
+    get, path = route::OPEN_LINK, tag = "collections", operation_id = "openHandInLink",
+    params(("token" = String, Path, description = "The last part of the link's address.")),
+    responses(
+        (status = 200, description = "The link.", body = OpenHandInLink),
+        (status = 404, description = "The link does not exist or has ended."),
+    )
+)]
+pub(crate) async fn open(
+    State(app): State<App>,
+    caller: Identity,
+    Path(token): Path<String>,
+) -> Result<Json<OpenHandInLink>, ApiError> {
+    let open = hand_ins::open(&app, &token).await?;
+    let own_hand_ins = hand_ins::sent_by(&app, &caller, std::slice::from_ref(&open.link)).await?;
+    let owner = match open.collection.access.owner {
+        Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
+        None => None,
+    };
+    let (bytes_left, expires_at) = (open.bytes_left(&app).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
+    let allow_download = Some(!open.link.downloads_off);
+    Ok(Json(OpenHandInLink {
+        title: open.collection.title,
+        name: open.link.name,
+        owner,
+        expires_at,
+        bytes_left,
+        allow_download,
+        own_hand_ins,
+    }))
+}

@@ -1,0 +1,140 @@
+//! The guest links of streams.
+//!
+//! Each broadcast that such a link covers gets a copy: an ordinary link with the same id and a token of its own. Guests
+//! play with the copy, so grants and the end of a link work as for any video.
+
+use triton_accounts::{Identity, links::new_secret, may_manage_stream};
+use triton_api::{
+    LinkId, StreamId, clock,
+    rest::{
+        share::{LINKS_MAX, NewShareLink},
+        stream::NewStreamLink,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    records::{LinkRecord, LinkTarget, StreamLinkTarget, StreamRecord, VideoRecord},
+    store::Stored,
+};
+
+use super::{Links, check_maker, find_live, link_key, new_link, no_link, plays, remove_ended};
+use crate::{
+    app::App,
+    library::access::{Manage, Permit},
+};
+
+/// A link that works.
+pub(crate) struct OpenedLink {
+    pub(crate) stream: StreamRecord,
+    pub(crate) link: LinkRecord,
+    /// The broadcast that it shows, with its copy there.
+    pub(crate) broadcast: Option<(VideoRecord, LinkRecord)>,
+}
+
+/// Creates a link. If a broadcast is running, the link covers it.
+pub(crate) async fn create(
+    app: &App,
+    caller: &Identity,
+    id: StreamId,
+    new: NewStreamLink,
+) -> Result<LinkRecord, ApiError> {
+    let NewStreamLink { name, expires_at, password, download, all_broadcasts } = new;
+    let links = Links::Stream(id);
+    links.check_room(app, caller).await?;
+    let link = new_link(app, caller, NewShareLink { name, expires_at, password, download }).await?;
+    let link = links.add(app, caller, LinkRecord { all_broadcasts, ..link }).await?;
+    // Only the committed link names its broadcast.
+    let committed = app.store.stream(id).await?.map(|stream| stream.value.links).unwrap_or_default();
+    Ok(committed.into_iter().find(|other| other.id == link.id).unwrap_or(link))
+}
+
+/// Ends a link with its copies. After a crash, another request finishes the work.
+pub(crate) async fn end(app: &App, caller: &Identity, id: StreamId, link: LinkId) -> Result<(), ApiError> {
+    Links::Stream(id).set_ended(app, caller, link, true).await?;
+    end_copies(app, &[link]).await
+}
+
+/// Finds the stream of a link that works. The caller checks the password.
+pub(crate) async fn open(app: &App, token: &str) -> Result<OpenedLink, ApiError> {
+    let target = app.store.get::<StreamLinkTarget>(&target_key(token)).await?.ok_or_else(no_link)?;
+    let stream = app.store.stream(target.value.stream_id).await?.ok_or_else(no_link)?.value;
+    let link = find_live(&stream.links, token)?;
+    check_maker(app, &link, |maker| may_manage_stream(maker, &stream)).await?;
+    let broadcast = shown_by(app, &link).await?;
+    // Its guests would wait forever.
+    if broadcast.is_none() && !link.awaits_broadcast() {
+        return Err(no_link());
+    }
+    Ok(OpenedLink { stream, link, broadcast })
+}
+
+/// The record that finds the stream of a token.
+pub(crate) fn target_key(token: &str) -> RecordKey {
+    RecordKey::stream_link(&blake3::hash(token.as_bytes()).to_hex())
+}
+
+/// Copies the links that cover a new broadcast. The caller adds both records to the change.
+pub(crate) async fn copy_to_new(
+    app: &App,
+    stream: &mut StreamRecord,
+    video: &mut VideoRecord,
+) -> Result<Change, ApiError> {
+    let (before, mut change) = (stream.clone(), Change::new());
+    for link in stream.links.iter_mut().filter(|link| link.is_live(clock::now()) && link.awaits_broadcast()) {
+        if !app.accounts.is_unentitled(link, |maker| may_manage_stream(maker, &before)).await? {
+            change = copy(link, video, change)?;
+        }
+    }
+    Ok(change)
+}
+
+/// Copies a new link to the running broadcast, unless that video is for a former audience or belongs to somebody else.
+pub(super) async fn copy_to_running(
+    app: &App,
+    caller: &Identity,
+    stream: &mut StreamRecord,
+    former: &[LinkId],
+    change: Change,
+) -> Result<Change, ApiError> {
+    let new = stream.links.iter_mut().find(|link| !former.contains(&link.id));
+    let (Some(link), Some(id)) = (new, stream.video.filter(|_| !stream.has_changed)) else { return Ok(change) };
+    let running = Permit::<Manage>::managed_video(app, caller, id).await?.filter(|video| video.value.is_on_air());
+    let Some(Stored { value: mut video, revision }) = running else { return Ok(change) };
+    let change = match remove_ended(&mut video.links, LINKS_MAX)? {
+        Some(ended) => change.delete(link_key(&ended.token), Expect::Anything),
+        None => change,
+    };
+    Ok(copy(link, &mut video, change)?.put(RecordKey::video(id), Expect::At(revision), &video)?)
+}
+
+/// Ends the copies of links on all videos.
+pub(crate) async fn end_copies(app: &App, links: &[LinkId]) -> Result<(), ApiError> {
+    for id in app.store.videos_with_copies_of(links).await? {
+        decide(&*app.journal, || async {
+            let Some(Stored { mut value, revision }) = app.store.video(id).await? else { return Ok(((), None)) };
+            for copy in value.links.iter_mut().filter(|copy| links.contains(&copy.id)) {
+                copy.ended_at.get_or_insert_with(clock::now);
+            }
+            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?)))
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+fn copy(link: &mut LinkRecord, video: &mut VideoRecord, change: Change) -> Result<Change, ApiError> {
+    let copy = LinkRecord { token: new_secret(), all_broadcasts: false, broadcast: None, ..link.clone() };
+    let change = change.put(link_key(&copy.token), Expect::Absent, &LinkTarget { v: 1, video_id: video.id })?;
+    link.broadcast = Some(video.id);
+    video.links.push(copy);
+    Ok(change)
+}
+
+async fn shown_by(app: &App, link: &LinkRecord) -> Result<Option<(VideoRecord, LinkRecord)>, ApiError> {
+    let Some(id) = link.broadcast else { return Ok(None) };
+    let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
+    let copy = video.links.iter().find(|copy| copy.id == link.id && copy.is_live(clock::now()));
+    let Some(copy) = copy.cloned() else { return Ok(None) };
+    Ok(plays(app, &video, &copy).await?.then_some((video, copy)))
+}

@@ -1,0 +1,76 @@
+//! Serves the files of early renditions. A request for a segment waits while that is made.
+
+use std::time::{Duration, Instant};
+
+use axum::response::Response;
+use http::{HeaderMap, HeaderValue};
+use triton_api::Generation;
+use triton_http::ApiError;
+use triton_media::{EarlyTrack, INIT_FILE, Presentation, segment_number};
+use triton_metadata::{records::VideoRecord, store::Publication};
+
+use super::media::{HLS_TYPE, PLAYLIST_FILE, segment_type, serve_cached, text};
+use crate::{
+    app::App,
+    base::http::immutable_content::ContentMeta,
+    library::{
+        access::{Freshness, Playable},
+        playback::early_segments::{Wanted, rendition_with},
+        videos::find,
+    },
+};
+
+/// A shorter time was spent on looking a segment up, not on waiting for it.
+const WAIT_MIN: Duration = Duration::from_millis(100);
+
+pub(super) async fn file(
+    app: &App,
+    playable: &Playable,
+    (generation, track, file): (Generation, EarlyTrack, &str),
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    // Another web service may have published the video a moment ago.
+    let may_be_new = playable.publication() == Publication::Unpublished && !playable.hides_other_generations();
+    if playable.publication() != Publication::Playing(generation) && !may_be_new {
+        return Err(ApiError::not_found("The video has changed. Load it again."));
+    }
+    if file == PLAYLIST_FILE {
+        return playlist(app, playable, generation, track, headers).await;
+    }
+    let not_a_file = || ApiError::not_found("This is not the name of a video file.");
+    // Every job stores the init segment before its first segment.
+    let number = if file == INIT_FILE { 1 } else { segment_number(file).ok_or_else(not_a_file)? };
+    let began = Instant::now();
+    let rendition = rendition_with(app, Wanted { id: playable.id(), generation, track, number }).await?;
+    let waited = began.elapsed();
+
+    let key = VideoRecord::media_file(playable.id(), generation, rendition.as_str(), file).ok_or_else(not_a_file)?;
+    // A job that is still running may give this address other bytes for the same audio.
+    let freshness = if rendition == track.rendition() { Freshness::Immutable } else { Freshness::Revalidate };
+    let meta =
+        ContentMeta { media_type: segment_type(rendition.as_str()), cache_control: playable.cache_control(freshness) };
+    let mut response = serve_cached(app, playable, &key, meta, headers).await?;
+    // The page tells a slow server from a slow line by this.
+    let timing = HeaderValue::try_from(format!("encode;dur={}", waited.as_millis())).ok();
+    if let Some(timing) = timing.filter(|_| waited >= WAIT_MIN) {
+        response.headers_mut().insert("server-timing", timing);
+    }
+    Ok(response)
+}
+
+async fn playlist(
+    app: &App,
+    playable: &Playable,
+    generation: Generation,
+    track: EarlyTrack,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let is_open = find(app, playable.id()).await?.value.early_generation() == Some(generation);
+    let plan = app.store.plan(playable.id(), generation).await?.filter(|_| is_open);
+    // Media playlists name no codecs.
+    let early = plan.and_then(|plan| Presentation::early(generation, &plan, ""));
+    let playlist = early.and_then(|early| early.hls_media(&track.rendition()));
+    let playlist =
+        playlist.ok_or_else(|| ApiError::not_found("The video has no such rendition, or it was replaced."))?;
+    text(playable, headers, HLS_TYPE, playlist)
+}

@@ -1,0 +1,352 @@
+//! Media for players: manifests are built from metadata, segments and images come from the ring.
+
+use std::sync::Arc;
+
+use axum::{extract::State, response::Response};
+use bytes::Bytes;
+use http::{HeaderMap, Uri, header};
+use serde::Deserialize;
+use triton_accounts::grant;
+use triton_api::{
+    BlobKey, Generation, ProblemType, VideoId,
+    rest::{
+        schema::Binary,
+        video::{PosterQuery, route},
+    },
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Path, Query},
+};
+use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
+use triton_metadata::{
+    records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord},
+    store::Publication,
+};
+
+use super::early_media;
+use crate::{
+    app::App,
+    base::http::{
+        cross_origin,
+        immutable_content::{self, Content, ContentMeta},
+        relay::relay,
+    },
+    ingest::live::routes::live_media,
+    library::{
+        access::{Freshness, Playable},
+        playback::{
+            self,
+            presentation::{WhileEarly, wait_for_beginning},
+        },
+        videos::{find, lifecycle::backlog},
+    },
+};
+
+pub(super) const HLS_TYPE: &str = "application/vnd.apple.mpegurl";
+pub(super) const PLAYLIST_FILE: &str = "index.m3u8";
+/// The query with which the page asks for a manifest that has the early renditions and the planned ladder.
+const WITH_LADDER_QUERY: &str = "with-ladder";
+
+/// Get the MPEG-DASH manifest.
+///
+/// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
+#[utoipa::path(
+    get, path = route::DASH, tag = "media", operation_id = "dashManifest", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String))
+)]
+pub(crate) async fn dash(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let is_open_player = uri.query() == Some(LiveFormat::DASH_QUERY);
+    let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
+    if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
+        let manifest = app.live.audience(playable.id()).await.dash_manifest(&app, broadcast).await;
+        return text(&playable, &headers, "application/dash+xml", manifest);
+    }
+    let choice = if uri.query() == Some(WITH_LADDER_QUERY) { WhileEarly::Both } else { WhileEarly::Early };
+    let (presentation, _) = presentation(&app, &playable, choice).await?;
+    text(&playable, &headers, "application/dash+xml", presentation.dash_manifest())
+}
+
+/// Get the HLS master playlist.
+///
+/// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
+#[utoipa::path(
+    get, path = route::HLS, tag = "media", operation_id = "hlsMaster", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses((status = 200, description = "The master playlist.", content_type = "application/vnd.apple.mpegurl", body = String))
+)]
+pub(crate) async fn hls(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let presentation = match playable.playing_broadcast().and_then(|broadcast| broadcast.format.as_ref()) {
+        Some(format) => format.presentation(BroadcastRecord::GENERATION),
+        None => presentation(&app, &playable, WhileEarly::Early).await?.0,
+    };
+    text(&playable, &headers, HLS_TYPE, presentation.hls_master())
+}
+
+/// Get the preview image.
+#[utoipa::path(
+    get, path = route::POSTER, tag = "media", operation_id = "poster", params(("id" = VideoId, Path, description = "The id of the video."), PosterQuery),
+    responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
+)]
+pub(crate) async fn poster(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    Query(PosterQuery { small }): Query<PosterQuery>,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let meta = ContentMeta { media_type: "image/jpeg", cache_control: playable.cache_control(Freshness::Revalidate) };
+    let answer = |picture: Bytes| {
+        let etag = immutable_content::etag(blake3::hash(&picture).to_hex())?;
+        Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers)
+    };
+    if let Some(broadcast) = playable.playing_broadcast().filter(|_| playable.chosen_poster().is_none()) {
+        let picture = app.live.audience(playable.id()).await.poster(&app, broadcast).await.ok_or_else(not_playable)?;
+        return answer(small.then(|| small_poster(&picture)).flatten().unwrap_or(picture));
+    }
+    let key = match (playable.chosen_poster(), playable.publication()) {
+        (Some(chosen), _) => chosen,
+        (None, Publication::Playing(playing)) => VideoRecord::still_file(playable.id(), playing, "poster.jpg"),
+        (None, _) => return Err(not_playable()),
+    };
+    if small
+        && let Some(blob) = app.hot_cache.get(&key).await?
+        && let Some(picture) = small_poster(&blob.content)
+    {
+        return answer(picture);
+    }
+    serve_cached(&app, &playable, &key, meta, &headers).await
+}
+
+/// Get the preview thumbnails.
+///
+/// The WebVTT file assigns a part of the storyboard image to each period of the video.
+#[utoipa::path(
+    get, path = route::STORYBOARD, tag = "media", operation_id = "storyboard", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses((status = 200, description = "The WebVTT file.", content_type = "text/vtt", body = String))
+)]
+pub(crate) async fn storyboard(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    still_image(&app, &playable, "storyboard.vtt", "text/vtt; charset=utf-8", &headers).await
+}
+
+/// Get the image with all preview thumbnails.
+#[utoipa::path(
+    get, path = route::STORYBOARD_SPRITE, tag = "media", operation_id = "storyboardSprite", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
+)]
+pub(crate) async fn storyboard_sprite(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    still_image(&app, &playable, "storyboard.jpg", "image/jpeg", &headers).await
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct MediaFile {
+    pub(crate) generation: Generation,
+    pub(crate) rendition: String,
+    pub(crate) file: String,
+}
+
+/// Get a file of a rendition.
+///
+/// The file is a media playlist (`index.m3u8`), an init segment (`init.mp4`) or a media segment (`seg-00001.m4s`).
+/// A request for a segment of an early rendition waits up to two minutes while that is encoded.
+#[utoipa::path(
+    get, path = route::MEDIA_FILE, tag = "media", operation_id = "mediaFile",
+    params(
+        ("id" = VideoId, Path, description = "The id of the video."),
+        ("generation" = inline(Generation), Path, description = "The generation, as in the URLs of manifests."),
+        ("rendition" = String, Path, description = "The name of the rendition."),
+        ("file" = String, Path, description = "The name of the file."),
+    ),
+    responses(
+        (status = 200, description = "The whole file.",
+         content((Binary = "video/mp4"), (Binary = "audio/mp4"), (String = "application/vnd.apple.mpegurl"))),
+        (status = 206, description = "The requested range of the file.",
+         content((Binary = "video/mp4"), (Binary = "audio/mp4"))),
+        (status = 304, description = "The client already has the file."),
+        (status = 416, description = "The requested range is outside of the file."),
+    )
+)]
+pub(crate) async fn file(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    if let Some(broadcast) = playable.broadcast(generation) {
+        return live_media::file(&app, &playable, broadcast, (&rendition, &file), &uri, &headers).await;
+    }
+    if let Some(track) = EarlyTrack::of(&rendition) {
+        return Box::pin(early_media::file(&app, &playable, (generation, track, &file), &headers)).await;
+    }
+    let path = MediaFile { generation, rendition, file };
+    let answer = final_file(&app, &playable, &path, &uri, &headers).await;
+    let is_missing = answer.as_ref().is_err_and(|error| error.kind() == ProblemType::NotFound);
+    if is_missing && Box::pin(wait_for_beginning(&app, playable.id(), &path.rendition)).await? {
+        return final_file(&app, &playable, &path, &uri, &headers).await;
+    }
+    answer
+}
+
+async fn final_file(
+    app: &App,
+    playable: &Playable,
+    MediaFile { generation, rendition, file }: &MediaFile,
+    uri: &Uri,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    if file == PLAYLIST_FILE {
+        let is_event = uri.query() == Some(Presentation::EVENT_QUERY);
+        return media_playlist(app, playable, *generation, rendition, is_event, headers).await;
+    }
+    let key = VideoRecord::media_file(playable.id(), *generation, rendition, file);
+    // Slides can be hidden, so only their own routes serve them.
+    let key = key.filter(|_| rendition != DeckRecord::FOLDER);
+    let key = key.ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
+    let meta = segment_meta(playable, rendition);
+    match playable.publication() {
+        Publication::Playing(playing) if playing == *generation => {
+            serve_cached(app, playable, &key, meta, headers).await
+        }
+        _ if playable.hides_other_generations() => Err(ApiError::not_found("The video has changed. Load it again.")),
+        // The player started before a newer generation was published, or before this process knew of the video.
+        _ => relay(app, &key, meta, headers).await,
+    }
+}
+
+/// Like [`file`], but only for a segment that is in memory and belongs to the current generation. Returns `None` for
+/// all other requests.
+pub(crate) fn file_from_memory(app: &App, uri: &Uri, headers: &HeaderMap) -> Option<Response> {
+    // The router handles requests whose answer may be an error or 304.
+    if immutable_content::is_conditional(headers) || headers.contains_key(header::RANGE) {
+        return None;
+    }
+    let (grant, path) = match grant::split(uri.path()) {
+        Some((grant, path)) => (Some(grant), path),
+        None => (None, uri.path()),
+    };
+    let mut names = path.strip_prefix(route::MEDIA_PREFIX)?.split('/');
+    let (id, generation) = (names.next()?.parse().ok()?, names.next()?.parse().ok()?);
+    let (rendition, file) = (names.next()?, names.next()?);
+    let playable = Playable::from_memory(app, id, grant)?;
+    if names.next().is_some() || playable.publication() != Publication::Playing(generation) {
+        return None;
+    }
+    let key = match playable.broadcast(generation) {
+        // The router counts the viewers by their requests for audio.
+        Some(_) if rendition.starts_with("audio") => None,
+        Some(broadcast) => broadcast.segment(id, rendition, BroadcastRecord::segment_number(file)?),
+        None => VideoRecord::media_file(id, generation, rendition, file),
+    };
+    let blob = app.hot_cache.get_if_cached(&key?)?;
+    let content =
+        Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta: segment_meta(&playable, rendition) };
+    let mut answer = content.answer_from(&blob.content, headers).ok()?;
+    cross_origin::allow(answer.headers_mut());
+    Some(answer)
+}
+
+pub(crate) fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {
+    ContentMeta { media_type: segment_type(rendition), cache_control: playable.cache_control(Freshness::Immutable) }
+}
+
+pub(crate) fn segment_type(rendition: &str) -> &'static str {
+    if rendition.starts_with("audio") { "audio/mp4" } else { "video/mp4" }
+}
+
+async fn media_playlist(
+    app: &App,
+    playable: &Playable,
+    generation: Generation,
+    rendition: &str,
+    is_event: bool,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let (presentation, published) = presentation(app, playable, WhileEarly::Ladder).await?;
+    let name: Option<RenditionName> = rendition.parse().ok();
+    let write = if is_event { Presentation::hls_event } else { Presentation::hls_media };
+    let playlist = name.filter(|_| published.generation == generation).and_then(|name| write(&presentation, &name));
+    let playlist =
+        playlist.ok_or_else(|| ApiError::not_found("The video has no such rendition, or it was replaced."))?;
+    text(playable, headers, HLS_TYPE, playlist)
+}
+
+async fn still_image(
+    app: &App,
+    playable: &Playable,
+    file: &'static str,
+    media_type: &'static str,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let Publication::Playing(playing) = playable.publication() else { return Err(not_playable()) };
+    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate) };
+    let key = VideoRecord::still_file(playable.id(), playing, file);
+    serve_cached(app, playable, &key, meta, headers).await
+}
+
+/// Serves a blob of the current generation through the cache, because other viewers may request it, too.
+pub(crate) async fn serve_cached(
+    app: &App,
+    _: &Playable,
+    key: &BlobKey,
+    meta: ContentMeta,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    match app.hot_cache.get(key).await? {
+        Some(blob) => {
+            let content = Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta };
+            content.answer_from(&blob.content, headers)
+        }
+        None => relay(app, key, meta, headers).await,
+    }
+}
+
+/// The current presentation of a video.
+pub(crate) async fn presentation(
+    app: &App,
+    playable: &Playable,
+    choice: WhileEarly,
+) -> Result<(Presentation, Published), ApiError> {
+    let id = playable.id();
+    let video = find(app, id).await?.value;
+    backlog::hurry(app, &video);
+    let captions = video.shown_captions().into_iter().map(|available| text_rendition(available.record)).collect();
+    let published = video.published.clone().ok_or_else(not_playable)?;
+    let presentation = playback::presentation::read(app, id, &published, choice).await?.ok_or_else(not_playable)?;
+    Ok((presentation.with_captions(captions), published))
+}
+
+fn text_rendition(CaptionRecord { language, label, kind, .. }: CaptionRecord) -> TextRendition {
+    TextRendition { language, label, kind }
+}
+
+fn not_playable() -> ApiError {
+    ApiError::not_found("The video cannot be played yet.")
+}
+
+pub(crate) fn text(
+    playable: &Playable,
+    headers: &HeaderMap,
+    media_type: &'static str,
+    text: String,
+) -> Result<Response, ApiError> {
+    let etag = immutable_content::etag(blake3::hash(text.as_bytes()).to_hex())?;
+    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate) };
+    let text = Bytes::from(text);
+    Content { etag: &etag, len_bytes: text.len() as u64, meta }.answer_from(&text, headers)
+}

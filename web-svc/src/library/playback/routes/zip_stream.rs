@@ -1,0 +1,220 @@
+//! Writes originals into a ZIP file while the client reads it. Memory holds one piece of one file.
+
+use std::{
+    collections::HashSet,
+    io::{self, Write},
+    sync::mpsc,
+};
+
+use bytes::Bytes;
+use futures_util::{
+    Stream, StreamExt as _, TryStreamExt as _,
+    stream::{self, BoxStream},
+};
+use jiff::{Timestamp, tz::TimeZone};
+use triton_api::{VideoId, clock};
+use triton_metadata::records::VideoRecord;
+use triton_ring::RingError;
+use zip::{
+    CompressionMethod, DateTime, ZipWriter,
+    write::{SimpleFileOptions, StreamWriter},
+};
+
+use crate::{
+    app::App,
+    library::{access::Downloader, playback::download_file::DownloadFile},
+};
+
+/// The maximum length of a name without its number and extension, in bytes. File systems allow 255.
+const NAME_BYTES_MAX: usize = 200;
+/// Windows reserves these names, with any extension.
+const DEVICES: [&str; 4] = ["con", "prn", "aux", "nul"];
+
+/// The bytes of a ZIP file with these videos. It breaks off if the downloader loses the right to one that is still to come,
+/// so that nobody takes it for complete.
+pub(super) fn zip(
+    app: App,
+    downloader: Downloader,
+    ids: Vec<VideoId>,
+    is_numbered: bool,
+) -> impl Stream<Item = io::Result<Bytes>> + Send {
+    let digits = is_numbered.then(|| ids.len().to_string().len().max(2));
+    pieces(Archive { names: Names { digits, taken: HashSet::new() }, ..Archive::new(app, downloader, ids) })
+}
+
+/// Like [`zip`], but the file begins with these names and contents, and has the videos in a folder.
+pub(crate) fn zip_with_documents(
+    app: App,
+    downloader: Downloader,
+    documents: Vec<(String, Vec<u8>)>,
+    ids: Vec<VideoId>,
+) -> impl Stream<Item = io::Result<Bytes>> + Send {
+    pieces(Archive { documents: documents.into_iter(), folder: "videos/", ..Archive::new(app, downloader, ids) })
+}
+
+fn pieces(archive: Archive) -> impl Stream<Item = io::Result<Bytes>> + Send {
+    let pieces =
+        stream::try_unfold(
+            archive,
+            |mut archive| async move { Ok(archive.next().await?.map(|piece| (piece, archive))) },
+        );
+    pieces.inspect_err(|error: &io::Error| tracing::warn!(%error, "a ZIP file breaks off"))
+}
+
+struct Archive {
+    app: App,
+    downloader: Downloader,
+    documents: std::vec::IntoIter<(String, Vec<u8>)>,
+    waiting: std::vec::IntoIter<VideoId>,
+    /// The beginning of the paths of the videos.
+    folder: &'static str,
+    names: Names,
+    /// The rest of the current original.
+    file: BoxStream<'static, Result<Bytes, RingError>>,
+    /// `None` after the end.
+    writer: Option<ZipWriter<StreamWriter<Output>>>,
+    output: mpsc::Receiver<Bytes>,
+}
+
+impl Archive {
+    fn new(app: App, downloader: Downloader, ids: Vec<VideoId>) -> Self {
+        let (sender, output) = mpsc::channel();
+        Self {
+            app,
+            downloader,
+            documents: Vec::new().into_iter(),
+            waiting: ids.into_iter(),
+            folder: "",
+            names: Names { digits: None, taken: HashSet::new() },
+            file: stream::empty().boxed(),
+            writer: Some(ZipWriter::new_stream(Output(sender))),
+            output,
+        }
+    }
+
+    async fn next(&mut self) -> io::Result<Option<Bytes>> {
+        loop {
+            if let Ok(piece) = self.output.try_recv() {
+                return Ok(Some(piece));
+            }
+            let Some(writer) = &mut self.writer else { return Ok(None) };
+            if let Some(piece) = self.file.try_next().await.map_err(io::Error::other)? {
+                writer.write_all(&piece)?;
+            } else if let Some((name, content)) = self.documents.next() {
+                writer.start_file(name, options(clock::now(), content.len() as u64))?;
+                writer.write_all(&content)?;
+            } else if let Some(id) = self.waiting.next() {
+                let video = self.downloader.permitted(&self.app, id).await.unwrap_or_else(|error| {
+                    tracing::warn!(video.id = %id, ?error, "cannot check the right to download a video");
+                    None
+                });
+                let found = video.and_then(|video| Some((DownloadFile::for_viewers(&video)?, video)));
+                let (file, video) =
+                    found.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
+                let path = format!("{}{}", self.folder, self.names.of(&video, &file));
+                writer.start_file(path, options(video.recorded_at.unwrap_or(video.created_at), file.len_bytes))?;
+                self.file = file.read(self.app.ring.clone(), 0..file.len_bytes);
+            } else if let Some(writer) = self.writer.take() {
+                writer.finish()?;
+            }
+        }
+    }
+}
+
+/// Passes on what the writer produces.
+struct Output(mpsc::Sender<Bytes>);
+
+impl Write for Output {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        // Without a receiver, the client has left.
+        self.0.send(Bytes::copy_from_slice(bytes)).ok();
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Videos are compressed already.
+fn options(time: Timestamp, len_bytes: u64) -> SimpleFileOptions {
+    let time = TimeZone::UTC.to_datetime(time);
+    let [month, day, hour, minute, second] =
+        [time.month(), time.day(), time.hour(), time.minute(), time.second()].map(i8::unsigned_abs);
+    let time =
+        DateTime::from_date_and_time(time.year().unsigned_abs(), month, day, hour, minute, second).unwrap_or_default();
+    let is_large = len_bytes >= u64::from(u32::MAX);
+    SimpleFileOptions::default()
+        .compression_method(CompressionMethod::Stored)
+        .last_modified_time(time)
+        .large_file(is_large)
+}
+
+/// Names files after their titles. No two names differ only in case, which many file systems ignore.
+struct Names {
+    /// The length of the number before each name, if there is one.
+    digits: Option<usize>,
+    taken: HashSet<String>,
+}
+
+impl Names {
+    fn of(&mut self, video: &VideoRecord, file: &DownloadFile) -> String {
+        let is_extension =
+            |text: &&str| (1..=5).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
+        let extension = file.name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
+        let extension = extension.map(|extension| format!(".{extension}")).unwrap_or_default();
+        let number = self.digits.map(|digits| format!("{:0digits$} ", self.taken.len() + 1)).unwrap_or_default();
+        let stem = format!("{number}{}", plain_name(&title_with_origin(video)));
+        let (mut name, mut copy) = (format!("{stem}{extension}"), 1);
+        while !self.taken.insert(name.to_lowercase()) {
+            copy += 1;
+            name = format!("{stem} ({copy}){extension}");
+        }
+        name
+    }
+}
+
+/// Phones give files names such as "IMG 0042", so hand-ins also name their assignment and their sender.
+fn title_with_origin(video: &VideoRecord) -> String {
+    let Some(hand_in) = &video.hand_in else { return video.title.clone() };
+    let mark = if hand_in.sender.is_some() { "" } else { "(not signed in) " };
+    let sender = hand_in.from.as_ref().map(|name| format!("{mark}{name}"));
+    let parts = [hand_in.assignment.as_deref(), sender.as_deref(), Some(video.title.as_str())];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" - ")
+}
+
+/// A title as a name that all common file systems allow.
+pub(crate) fn plain_name(title: &str) -> String {
+    let name = title.replace(|letter: char| letter.is_control() || r#"<>:"/\|?*"#.contains(letter), "_");
+    let name = name.get(..name.floor_char_boundary(NAME_BYTES_MAX)).unwrap_or_default().trim_matches(['.', ' ']);
+    if name.is_empty() || DEVICES.contains(&name.to_lowercase().as_str()) {
+        format!("_{name}")
+    } else {
+        name.to_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use serde_json::json;
+    use triton_testkit::patched;
+
+    use super::*;
+
+    #[test]
+    fn names_stay_in_the_folder_and_differ() {
+        let mut names = Names { digits: None, taken: HashSet::new() };
+        for (title, file, name) in [
+            ("../../etc/passwd", "a.mp4", "_.._etc_passwd.mp4"),
+            ("Why? Übung 1", "a.MOV", "Why_ Übung 1.MOV"),
+            ("why: übung 1", "a.mov", "why_ übung 1 (2).mov"),
+            ("..", "a./../x", "_"),
+            ("NUL", "a.mp4", "_NUL.mp4"),
+        ] {
+            let video =
+                patched(&VideoRecord::uploading(VideoId::generate(), None, file), json!({"title": title.to_owned()}));
+            assert_eq!(names.of(&video, &DownloadFile::original(&video)), name);
+        }
+    }
+}

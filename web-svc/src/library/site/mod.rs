@@ -1,0 +1,96 @@
+//! The settings of the site. They and the logo are records, so backups and exports need no blob for them.
+//!
+//! They can come from an import, so they are checked again when they are read.
+
+pub(crate) mod logo;
+pub(crate) mod routes;
+mod settings_record;
+pub(crate) mod web_app;
+
+use triton_api::{
+    ProblemType,
+    rest::{
+        feature::Feature,
+        site::{Site, SitePatch},
+        video::Visibility,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, RecordKey, decide},
+    store::{Store, StoreError},
+};
+
+use self::settings_record::{InvalidSetting, SettingsRecord};
+use crate::app::App;
+
+/// The settings after a change.
+pub(crate) struct Changed {
+    pub(crate) site: Site,
+    /// The names of the settings that have another value now.
+    pub(crate) settings: Vec<&'static str>,
+}
+
+/// The current settings. All their values are valid.
+pub(crate) async fn read(store: &Store) -> Result<Site, StoreError> {
+    Ok(stored(store).await?.0.view())
+}
+
+/// The audience of a new upload that names none.
+pub(crate) async fn default_visibility(store: &Store) -> Result<Visibility, StoreError> {
+    Ok(read(store).await?.default_visibility.unwrap_or_default())
+}
+
+/// Changes all settings that the patch names, or none of them.
+pub(crate) async fn edit(app: &App, patch: &SitePatch) -> Result<Changed, ApiError> {
+    if patch.default_visibility.flatten().is_some_and(|visibility| visibility != Visibility::Public) {
+        app.membership.require(Feature::DefaultAudience)?;
+    }
+    if patch.second_factor_roles.iter().flatten().any(|roles| !roles.is_empty()) {
+        app.membership.require(Feature::SecondFactor)?;
+    }
+    let apply = |record: &mut SettingsRecord| Ok(record.apply(patch)?);
+    update(app, apply, || Ok(Change::new())).await
+}
+
+/// Rewrites the record of the settings, and commits `others` with it.
+async fn update(
+    app: &App,
+    apply: impl Fn(&mut SettingsRecord) -> Result<(), ApiError>,
+    others: impl Fn() -> Result<Change, ApiError>,
+) -> Result<Changed, ApiError> {
+    decide(&*app.journal, || async {
+        let (mut record, expect) = stored(&app.store).await?;
+        let before = record.view();
+        apply(&mut record)?;
+        let change = others()?.put(RecordKey::site_settings(), expect, &record)?;
+        let site = record.view();
+        Ok((Changed { settings: differences(&before, &site), site }, Some(change)))
+    })
+    .await
+}
+
+async fn stored(store: &Store) -> Result<(SettingsRecord, Expect), StoreError> {
+    Ok(match store.get(&RecordKey::site_settings()).await? {
+        Some(stored) => (stored.value, Expect::At(stored.revision)),
+        None => (SettingsRecord::new(), Expect::Absent),
+    })
+}
+
+fn differences(before: &Site, after: &Site) -> Vec<&'static str> {
+    let settings = [
+        ("name", before.name != after.name),
+        ("logo", before.logo != after.logo),
+        ("accent", before.accent != after.accent),
+        ("legal_url", before.legal_url != after.legal_url),
+        ("default_visibility", before.default_visibility != after.default_visibility),
+        ("second_factor_roles", before.second_factor_roles != after.second_factor_roles),
+    ];
+    settings.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
+}
+
+impl From<InvalidSetting> for ApiError {
+    fn from(error: InvalidSetting) -> Self {
+        Self::new(ProblemType::Unprocessable, error.to_string())
+    }
+}

@@ -1,0 +1,215 @@
+//! Serves the embedded web page. It gets every path outside the API, because its own router handles them.
+
+use std::{borrow::Cow, sync::Arc};
+
+use axum::{
+    extract::State,
+    response::{Html, IntoResponse, Redirect, Response},
+};
+use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
+use percent_encoding::percent_decode_str;
+use rust_embed::EmbeddedFile;
+use triton_api::{
+    CollectionId, VideoId,
+    rest::lti::{self, LtiStep},
+};
+use triton_http::{ApiError, public_url::own_origin};
+use triton_metadata::store::StoreError;
+
+use super::link_preview;
+use crate::{app::App, base::http::immutable_content::IMMUTABLE, library::site};
+
+/// Allows browsers to load resources from this service only.
+const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:; \
+     style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; object-src 'none'";
+
+const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
+
+pub(crate) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, request: HeaderMap) -> Response {
+    let path = uri.path().trim_start_matches('/');
+    let of_api = ["api", "media", "docs"].iter().any(|prefix| path.split('/').next() == Some(prefix));
+    if of_api || !matches!(method, Method::GET | Method::HEAD) {
+        return StatusCode::NOT_FOUND.into_response();
+    }
+    if let Some(clean) = without_punctuation(uri.path()) {
+        let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+        return Redirect::temporary(&format!("{clean}{query}")).into_response();
+    }
+    match site::web_app::file(&app.store, path).await {
+        Ok(Some(content)) => {
+            let hash = *blake3::hash(content.as_bytes()).as_bytes();
+            return answer(&app, uri.path(), path, Cow::Owned(content.into_bytes()), hash, &request);
+        }
+        Ok(None) => {}
+        Err(error) => return ApiError::from(error).into_response(),
+    }
+    match (app.page_files)(path) {
+        Some(file) => {
+            let compressed = compressed(&app, path, &request);
+            let is_compressed = compressed.is_some();
+            let file = compressed.unwrap_or(file);
+            let mut response = answer(&app, uri.path(), path, file.data, file.metadata.sha256_hash(), &request);
+            response.headers_mut().insert(header::VARY, HeaderValue::from_static("accept-encoding"));
+            if is_compressed {
+                response.headers_mut().insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+            }
+            response
+        }
+        // Answer 404 for a missing asset. The HTML page in its place would only be confusing.
+        None if path.starts_with("assets/") => StatusCode::NOT_FOUND.into_response(),
+        None => match (app.page_files)("index.html") {
+            Some(index) => {
+                let (content, hash) = match with_tags(&app, path, &index.data, &request).await {
+                    Some(page) => {
+                        let hash = *blake3::hash(page.as_bytes()).as_bytes();
+                        (Cow::Owned(page.into_bytes()), hash)
+                    }
+                    None => (index.data, index.metadata.sha256_hash()),
+                };
+                let mut response = answer(&app, uri.path(), "index.html", content, hash, &request);
+                match frames_of_course(&app, uri.path()).await {
+                    Ok(Some(frames)) => response.headers_mut().extend(policy_for(&frames)),
+                    Ok(None) => {}
+                    Err(error) => return ApiError::from(error).into_response(),
+                }
+                response
+            }
+            None => (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response(),
+        },
+    }
+}
+
+/// The page for a step of a launch. It contains secrets, so other sites may not read it, and only `frames` may show it.
+pub(crate) async fn with_step(app: &App, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
+    let Some(index) = (app.page_files)("index.html") else {
+        return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
+    };
+    let page = with_tags(app, "", &index.data, request)
+        .await
+        .unwrap_or_else(|| String::from_utf8_lossy(&index.data).into_owned());
+    let step = serde_json::json!(step).to_string();
+    let tag = format!(r#"<meta name="lti-step" content="{}"></head>"#, quick_xml::escape::escape(step.as_str()));
+    let headers = [(header::X_CONTENT_TYPE_OPTIONS, "nosniff"), (header::REFERRER_POLICY, "same-origin")];
+    (policy_for(frames), headers, Html(page.replacen("</head>", &tag, 1))).into_response()
+}
+
+/// The sites of the platform, if this is a page of one of its courses. Such a page ignores cookies, and has no menu.
+async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, StoreError> {
+    let id = path.strip_prefix(lti::route::COURSE_PAGES).and_then(|rest| rest.split('/').next()?.parse().ok());
+    let Some(id) = id else { return Ok(None) };
+    let Some(course) = app.store.collection(id).await?.and_then(|collection| collection.value.course) else {
+        return Ok(None);
+    };
+    Ok(app.accounts.platform(course.platform).await?.map(|platform| platform.value.frame_sources().collect()))
+}
+
+/// The header that lets only these sites show a page in a frame.
+fn policy_for(frames: &[String]) -> HeaderMap {
+    let sources = if frames.is_empty() { "'none'".to_owned() } else { frames.join(" ") };
+    let policy = HeaderValue::try_from(format!("{CONTENT_SECURITY_POLICY}; frame-ancestors {sources}"));
+    let policy = policy.unwrap_or(HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"));
+    HeaderMap::from_iter([(header::CONTENT_SECURITY_POLICY, policy)])
+}
+
+/// Removes punctuation after an id or a token. Mail programs and chats take it from the sentence around a link.
+fn without_punctuation(path: &str) -> Option<&str> {
+    let folder = ["/v/", "/c/", "/s/", "/cs/", "/live/", "/l/", "/hand-in/", "/invite/", "/password/"]
+        .into_iter()
+        .find(|folder| path.starts_with(folder))?;
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
+    let name_bytes = path.get(folder.len()..)?.find(|letter| !is_of_name(letter)).filter(|bytes| *bytes > 0)?;
+    let (clean, rest) = path.split_at_checked(folder.len() + name_bytes)?;
+    let rest = percent_decode_str(rest).decode_utf8().ok()?;
+    rest.chars().all(|letter| !letter.is_alphanumeric() && !matches!(letter, '/' | '-' | '_')).then_some(clean)
+}
+
+/// The compressed form of a file, which the build of the page has made.
+fn compressed(app: &App, path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
+    let accepted = request.get(header::ACCEPT_ENCODING)?.to_str().ok()?;
+    let accepts_gzip = accepted.split(',').any(|coding| coding.trim() == "gzip");
+    accepts_gzip.then(|| (app.page_files)(&format!("{path}.gz")))?
+}
+
+/// Adds the settings of the site and the tags for link previews to the page. Without them, the page still works.
+async fn with_tags(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
+    let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings or the link preview to a page");
+    let site = site::read(&app.store).await.inspect_err(warn).ok()?;
+    let subject = link_preview::Subject::of(app, path).await.inspect_err(warn).ok().flatten();
+    let origin = own_origin(app.public_url.as_deref(), request);
+    link_preview::page_of(std::str::from_utf8(index).ok()?, &site, subject.as_ref(), origin.as_deref())
+}
+
+/// Returns true if the page shows nothing but a player at this path. At every other one, it may show its menu, and
+/// another site could trick people into using that.
+fn is_embed(path: &str) -> bool {
+    let Some(name) = path.strip_prefix("/embed/") else { return false };
+    match name.split_once('/') {
+        Some(("s" | "cs", token)) => token.len() == 32 && token.bytes().all(|byte| byte.is_ascii_hexdigit()),
+        Some(("c", id)) => id.parse::<CollectionId>().is_ok(),
+        _ => name.parse::<VideoId>().is_ok(),
+    }
+}
+
+/// The answer with a file of the page. `path` is the requested path, from which only embeds may be shown in frames of
+/// other sites.
+fn answer(
+    app: &App,
+    path: &str,
+    file: &str,
+    content: Cow<'static, [u8]>,
+    hash: [u8; 32],
+    request: &HeaderMap,
+) -> Response {
+    let frames = if is_embed(path) { app.embed_origins.as_deref() } else { Some("'self'") };
+    let policy = match frames {
+        Some(origins) => format!("{CONTENT_SECURITY_POLICY}; frame-ancestors {origins}"),
+        // The value `*` would allow all websites, but not the pages in apps.
+        None => CONTENT_SECURITY_POLICY.to_owned(),
+    };
+    let etag = format!("\"{}\"", hex::encode(hash));
+    // The file names of assets contain their hash.
+    let cache = if file.starts_with("assets/") { IMMUTABLE } else { "no-cache" };
+    let headers = [
+        (header::ETAG, etag.clone()),
+        (header::CACHE_CONTROL, cache.to_owned()),
+        (header::CONTENT_SECURITY_POLICY, policy),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff".to_owned()),
+        (header::REFERRER_POLICY, "same-origin".to_owned()),
+        // WordPress puts players into a sandboxed frame. For browsers, the player's files then belong to another site.
+        (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*".to_owned()),
+    ];
+    if request.get(header::IF_NONE_MATCH).is_some_and(|tag| tag.as_bytes() == etag.as_bytes()) {
+        return (StatusCode::NOT_MODIFIED, headers).into_response();
+    }
+    let media_type = mime_guess::from_path(file).first_or_octet_stream().to_string();
+    (headers, [(header::CONTENT_TYPE, media_type)], content).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn punctuation_after_a_link_is_removed() {
+        for end in [".", ").", ",", "!", "%3E", "%22", "%E3%80%82", "%C2%BB.", "%20"] {
+            assert_eq!(without_punctuation(&format!("/v/a-B_1{end}")), Some("/v/a-B_1"), "{end}");
+        }
+        assert_eq!(without_punctuation("/s/0f."), Some("/s/0f"));
+        for other in ["/v/abc", "/v/abc/", "/v/abc/edit", "/v/a.b", "/v/.", "/v/a%2D", "/assets/a.js", "/v/a%FF"] {
+            assert_eq!(without_punctuation(other), None, "{other}");
+        }
+    }
+
+    #[test]
+    fn only_players_may_be_shown_in_frames() {
+        let (id, token) = (VideoId::generate(), "0123456789abcdef0123456789abcdef");
+        assert!(is_embed(&format!("/embed/{id}")) && is_embed(&format!("/embed/s/{token}")));
+        for other in ["/", "/embed/", "/embed/%FF", "/embed/x", "/embed/s/x", "/embed/assets/../", "/s/x"] {
+            assert!(!is_embed(other), "{other}");
+        }
+        for other in [format!("//embed/{id}"), format!("/embed/{id}/y"), format!("/v/{id}"), format!("/embed/{token}")]
+        {
+            assert!(!is_embed(&other), "{other}");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! The settings of the site, and its logo.
+
+use std::sync::Arc;
+
+use axum::{
+    Extension,
+    extract::{FromRequest, Request, State},
+    response::Response,
+};
+use http::{HeaderMap, Uri};
+use triton_accounts::{AuditDetail, Identity};
+use triton_api::{
+    ProblemType,
+    rest::{
+        schema::Binary,
+        site::{LOGO_BYTES_MAX, Site, SitePatch, route},
+    },
+};
+use triton_http::{
+    ApiError,
+    request::{extract::Json, unread_body},
+};
+
+use crate::{
+    app::App,
+    base::http::{
+        fair_permits::FairPermits,
+        immutable_content::{Content, ContentMeta, IMMUTABLE, etag},
+    },
+    library::{
+        site::{self, Changed, logo},
+        videos::routes::posters::read_body,
+    },
+};
+
+/// Limits concurrent uploads of logos, because each of them keeps a picture in memory.
+static REQUESTS: FairPermits = FairPermits::new(8);
+
+/// The new settings, and the names of the changed ones for the audit log.
+type Saved = (Option<Extension<AuditDetail>>, Json<Site>);
+
+/// Get the settings of the site.
+#[utoipa::path(
+    get, path = route::SITE, tag = "site", operation_id = "showSite",
+    responses((status = 200, description = "The settings.", body = Site))
+)]
+pub(crate) async fn show(State(app): State<App>) -> Result<Json<Site>, ApiError> {
+    Ok(Json(site::read(&app.store).await?))
+}
+
+/// Change the settings of the site.
+#[utoipa::path(
+    patch, path = route::SITE, tag = "site", operation_id = "editSite", request_body = SitePatch,
+    responses(
+        (status = 200, description = "The new settings.", body = Site),
+        (status = 403, description = "Only administrators can change the settings."),
+        (status = 409, description = "A service is too old to apply the audience of new uploads, or to demand a second factor."),
+        (status = 422, description = "A value is invalid. Nothing was changed."),
+    )
+)]
+pub(crate) async fn edit(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
+    let request = from_admin(&caller, request).await?;
+    let Json(patch) = <Json<SitePatch> as FromRequest<()>>::from_request(request, &()).await?;
+    site::edit(&app, &patch).await.map(saved)
+}
+
+/// Get the logo of the site.
+///
+/// Browsers may keep the picture for ever if you request it at the `url` that the settings name.
+#[utoipa::path(
+    get, path = route::LOGO, tag = "site", operation_id = "showLogo",
+    responses(
+        (status = 200, description = "The logo.", body = Binary, content_type = "image/png"),
+        (status = 404, description = "The site has no logo of its own."),
+    )
+)]
+pub(crate) async fn show_logo(State(app): State<Arc<App>>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
+    let logo = logo::read(&app.store).await?.ok_or_else(|| ApiError::not_found("The site has no logo of its own."))?;
+    let version = logo::version_of(&logo);
+    let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(&version);
+    let meta =
+        ContentMeta { media_type: "image/png", cache_control: if is_versioned { IMMUTABLE } else { "no-cache" } };
+    let content = Content { etag: &etag(version)?, len_bytes: logo.png.len() as u64, meta };
+    content.answer_from(&logo.png, &request)
+}
+
+/// Replace the logo of the site.
+///
+/// Send a PNG, JPEG or WebP picture of at most 2 MiB. The service stores a small PNG with the same proportions and the
+/// same transparency.
+#[utoipa::path(
+    put, path = route::LOGO, tag = "site", operation_id = "putLogo",
+    request_body(content((Binary = "image/png"), (Binary = "image/jpeg"), (Binary = "image/webp"))),
+    responses(
+        (status = 200, description = "The settings with the new logo.", body = Site),
+        (status = 403, description = "Only administrators can change the logo."),
+        (status = 413, description = "The picture is too large."),
+        (status = 415, description = "The picture is an SVG file."),
+        (status = 422, description = "The file is not a PNG, JPEG or WebP picture."),
+    )
+)]
+pub(crate) async fn put_logo(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
+    let request = from_admin(&caller, request).await?;
+    let Some(_permit) = REQUESTS.try_acquire(caller.user_id()) else {
+        unread_body::drain_request(request).await;
+        return Err(ApiError::new(ProblemType::Unavailable, "Too many logos arrive right now. Try again in a while."));
+    };
+    let picture = read_body(request, "picture", LOGO_BYTES_MAX).await?;
+    logo::replace(&app, &picture).await.map(saved)
+}
+
+/// Use the built-in logo again.
+#[utoipa::path(
+    delete, path = route::LOGO, tag = "site", operation_id = "deleteLogo",
+    responses(
+        (status = 200, description = "The settings without a logo.", body = Site),
+        (status = 403, description = "Only administrators can change the logo."),
+    )
+)]
+pub(crate) async fn delete_logo(State(app): State<App>, caller: Identity) -> Result<Saved, ApiError> {
+    caller.require_admin()?;
+    logo::remove(&app).await.map(saved)
+}
+
+/// Refuses everybody but administrators, before the body is parsed.
+async fn from_admin(caller: &Identity, request: Request) -> Result<Request, ApiError> {
+    if let Err(refusal) = caller.require_admin() {
+        unread_body::drain_request(request).await;
+        return Err(refusal);
+    }
+    Ok(request)
+}
+
+fn saved(Changed { site, settings }: Changed) -> Saved {
+    let detail = (!settings.is_empty()).then(|| Extension(AuditDetail::new(&settings.join(" "))));
+    (detail, Json(site))
+}

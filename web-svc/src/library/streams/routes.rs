@@ -1,0 +1,194 @@
+//! Lists, creates, shows, edits and deletes streams.
+
+use std::cmp::Reverse;
+
+use axum::{Extension, extract::State, response::IntoResponse};
+use http::{HeaderMap, StatusCode, header::LOCATION};
+use triton_accounts::{Identity, Unaudited, may_manage_stream};
+use triton_api::{
+    Page, StreamId,
+    rest::stream::{NewStream, Stream, StreamPatch, StreamQuery, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Path, Query},
+    routes,
+};
+use triton_metadata::{journal::RecordKey, records::StreamRecord};
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::{
+    app::App,
+    library::{
+        access::stream_access::{ManagedStream, find_visible, view},
+        links::routes::stream_link_routes,
+        streams,
+    },
+};
+
+/// Streams per page.
+const PAGE: usize = 200;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list, create))
+        .routes(routes!(show, edit, delete))
+        .routes(routes!(replace_key))
+        .routes(routes!(stream_link_routes::list, stream_link_routes::create))
+        .routes(routes!(stream_link_routes::delete))
+        .routes(routes!(stream_link_routes::open))
+}
+
+/// List streams.
+///
+/// The list contains the streams that you manage: your own, or all if you are an administrator. An API token needs the
+/// scope `manage`.
+#[utoipa::path(
+    get, path = route::STREAMS, tag = "live", operation_id = "listStreams", params(StreamQuery),
+    responses(
+        (status = 200, description = "A page of streams, newest first.", body = Page<Stream>),
+        (status = 401, description = "You are not signed in."),
+    )
+)]
+async fn list(
+    State(app): State<App>,
+    caller: Identity,
+    Query(query): Query<StreamQuery>,
+    headers: HeaderMap,
+) -> Result<Json<Page<Stream>>, ApiError> {
+    if matches!(caller, Identity::Anonymous { .. }) {
+        return Err(caller.refusal("Only people with an account have streams."));
+    }
+    let first: Option<StreamId> =
+        query.cursor.as_deref().map(str::parse).transpose().map_err(|_| {
+            ApiError::bad_request("The cursor is not valid. Use the `next_cursor` of the previous page.")
+        })?;
+    let is_of_everybody = may_manage_stream(&caller, &StreamRecord::new(StreamId::generate(), None));
+    let mut ids = if is_of_everybody {
+        app.store.all_streams().await?
+    } else {
+        app.store.streams_owned_by(caller.user_id()).await?
+    };
+    ids.retain(|id| first.is_none_or(|first| *id <= first));
+    ids.sort_unstable_by_key(|id| Reverse(*id));
+    let mut items = Vec::new();
+    for id in ids.iter().take(PAGE) {
+        // Unlike `get`, `list` leaves out a record that only a newer version can read.
+        for (_, stream) in app.store.list::<StreamRecord>(RecordKey::stream(*id).as_str(), 1).await? {
+            if may_manage_stream(&caller, &stream.value) {
+                items.push(view(&app, &caller, &headers, &stream.value, None).await?);
+            }
+        }
+    }
+    Ok(Json(Page { items, next_cursor: ids.get(PAGE).map(StreamId::to_string) }))
+}
+
+/// Create a stream.
+///
+/// Keep the `key` of the answer, because it cannot be shown again. Everybody who has it can broadcast in your name.
+#[utoipa::path(
+    post, path = route::STREAMS, tag = "live", operation_id = "createStream", request_body = NewStream,
+    responses(
+        (status = 201, description = "The new stream, with its key.", body = Stream,
+         headers(("location" = String, description = "The path of the stream."))),
+        (status = 403, description = "You may not upload videos, or not into this collection."),
+        (status = 404, description = "The collection does not exist."),
+        (status = 409, description = "You have too many streams, or an older version is still running."),
+        (status = 422, description = "The title is not allowed, or a person does not exist."),
+    )
+)]
+async fn create(
+    State(app): State<App>,
+    caller: Identity,
+    headers: HeaderMap,
+    new: Result<Json<NewStream>, ApiError>,
+) -> Result<impl IntoResponse, ApiError> {
+    caller.require_upload()?;
+    let (stream, key) = streams::create(&app, &caller, new?.0).await?;
+    let location = route::STREAM.replace("{id}", &stream.id.to_string());
+    let stream = view(&app, &caller, &headers, &stream, Some(key)).await?;
+    Ok((StatusCode::CREATED, Extension(Unaudited), [(LOCATION, location)], Json(stream)))
+}
+
+/// Show a stream.
+///
+/// Everybody who could watch its next broadcast can see it. Ask every few seconds to learn when a broadcast begins.
+#[utoipa::path(
+    get, path = route::STREAM, tag = "live", operation_id = "showStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    responses(
+        (status = 200, description = "The stream.", body = Stream),
+        (status = 404, description = "The stream does not exist."),
+    )
+)]
+async fn show(
+    State(app): State<App>,
+    caller: Identity,
+    Path(id): Path<StreamId>,
+    headers: HeaderMap,
+) -> Result<Json<Stream>, ApiError> {
+    let stream = find_visible(&app, &caller, id).await?.value;
+    Ok(Json(view(&app, &caller, &headers, &stream, None).await?))
+}
+
+/// Change a stream.
+///
+/// Its videos stay as they are, including a running broadcast. After a change of the audience or the collection, a sender
+/// that returns begins a new video.
+#[utoipa::path(
+    patch, path = route::STREAM, tag = "live", operation_id = "editStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    request_body = StreamPatch,
+    responses(
+        (status = 200, description = "The changed stream.", body = Stream),
+        (status = 403, description = "You do not manage the stream, or may not upload into the collection."),
+        (status = 404, description = "The stream or the collection does not exist."),
+        (status = 422, description = "The title is not allowed, a person does not exist, or the owner may not upload into the collection."),
+    )
+)]
+async fn edit(
+    State(app): State<App>,
+    ManagedStream { stream, caller }: ManagedStream,
+    headers: HeaderMap,
+    Json(patch): Json<StreamPatch>,
+) -> Result<Json<Stream>, ApiError> {
+    let stream = streams::edit(&app, &caller, stream.id, &patch).await?;
+    Ok(Json(view(&app, &caller, &headers, &stream, None).await?))
+}
+
+/// Replace the key of a stream.
+///
+/// The former key stops working, and a sender that uses it is stopped. If the owner was deleted, you become the owner.
+#[utoipa::path(
+    post, path = route::KEY, tag = "live", operation_id = "replaceStreamKey", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    responses(
+        (status = 200, description = "The stream, with its new key.", body = Stream),
+        (status = 403, description = "You do not manage the stream, or may not upload videos."),
+        (status = 404, description = "The stream does not exist."),
+    )
+)]
+async fn replace_key(
+    State(app): State<App>,
+    ManagedStream { stream, caller }: ManagedStream,
+    headers: HeaderMap,
+) -> Result<(Extension<Unaudited>, Json<Stream>), ApiError> {
+    let (stream, key) = streams::replace_key(&app, &caller, stream.id).await?;
+    Ok((Extension(Unaudited), Json(view(&app, &caller, &headers, &stream, Some(key)).await?)))
+}
+
+/// Delete a stream.
+///
+/// Its key and its guest links stop working, and a running broadcast ends. Its videos stay.
+#[utoipa::path(
+    delete, path = route::STREAM, tag = "live", operation_id = "deleteStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    responses(
+        (status = 204, description = "The stream is deleted."),
+        (status = 403, description = "You do not manage the stream."),
+        (status = 404, description = "The stream does not exist."),
+    )
+)]
+async fn delete(
+    State(app): State<App>,
+    ManagedStream { stream, caller }: ManagedStream,
+) -> Result<(StatusCode, Extension<Unaudited>), ApiError> {
+    streams::delete(&app, &caller, stream.id).await?;
+    Ok((StatusCode::NO_CONTENT, Extension(Unaudited)))
+}

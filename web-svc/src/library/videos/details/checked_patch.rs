@@ -1,0 +1,222 @@
+//! Checks the changes that a client asks for, and applies them to a video.
+
+use jiff::{Timestamp, tz::TimeZone};
+use triton_accounts::{AuditDetail, Identity, NotedChange};
+use triton_api::{
+    ProblemType, UserId,
+    rest::{feature::Feature, video::VideoPatch},
+};
+use triton_http::ApiError;
+use triton_metadata::records::{
+    CollectionRecord, Event, People, Refusal, Title, VideoRecord, checked_tags, folded_tag,
+};
+
+use crate::{
+    app::App,
+    library::{
+        access::{AuthorizedCollection, Manage, Permit},
+        collections::{entries, people},
+    },
+};
+
+/// A patch whose names have been looked up.
+pub(super) struct CheckedPatch {
+    patch: VideoPatch,
+    shared_with: Option<People>,
+    home: Option<CollectionRecord>,
+    owner: Option<UserId>,
+}
+
+/// Refuses times that can only be mistakes.
+pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Refusal> {
+    if (1800..=2200).contains(&TimeZone::UTC.to_datetime(time).year()) {
+        return Ok(time);
+    }
+    Err(Refusal::new(ProblemType::Unprocessable, format!("`{field}` must be in the years 1800 to 2200.")))
+}
+
+/// Returns true if a change brings an end forward. Earlier grants would outlast it, so they have to end.
+pub(crate) fn ends_earlier(before: Option<Timestamp>, after: Option<Timestamp>) -> bool {
+    after.is_some_and(|after| before.is_none_or(|before| after < before))
+}
+
+impl CheckedPatch {
+    pub(super) async fn of(
+        app: &App,
+        caller: &Identity,
+        mut patch: VideoPatch,
+        videos: &[VideoRecord],
+    ) -> Result<Self, ApiError> {
+        patch.title =
+            patch.title.as_deref().map(Title::parse).transpose().map_err(Refusal::invalid)?.map(Title::into_string);
+        patch.description.as_deref().map(Title::check_description).transpose().map_err(Refusal::invalid)?;
+        patch.recorded_at.flatten().map(|time| checked_time("recorded_at", time)).transpose()?;
+        patch.available_from.flatten().map(|time| checked_time("available_from", time)).transpose()?;
+        patch.available_until.flatten().map(|time| checked_time("available_until", time)).transpose()?;
+        let kept: Vec<String> = videos.iter().flat_map(|video| video.access.groups.clone()).collect();
+        let shared_with = match &patch.shared_with {
+            Some(names) => Some(people::look_up(app, names, &kept).await?),
+            None => None,
+        };
+        let arriving = videos.iter().filter(|video| video.collection != patch.collection.flatten()).count();
+        let home = match patch.collection.flatten() {
+            Some(id) => {
+                let home = AuthorizedCollection::<Manage>::of(app, caller.clone(), id).await?.collection;
+                entries::check_room(app, &home, arriving).await??;
+                Some(home)
+            }
+            None => None,
+        };
+        let owner = match &patch.owner {
+            Some(name) => Some(new_owner(app, caller, name, videos).await?),
+            None => None,
+        };
+        Ok(Self { patch, shared_with, home, owner })
+    }
+
+    pub(super) fn new_home(&self) -> Option<&CollectionRecord> {
+        self.home.as_ref()
+    }
+
+    /// The changed video, and the changes that administrators can look up.
+    pub(super) async fn apply(
+        &self,
+        app: &App,
+        caller: &Identity,
+        before: &VideoRecord,
+    ) -> Result<(VideoRecord, Vec<NotedChange>), ApiError> {
+        let mut video = before.clone();
+        self.set_fields(&mut video)?;
+        require_features(app, before, &video)?;
+        let former = people::existing(app, People::of(&before.access)).await?;
+        let audience = self.shared_with.clone().unwrap_or_else(|| former.clone());
+        let has_new_owner = video.access.owner != before.access.owner;
+        let has_left_home = before.collection.is_some() && video.collection != before.collection;
+        if has_new_owner {
+            Permit::of_owner(caller, before)?;
+        }
+        if has_new_owner || has_left_home {
+            let home = app.store.home_of(&video).await?;
+            app.accounts.end_unentitled_links(&mut video, home.as_ref()).await?;
+        }
+        let is_narrower = people::is_narrowed((before.visibility, &former), (video.visibility, &audience));
+        let is_held_back = (video.is_withheld() && video.withheld_until() != before.withheld_until())
+            || ends_earlier(before.available_until, video.available_until);
+        if is_narrower || is_held_back || has_new_owner || has_left_home {
+            video.access.epoch += 1;
+        }
+        let has_new_audience = video.visibility != before.visibility || audience != former;
+        let changes = noted_changes(before, &video, has_new_audience, self.patch.owner.as_ref());
+        Ok((video, changes))
+    }
+
+    fn set_fields(&self, video: &mut VideoRecord) -> Result<(), Refusal> {
+        let patch = self.patch.clone();
+        video.title = patch.title.unwrap_or_else(|| video.title.clone());
+        let reviewed = (patch.released == Some(true)).then_some(Event::Reviewed);
+        patch.description.map(Event::Described).into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
+        if let Some(is_hidden) = patch.slides_hidden {
+            video.apply(Event::SlidesHidden(is_hidden))?;
+        }
+        video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
+        video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
+        video.visibility = patch.visibility.unwrap_or(video.visibility);
+        video.collection = patch.collection.unwrap_or(video.collection);
+        let home = video.collection;
+        video.loans.retain(|loan| Some(loan.collection) != home);
+        video.recorded_at = patch.recorded_at.unwrap_or(video.recorded_at);
+        video.available_from = patch.available_from.unwrap_or(video.available_from);
+        video.available_until = patch.available_until.unwrap_or(video.available_until);
+        video.check_times()?;
+        video.access.owner = self.owner.or(video.access.owner);
+        if let Some(People { users, groups }) = self.shared_with.clone() {
+            (video.access.users, video.access.groups) = (users, groups);
+        }
+        if let Some((hand_in, is_released)) = video.hand_in.as_mut().zip(patch.released) {
+            hand_in.is_released = is_released;
+        }
+        video.is_released = video.is_released.map(|is_released| patch.released.unwrap_or(is_released));
+        let removed = checked_tags(patch.remove_tags.iter().flatten()).map_err(Refusal::invalid)?;
+        let removed: Vec<String> = removed.iter().map(|tag| folded_tag(tag)).collect();
+        let kept = patch.tags.as_ref().unwrap_or(&video.tags).iter().filter(|tag| !removed.contains(&folded_tag(tag)));
+        video.tags = checked_tags(kept.chain(patch.add_tags.iter().flatten())).map_err(Refusal::invalid)?;
+        Ok(())
+    }
+}
+
+/// Looks up the new owner, and checks that the videos fit into their quota.
+async fn new_owner(app: &App, caller: &Identity, name: &str, videos: &[VideoRecord]) -> Result<UserId, ApiError> {
+    for video in videos {
+        Permit::of_owner(caller, video)?;
+    }
+    let owner = people::creator(app, name).await?;
+    let mut bytes = 0;
+    for video in videos.iter().filter(|video| video.access.owner != Some(owner)) {
+        // Its size is not known yet, and its upload counts against the quota of the present owner.
+        video.check_received()?;
+        bytes += video.quota_bytes();
+    }
+    if app.accounts.quota_left_for_upload(owner, None).await?.is_some_and(|left_bytes| bytes > left_bytes) {
+        let detail = format!("The videos do not fit into the space of {name}. An administrator can give them more.");
+        return Err(ApiError::new(ProblemType::InsufficientStorage, detail));
+    }
+    Ok(owner)
+}
+
+fn require_features(app: &App, before: &VideoRecord, after: &VideoRecord) -> Result<(), ApiError> {
+    for (is_used, feature) in [
+        (after.visibility.is_restricted() && after.visibility != before.visibility, Feature::Accounts),
+        (after.downloads_off && !before.downloads_off, Feature::DownloadSwitch),
+        (after.allow_comments && !before.allow_comments, Feature::Comments),
+        (after.is_draft() && !before.is_draft(), Feature::Drafts),
+        (after.available_until.is_some() && after.available_until != before.available_until, Feature::Ends),
+        (
+            after.withheld_until().is_some() && after.withheld_until() != before.withheld_until(),
+            Feature::WithheldVideos,
+        ),
+    ] {
+        if is_used {
+            app.membership.require(feature)?;
+        }
+    }
+    Ok(())
+}
+
+fn noted_changes(
+    before: &VideoRecord,
+    after: &VideoRecord,
+    has_new_audience: bool,
+    owner: Option<&String>,
+) -> Vec<NotedChange> {
+    let noted = |event| NotedChange { video: Some(after.id), ..NotedChange::of_access(event) };
+    let has_moved = before.collection != after.collection;
+    let moved = |event, collection: Option<_>| {
+        collection.filter(|_| has_moved).map(|_| NotedChange { collection, ..noted(event) })
+    };
+    let changes = [
+        has_new_audience.then(|| NotedChange {
+            event: None,
+            detail: Some(AuditDetail::new(&after.visibility)),
+            ..noted("")
+        }),
+        moved("video-moved-out", before.collection),
+        moved("video-moved-in", after.collection),
+        (before.access.owner != after.access.owner).then(|| NotedChange {
+            person: after.access.owner,
+            detail: owner.map(AuditDetail::new),
+            ..noted("owner-changed")
+        }),
+        (before.available_from != after.available_from).then(|| NotedChange {
+            detail: after.available_from.as_ref().map(AuditDetail::new),
+            ..noted("video-scheduled")
+        }),
+        (before.available_until != after.available_until).then(|| NotedChange {
+            detail: after.available_until.as_ref().map(AuditDetail::new),
+            ..noted("video-end-changed")
+        }),
+        (before.allow_comments != after.allow_comments)
+            .then(|| noted(if after.allow_comments { "comments-on" } else { "comments-off" })),
+        (before.awaits_release() && !after.awaits_release()).then(|| noted("video-released")),
+    ];
+    changes.into_iter().flatten().collect()
+}

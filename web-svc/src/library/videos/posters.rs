@@ -1,0 +1,111 @@
+//! Posters that somebody chose: the picture is on the ring, its name is in the record of the video.
+//!
+//! ffmpeg makes the poster from an uploaded picture or a stored segment, so viewers never receive the uploaded bytes.
+//! Its address contains its name, because browsers and chats keep pictures by their address.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use tokio::time::timeout;
+use triton_api::{BlobKey, ProblemType, VideoId};
+use triton_http::ApiError;
+use triton_media::{INIT_FILE, PipelineError, poster_size, segment_file};
+use triton_metadata::{
+    records::{BlobSet, Event, Published, VideoRecord},
+    store::Stored,
+};
+
+use super::{find, lifecycle, store_blob};
+use crate::{
+    app::App,
+    library::{
+        access::{Manage, Permit},
+        playback::presentation::{self, WhileEarly},
+    },
+};
+
+/// The longest time for making one poster, including the wait for others.
+const TIME_MAX: Duration = Duration::from_secs(45);
+/// The maximum length of the segment that contains the frame.
+const SEGMENT_BYTES_MAX: u64 = 64 << 20;
+
+/// The picture that somebody chose.
+pub(crate) enum Choice {
+    /// An uploaded file.
+    File(Bytes),
+    /// The frame at this time, in milliseconds.
+    Frame(u64),
+}
+
+/// Checks that a part of the video plays. Before that, its size is unknown.
+pub(crate) fn check_playable(video: &VideoRecord) -> Result<&Published, ApiError> {
+    video.published.as_ref().ok_or_else(not_ready)
+}
+
+/// Replaces the poster of a video.
+pub(crate) async fn choose(
+    app: &App,
+    permit: &Permit<Manage>,
+    choice: Choice,
+) -> Result<Stored<VideoRecord>, ApiError> {
+    let id = permit.id();
+    let video = find(app, id).await?.value;
+    let frame_ms = match choice {
+        Choice::File(_) => None,
+        Choice::Frame(time_ms) => Some(video.timeline().to_original(time_ms)),
+    };
+    let poster = timeout(TIME_MAX, make(app, id, check_playable(&video)?, choice)).await.map_err(|_| busy())??;
+    lifecycle::edit(app, id, async |Stored { mut value, .. }| {
+        let name = VideoRecord::new_poster_name(frame_ms);
+        value.apply(Event::PosterChosen(video.file_id(), name.clone()))?;
+        store_blob(app, id, BlobSet::Poster(name), poster.clone()).await?;
+        Ok::<_, ApiError>(value)
+    })
+    .await?;
+    find(app, id).await
+}
+
+async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> Result<Bytes, ApiError> {
+    // Link previews name this size.
+    let size = poster_size(published.width, published.height);
+    let poster = match choice {
+        Choice::File(file) => app.pipeline.poster_of_picture(&file, size, &app.work_dir, &app.shutdown).await,
+        Choice::Frame(time_ms) => {
+            if time_ms > published.duration_ms {
+                let detail = format!("The video ends after {} milliseconds.", published.duration_ms);
+                return Err(ApiError::new(ProblemType::Unprocessable, detail));
+            }
+            if let Some(best) = published.renditions.first() {
+                presentation::wait_for_beginning(app, id, &best.name).await?;
+            }
+            let presentation =
+                presentation::read(app, id, published, WhileEarly::Ladder).await?.ok_or_else(not_ready)?;
+            let place = presentation.frame_at(time_ms, size.0).ok_or_else(not_ready)?;
+            let key = |file: &str| VideoRecord::media_file(id, published.generation, place.rendition.as_str(), file);
+            let segment = segment_file(place.segment);
+            let segments = [read(app, key(INIT_FILE)).await?, read(app, key(&segment)).await?];
+            app.pipeline.poster_of_frame(&place, segments, size, &app.work_dir, &app.shutdown).await
+        }
+    };
+    poster.map_err(|error| match error {
+        PipelineError::Source(_) => {
+            let detail = "The service cannot read this picture. Send a JPEG, PNG or WebP file with at most 35 million \
+                          pixels.";
+            ApiError::new(ProblemType::Unprocessable, detail)
+        }
+        cause => busy().with_cause(cause),
+    })
+}
+
+async fn read(app: &App, key: Option<BlobKey>) -> Result<Bytes, ApiError> {
+    Ok(app.ring.read_all(&key.ok_or_else(not_ready)?, SEGMENT_BYTES_MAX).await?)
+}
+
+fn not_ready() -> ApiError {
+    let detail = "This part of the video cannot be played yet. Choose the picture when it plays.";
+    ApiError::new(ProblemType::Conflict, detail)
+}
+
+fn busy() -> ApiError {
+    ApiError::new(ProblemType::Unavailable, "The picture cannot be made right now. Try again in a while.")
+}

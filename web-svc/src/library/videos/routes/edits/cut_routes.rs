@@ -1,0 +1,65 @@
+//! Sets and undoes the cuts of a video.
+
+use axum::extract::State;
+use http::StatusCode;
+use triton_api::{
+    VideoId,
+    rest::{
+        editing::{NewCuts, route},
+        video::Video,
+    },
+};
+use triton_http::{ApiError, request::extract::Json};
+
+use crate::{
+    app::App,
+    base::http::etag::Tagged,
+    ingest::uploads::check_queue,
+    library::{
+        access::{Authorized, Manage},
+        videos::{lifecycle::cuts, routes::video_routes::tagged},
+    },
+};
+
+/// Cut a video.
+///
+/// The parts replace earlier cuts. The original never changes. Viewers get the former version until `cuts.pending` is false, and
+/// can no longer reach the removed parts afterwards. Shared caches keep the segments of public videos for five more minutes.
+#[utoipa::path(
+    put, path = route::CUTS, tag = "videos", operation_id = "putCuts", params(("id" = VideoId, Path, description = "The id of the video.")),
+    request_body = NewCuts,
+    responses(
+        (status = 202, description = "The cuts are queued.", body = Video),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not completely processed, its file is being replaced, or a service is too old for cuts."),
+        (status = 422, description = "The parts are empty, overlap, are out of order, or are too many."),
+        (status = 429, description = "Too many of the person's videos are waiting for processing."),
+    )
+)]
+pub(super) async fn put(
+    State(app): State<App>,
+    Authorized { permit, caller, .. }: Authorized<Manage>,
+    Json(NewCuts { keep }): Json<NewCuts>,
+) -> Result<(StatusCode, Tagged), ApiError> {
+    check_queue(&app, &caller).await?;
+    let video = Box::pin(cuts::set(&app, &permit, &keep)).await?;
+    Ok((StatusCode::ACCEPTED, tagged(&app, &caller, &video).await?))
+}
+
+/// Undo all cuts.
+///
+/// Viewers get the whole video at once.
+#[utoipa::path(
+    delete, path = route::CUTS, tag = "videos", operation_id = "deleteCuts", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses(
+        (status = 200, description = "The video without cuts.", body = Video),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is being uploaded, or its file is being replaced."),
+    )
+)]
+pub(super) async fn delete(
+    State(app): State<App>,
+    Authorized { permit, caller, .. }: Authorized<Manage>,
+) -> Result<Tagged, ApiError> {
+    tagged(&app, &caller, &Box::pin(cuts::undo(&app, &permit)).await?).await
+}

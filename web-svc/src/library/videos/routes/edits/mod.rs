@@ -1,0 +1,22 @@
+//! The routes for cutting a video and for replacing its file.
+
+mod cut_routes;
+mod file_routes;
+mod uncut_routes;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(cut_routes::put, cut_routes::delete))
+        .routes(routes!(uncut_routes::show))
+        .routes(routes!(uncut_routes::file))
+        .routes(routes!(uncut_routes::media_file))
+        .routes(routes!(uncut_routes::waveform))
+        .routes(routes!(file_routes::put, file_routes::cancel))
+        .routes(routes!(file_routes::restore_former))
+        .routes(routes!(file_routes::delete_former))
+}

@@ -1,0 +1,142 @@
+//! Lists the videos.
+
+use axum::extract::State;
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use http::{HeaderMap, header};
+use triton_accounts::{Identity, list_viewer};
+use triton_api::{
+    Language, Page, UserId,
+    rest::video::{Video, VideoQuery, VideoSort, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
+use triton_metadata::store::{ListViewer, VideoListing, VideoPosition};
+
+use crate::{app::App, library::access::view};
+
+/// Entries per page if the request sets no limit.
+const LIMIT_DEFAULT: u32 = 24;
+/// The maximum number of entries per page.
+const LIMIT_MAX: u32 = 100;
+
+/// List or search videos.
+///
+/// The list contains public videos, and for people who are signed in also internal ones and those that are shared with
+/// them. The same applies to the videos of such collections, unless they are unlisted. With `all=true`, it also contains the
+/// unlisted and private videos that you own or edit, or everybody's if you are an administrator. Uploads in progress, and
+/// videos that have failed or are withheld, are listed only for the people who manage them.
+///
+/// With both `mine=true` and `all=true`, administrators also get the videos from the time before accounts.
+///
+/// `sort=title` compares numbers by their value, and letters by the alphabet of the first language in `Accept-Language`.
+#[utoipa::path(
+    get, path = route::VIDEOS, tag = "videos", operation_id = "listVideos", params(VideoQuery),
+    responses(
+        (status = 200, description = "A page of videos.", body = Page<Video>),
+        (status = 401, description = "Nobody is signed in, and the request has `mine=true` or `deleted=true`. Or it has `all=true`, and the installation has no administrator yet."),
+    )
+)]
+pub(crate) async fn list(
+    State(app): State<App>,
+    caller: Identity,
+    Query(query): Query<VideoQuery>,
+    headers: HeaderMap,
+) -> Result<Json<Page<Video>>, ApiError> {
+    // Without an administrator, `all=true` needs a signature. The refusal has a text of its own in this state.
+    if query.all && matches!(caller, Identity::Anonymous { needs_setup: true, .. }) {
+        return Err(caller.refusal(""));
+    }
+    let viewer = match list_viewer(&caller, query.all || query.deleted) {
+        viewer if query.mine => {
+            let person = caller.owner_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
+            owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
+        }
+        ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
+        viewer => viewer,
+    };
+    let limit = page_limit(query.limit)?;
+    let sort = query.sort.unwrap_or_default();
+    let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
+    let VideoQuery { q: search, before, deleted, tag, state, visibility, .. } = query;
+    let language = language(&headers);
+    // Ask for one more entry than needed, to find out if there is a next page.
+    let listing = VideoListing {
+        search,
+        sort,
+        language,
+        before,
+        after,
+        limit: limit + 1,
+        viewer,
+        deleted,
+        tag,
+        state,
+        visibility,
+    };
+    let mut videos = app.store.videos(&listing).await?;
+    let more = videos.len() > usize::try_from(limit).unwrap_or(usize::MAX);
+    videos.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+    let next_cursor = videos.last().filter(|_| more).map(|(_, position)| cursor(position, sort));
+    let mut items = Vec::with_capacity(videos.len());
+    for (video, _) in &videos {
+        items.push(view(&app, &caller, video).await?);
+    }
+    Ok(Json(Page { items, next_cursor }))
+}
+
+/// The filter for a person's own videos. The videos of deleted people need a request of their own, because scripts
+/// delete or publish everything in this list.
+pub(super) fn owner_viewer(person: UserId, has_unowned: bool, inherited: Option<bool>) -> ListViewer {
+    match (has_unowned, inherited) {
+        (true, Some(true)) => ListViewer::OwnerOrHeir(person),
+        (true, _) => ListViewer::OwnerOrNobody(person),
+        (false, _) => ListViewer::Owner(person),
+    }
+}
+
+/// The number of entries per page.
+pub(crate) fn page_limit(requested: Option<u32>) -> Result<u32, ApiError> {
+    let limit = requested.unwrap_or(LIMIT_DEFAULT);
+    if !(1..=LIMIT_MAX).contains(&limit) {
+        return Err(ApiError::bad_request(format!("The limit is {limit}, but it must be from 1 to {LIMIT_MAX}.")));
+    }
+    Ok(limit)
+}
+
+/// The language that the client names first.
+pub(crate) fn language(headers: &HeaderMap) -> Option<Language> {
+    let languages = headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?;
+    languages.split([',', ';']).next()?.trim().parse().ok()
+}
+
+pub(crate) fn cursor(position: &VideoPosition, sort: VideoSort) -> String {
+    URL_SAFE_NO_PAD.encode(format!("{sort:?}\n{}\n{}", position.id, position.key))
+}
+
+pub(crate) fn position(cursor: &str, sort: VideoSort) -> Result<VideoPosition, ApiError> {
+    let text = URL_SAFE_NO_PAD.decode(cursor).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+    let mut parts = text.as_deref().unwrap_or_default().splitn(3, '\n');
+    match (parts.next(), parts.next(), parts.next()) {
+        (Some(order), Some(id), Some(key)) if order == format!("{sort:?}") => {
+            Ok(VideoPosition { key: key.to_owned(), id: id.to_owned() })
+        }
+        _ => Err(ApiError::bad_request("The cursor is invalid for this sort order. Start again without a cursor.")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use http::HeaderValue;
+
+    use super::*;
+
+    #[test]
+    fn first_language_of_the_client_counts() {
+        for (languages, expected) in [("sv-SE,sv;q=0.9,en;q=0.8", Some("sv-SE")), ("cs;q=1", Some("cs")), ("*", None)] {
+            let headers = HeaderMap::from_iter([(header::ACCEPT_LANGUAGE, HeaderValue::from_static(languages))]);
+            assert_eq!(language(&headers).as_ref().map(Language::as_str), expected);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! The positions at which people stopped watching: saves them, and lists the videos that a person has watched.
+//!
+//! Each pause writes a small record. About once a day, the leader packs these into the person's history. Records have the time of
+//! the original, so cuts change none of them.
+
+use std::{cmp::Reverse, time::Duration};
+
+use jiff::Timestamp;
+use triton_accounts::Identity;
+use triton_api::{ProblemType, UserId, VideoId, clock};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey, decide},
+    records::{HistoryRecord, PositionRecord, VideoRecord},
+    store::{Store, StoreError, Stored},
+};
+
+use crate::{app::App, library::access::visible_video};
+
+/// The number of positions that a history keeps. As many again can wait to be packed.
+const POSITIONS_MAX: usize = 500;
+/// The number of positions that are read. Two services that save at the same time can exceed the limit for a moment.
+const POSITIONS_READ_MAX: u32 = 600;
+/// The number of old positions that one change deletes.
+const OLD_POSITIONS_PER_CHANGE: u32 = 100;
+/// Players repeat the position when a paused viewer leaves. This is saved only once.
+const REPEATED_WITHIN: Duration = Duration::from_secs(60);
+
+/// A video that a person has watched.
+#[derive(Debug)]
+pub(crate) struct Watched {
+    pub(crate) video: VideoRecord,
+    pub(crate) position: PositionRecord,
+}
+
+impl Watched {
+    /// Returns true if the person has begun to watch the video and has not reached its end.
+    pub(crate) fn is_unfinished(&self) -> bool {
+        let Some(published) = &self.video.published else { return false };
+        // Half a minute is a beginning even in a film of two hours.
+        let begun_ms = (published.duration_ms / 20).min(30_000);
+        (begun_ms..=published.duration_ms / 20 * 19).contains(&self.position.position_ms)
+    }
+
+    /// The place in the list.
+    pub(crate) fn place(&self) -> Place {
+        place(&self.position, self.video.id)
+    }
+}
+
+/// A place in the list of watched videos. Later places compare greater.
+pub(crate) type Place = (Reverse<Timestamp>, VideoId);
+
+fn place(position: &PositionRecord, id: VideoId) -> Place {
+    (Reverse(position.watched_at), id)
+}
+
+/// Saves the position at which a person stopped, and forgets those above the limit.
+pub(crate) async fn save(app: &App, person: UserId, video: &VideoRecord, position_ms: u64) -> Result<(), ApiError> {
+    let published = video.published.as_ref().ok_or_else(|| {
+        ApiError::new(ProblemType::Conflict, "The video does not play yet, so there is no position to save.")
+    })?;
+    // Players can report a time shortly after the end.
+    let position_ms = video.timeline().to_original(position_ms.min(published.duration_ms));
+    let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
+    let mut others = merged(HistoryRecord::default(), app.store.unpacked_positions(person, POSITIONS_READ_MAX).await?);
+    if let Some(at) = others.iter().position(|(id, _)| *id == video.id) {
+        let (_, former) = others.remove(at);
+        let age = position.watched_at.duration_since(former.watched_at).unsigned_abs();
+        if former.position_ms == position.position_ms && age < REPEATED_WITHIN {
+            return Ok(());
+        }
+    }
+    let mut change = Change::new().put(RecordKey::position(person, video.id), Expect::Anything, &position)?;
+    let surplus = surplus(&app.store, others.into_iter().map(|(id, _)| id).collect(), POSITIONS_MAX - 1).await?;
+    for old in surplus.into_iter().take(OLD_POSITIONS_PER_CHANGE as usize) {
+        change = change.delete(RecordKey::position(person, old), Expect::Anything);
+    }
+    app.journal.commit(change).await?;
+    Ok(())
+}
+
+/// The videos to forget so that `kept` remain: first those that no longer exist, then those watched longest ago.
+/// `watched` begins with the last watched one.
+async fn surplus(store: &Store, mut watched: Vec<VideoId>, kept: usize) -> Result<Vec<VideoId>, StoreError> {
+    if watched.len() <= kept {
+        return Ok(Vec::new());
+    }
+    let existing = store.existing_videos(&watched).await?;
+    watched.sort_by_key(|id| !existing.contains(id));
+    Ok(watched.split_off(kept))
+}
+
+/// The change that moves some positions of a person into their history; `None` if all are there.
+pub(crate) async fn packing(store: &Store, person: UserId) -> Result<Option<Change>, JournalError> {
+    let read = store.unpacked_positions(person, OLD_POSITIONS_PER_CHANGE).await;
+    let unpacked = read.map_err(JournalError::Unavailable)?;
+    if unpacked.is_empty() {
+        return Ok(None);
+    }
+    let mut change = Change::new();
+    for (id, position) in &unpacked {
+        change = change.delete(RecordKey::position(person, *id), Expect::At(position.revision));
+    }
+    let positions = unpacked.into_iter().map(|(id, position)| (id, position.value)).collect();
+    with_added(store, change, RecordKey::history(person), positions).await.map(Some)
+}
+
+/// Extends a change so that it adds positions to the history with this key.
+pub(crate) async fn with_added(
+    store: &Store,
+    change: Change,
+    key: RecordKey,
+    positions: Vec<(VideoId, PositionRecord)>,
+) -> Result<Change, JournalError> {
+    let stored = store.get::<HistoryRecord>(&key).await.map_err(JournalError::Unavailable)?;
+    let expect = Expect::unchanged(stored.as_ref());
+    let mut history = stored.map(|stored| stored.value).unwrap_or_default();
+    history.merge(positions);
+    let watched = history.positions.iter().map(|(id, _)| *id).collect();
+    let surplus = surplus(store, watched, POSITIONS_MAX).await.map_err(JournalError::Unavailable)?;
+    history.positions.retain(|(id, _)| !surplus.contains(id));
+    change.put(key, expect, &history)
+}
+
+/// Removes a video from a person's history.
+pub(crate) async fn forget(app: &App, person: UserId, video: VideoId) -> Result<(), ApiError> {
+    let (key, history_key) = (RecordKey::position(person, video), RecordKey::history(person));
+    decide(&*app.journal, || async {
+        let unpacked = app.store.get::<serde::de::IgnoredAny>(&key).await?;
+        // The conditions fail if the leader packs the position meanwhile.
+        let change = Change::new().delete(key.clone(), Expect::unchanged(unpacked.as_ref()));
+        if let Some(Stored { value: mut history, revision }) =
+            readable(app.store.get::<HistoryRecord>(&history_key).await)?
+            && let Some(at) = history.positions.iter().position(|(id, _)| *id == video)
+        {
+            history.positions.remove(at);
+            return Ok(((), Some(change.put(history_key.clone(), Expect::At(revision), &history)?)));
+        }
+        Ok(((), unpacked.map(|_| change)))
+    })
+    .await
+}
+
+/// The position at which a person stopped watching a video.
+pub(crate) async fn find(app: &App, person: UserId, video: &VideoRecord) -> Result<Option<u64>, StoreError> {
+    let unpacked = readable(app.store.get::<PositionRecord>(&RecordKey::position(person, video.id)).await)?;
+    let packed = history(&app.store, person).await?.positions.into_iter().find(|(id, _)| *id == video.id);
+    let both = packed.map(|(_, position)| position).into_iter().chain(unpacked.map(|position| position.value));
+    Ok(both.max_by_key(|position| position.watched_at).map(|position| video.shown_position(position).position_ms))
+}
+
+async fn history(store: &Store, person: UserId) -> Result<HistoryRecord, StoreError> {
+    Ok(readable(store.get(&RecordKey::history(person)).await)?.map(|history| history.value).unwrap_or_default())
+}
+
+/// Ignores a record in an unknown form, from an import or a newer version. It must not keep the person from watching.
+fn readable<T>(read: Result<Option<T>, StoreError>) -> Result<Option<T>, StoreError> {
+    match read {
+        Err(StoreError::Decode { .. }) => Ok(None),
+        read => read,
+    }
+}
+
+/// The videos that a person has watched and may still watch, last watched first. The list begins after `after`, and
+/// contains at most `limit` videos for which `filter` returns true.
+pub(crate) async fn watched(
+    app: &App,
+    caller: &Identity,
+    person: UserId,
+    after: Option<Place>,
+    limit: usize,
+    filter: fn(&Watched) -> bool,
+) -> Result<Vec<Watched>, StoreError> {
+    let mut found = Vec::new();
+    for (id, position) in positions(&app.store, person).await? {
+        if found.len() == limit {
+            break;
+        }
+        if after.is_some_and(|after| place(&position, id) <= after) {
+            continue;
+        }
+        let video = match visible_video(app, caller, id).await {
+            Ok(Some(video)) => video,
+            // Hidden, deleted, or written by a newer version.
+            Ok(None) | Err(StoreError::Decode { .. }) => continue,
+            Err(error) => return Err(error),
+        };
+        let watched = Some(Watched { position: video.shown_position(position), video });
+        found.extend(watched.filter(filter));
+    }
+    Ok(found)
+}
+
+/// The positions of a person, last watched first.
+pub(crate) async fn positions(store: &Store, person: UserId) -> Result<Vec<(VideoId, PositionRecord)>, StoreError> {
+    let unpacked = store.unpacked_positions(person, POSITIONS_READ_MAX).await?;
+    Ok(merged(history(store, person).await?, unpacked))
+}
+
+fn merged(
+    mut history: HistoryRecord,
+    unpacked: Vec<(VideoId, Stored<PositionRecord>)>,
+) -> Vec<(VideoId, PositionRecord)> {
+    history.merge(unpacked.into_iter().map(|(id, position)| (id, position.value)).collect());
+    history.positions
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use triton_metadata::{
+        journal::{Journal as _, SqliteJournal},
+        store::Durability,
+    };
+
+    use super::*;
+
+    #[tokio::test]
+    async fn deleted_videos_are_forgotten_first() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
+        let journal = SqliteJournal::new(store.clone());
+        let mut watched: Vec<VideoId> = (0..POSITIONS_MAX).map(|_| VideoId::generate()).collect();
+        for ids in watched.chunks(100) {
+            let put = |change: Change, id: &VideoId| change.put(RecordKey::video(*id), Expect::Absent, &json!({}));
+            journal.commit(ids.iter().try_fold(Change::new(), put).unwrap()).await.unwrap();
+        }
+        let oldest = watched[POSITIONS_MAX - 1];
+        assert_eq!(surplus(&store, watched.clone(), POSITIONS_MAX - 1).await.unwrap(), [oldest]);
+        assert_eq!(surplus(&store, watched[1..].to_vec(), POSITIONS_MAX - 1).await.unwrap(), []);
+        watched[3] = VideoId::generate();
+        assert_eq!(surplus(&store, watched.clone(), POSITIONS_MAX - 1).await.unwrap(), [watched[3]]);
+    }
+
+    #[test]
+    fn unfinished_videos_are_between_beginning_and_end() {
+        let is_unfinished = |position_ms: u64, duration_ms: u64| {
+            let video = json!({"v": 1, "id": VideoId::generate(), "title": "t", "description": "", "visibility": "public",
+                "state": "ready", "created_at": "2026-01-02T03:04:05Z", "generation": 1,
+                "original": {"len_bytes": 1, "file_name": "f"}, "published": {"generation": 1, "width": 1, "height": 1,
+                "duration_ms": duration_ms, "renditions": [], "poster": false, "storyboard": false}});
+            let position = PositionRecord { v: 1, position_ms, watched_at: Timestamp::UNIX_EPOCH };
+            Watched { video: serde_json::from_value(video).unwrap(), position }.is_unfinished()
+        };
+        let minutes = |minutes: u64| minutes * 60_000;
+        assert!(!is_unfinished(1000, minutes(1)) && is_unfinished(3000, minutes(1)));
+        assert!(is_unfinished(57_000, minutes(1)) && !is_unfinished(58_000, minutes(1)));
+        assert!(is_unfinished(minutes(1), minutes(120)), "a minute of a film");
+        assert!(!is_unfinished(minutes(115), minutes(120)));
+    }
+}

@@ -1,0 +1,102 @@
+//! Reminds the people who have not watched a collection.
+
+use std::collections::HashSet;
+
+use jiff::SignedDuration;
+use triton_accounts::{Action, Identity, mail::Letter, records::UserRecord};
+use triton_api::{
+    CollectionId, ProblemType, UserId, VideoId, clock,
+    rest::{feature::Feature, mail::Reminded},
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey, decide},
+    records::{CollectionRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient},
+    store::Stored,
+};
+
+use crate::{
+    app::App,
+    library::{
+        access::{no_collection, require_on_collection},
+        collections::{expected, noted},
+    },
+    teaching::statistics::attendance,
+};
+
+/// The shortest time between two reminders of a collection.
+const INTERVAL: SignedDuration = SignedDuration::from_hours(24);
+/// The number of people in one commit. They take one notice, and up to 20 bundles of letters.
+const PEOPLE_PER_CHANGE: usize = 2_000;
+
+pub(crate) async fn remind(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    videos: &[VideoId],
+) -> Result<Reminded, ApiError> {
+    if collection.attendance_since.is_none() {
+        return Err(ApiError::new(ProblemType::Conflict, "This collection does not record who has watched."));
+    }
+    if videos.is_empty() || collection.is_archived || collection.has_ended(clock::now()) {
+        return Err(ApiError::new(ProblemType::Conflict, "This collection has nothing that its audience can watch."));
+    }
+    app.membership.require(Feature::Outbox)?;
+    let attendees = attendance::attendees(app, collection, videos).await?;
+    let finished: HashSet<UserId> = attendees.iter().filter(|(_, one)| one.finished_all).map(|(id, _)| *id).collect();
+    let mut people = expected::people(app, caller, collection).await?;
+    people.retain(|user| !finished.contains(&user.id) && Some(user.id) != caller.user_id());
+    let mails = people.iter().filter(|user| gets_mail(app, user)).count();
+    if mails > 0 {
+        app.accounts.require_mail().await?;
+    }
+    let mut parts = people.chunks(PEOPLE_PER_CHANGE);
+    if let Some(first) = parts.next() {
+        decide(&*app.journal, || async {
+            let change = with_time_of_reminder(app, caller, collection.id).await?;
+            Ok::<_, ApiError>(((), Some(with_reminders(app, change, caller, collection.id, first)?)))
+        })
+        .await?;
+        for part in parts {
+            app.journal.commit(with_reminders(app, Change::new(), caller, collection.id, part)?).await?;
+        }
+        app.accounts.note(caller, vec![noted("reminder-sent", collection.id)]).await;
+    }
+    Ok(Reminded { people: people.len(), mails })
+}
+
+fn gets_mail(app: &App, user: &UserRecord) -> bool {
+    app.accounts.sends_mail() && user.takes_reminders()
+}
+
+/// Begins a change that notes the reminder in the collection. Returns an error if the last one is too recent.
+async fn with_time_of_reminder(app: &App, caller: &Identity, id: CollectionId) -> Result<Change, ApiError> {
+    let Stored { value: mut collection, revision } =
+        app.store.collection(id).await?.ok_or_else(|| no_collection(id))?;
+    require_on_collection(caller, Action::Manage, &collection)?;
+    let now = clock::now();
+    let wait = collection.reminded_at.replace(now).map(|last| INTERVAL.saturating_sub(last.duration_until(now)));
+    if let Some(wait) = wait.filter(SignedDuration::is_positive) {
+        let detail = "This collection has sent a reminder within the last 24 hours. Try again tomorrow.";
+        let seconds = u32::try_from(wait.as_secs()).unwrap_or(u32::MAX);
+        return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds));
+    }
+    Ok(Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?)
+}
+
+fn with_reminders(
+    app: &App,
+    mut change: Change,
+    caller: &Identity,
+    collection: CollectionId,
+    people: &[UserRecord],
+) -> Result<Change, JournalError> {
+    let by = caller.user_id();
+    let mailed = people.iter().filter(|user| gets_mail(app, user));
+    let letters: Vec<Letter> = mailed.map(|user| Letter::Reminder { person: user.id, collection, by }).collect();
+    for letters in letters.chunks(Letter::BUNDLED_MAX) {
+        change = Letter::Bundle { letters: letters.to_vec() }.record().add_to(change)?;
+    }
+    let notice = NoticeEntry::new(NoticeKind::Reminder, people.iter().map(|user| Recipient::Person(user.id)));
+    NoticeRecord::add_to(change, vec![NoticeEntry { by, collection: Some(collection), ..notice }])
+}

@@ -1,0 +1,253 @@
+//! Finds the notices of a person, checks their rights, and joins equal notices.
+
+use std::collections::{HashMap, HashSet};
+
+use jiff::{Timestamp, civil::Date, tz::TimeZone};
+use triton_accounts::{Action, Identity, may, may_borrowed, may_collection};
+use triton_api::{
+    CollectionId, CommentId, UserId, VideoId, clock,
+    rest::{
+        notice::{NOTICES_MAX, Notice},
+        video::VideoState,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord},
+    store::{NoticeMark, NoticeReader, NoticeWindow},
+};
+
+use super::{texts, warnings};
+use crate::{
+    app::App,
+    library::collections::{deletion_day, entries},
+    teaching::comments,
+};
+
+/// The number of videos and comments that one list looks at.
+const SUBJECTS_MAX: u32 = 500;
+const EXCERPT_CHARS_MAX: usize = 200;
+
+/// The notices under the bell.
+pub(super) async fn current(
+    app: &App,
+    caller: &Identity,
+    only_unread: bool,
+    is_german: bool,
+) -> Result<Vec<Notice>, ApiError> {
+    let (now, Some(person)) = (clock::now(), caller.viewer_id()) else { return Ok(Vec::new()) };
+    let read_at = entries::saved_by(app, person).await?.notices_read_at.filter(|_| only_unread);
+    let floor = (now - NOTICES_KEPT_FOR).max(read_at.unwrap_or(Timestamp::UNIX_EPOCH));
+    let window =
+        NoticeWindow { floor, after: None, until: NoticeMark { revision: i64::MAX, at: now }, kinds: Vec::new() };
+    within(app, caller, &window, is_german).await
+}
+
+/// The notices of a window that the caller may see now, the newest first.
+pub(crate) async fn within(
+    app: &App,
+    caller: &Identity,
+    window: &NoticeWindow,
+    is_german: bool,
+) -> Result<Vec<Notice>, ApiError> {
+    let Some(id) = caller.viewer_id() else { return Ok(Vec::new()) };
+    let (saved, user) = (entries::saved_by(app, id).await?, app.accounts.user(id).await?);
+    let groups = user.as_ref().map(|user| user.groups.as_slice()).unwrap_or_default();
+    let courses = user.as_ref().map(|user| user.courses.as_slice()).unwrap_or_default();
+    let reader = NoticeReader { id, groups, courses, pinned: &saved.pinned, is_admin: caller.is_admin() };
+    let floor = user.as_ref().map_or(window.floor, |user| user.created_at.max(window.floor));
+    let found = app.store.notices_for(reader, &NoticeWindow { floor, ..window.clone() }, SUBJECTS_MAX).await?;
+    let mut list =
+        List { app, caller, id, groups, collections: HashMap::new(), notices: Vec::new(), seen: HashSet::new() };
+    let mut subjects = Vec::new();
+    for entry in found.iter().filter(|entry| entry.by != Some(id)) {
+        subjects.extend(entry.videos.iter().rev().map(|video| (entry, Some(*video))));
+        subjects.extend(entry.videos.is_empty().then_some((entry, None)));
+    }
+    for (entry, video) in subjects.into_iter().take(SUBJECTS_MAX as usize) {
+        let is_unread =
+            saved.notices_read_at.is_none_or(|read_at| entry.at.as_millisecond() > read_at.as_millisecond());
+        Box::pin(list.add(entry, video, is_unread)).await?;
+    }
+    let finish = |(topic, mut notice): (Topic, Notice)| {
+        notice.path = texts::path(topic.kind, &notice);
+        notice.text = texts::sentence(topic.kind, &notice, is_german);
+        notice
+    };
+    Ok(list.notices.into_iter().take(NOTICES_MAX).map(finish).collect())
+}
+
+/// Notices with the same topic become one.
+#[derive(Clone, PartialEq, Eq)]
+struct Topic {
+    kind: NoticeKind,
+    collection: Option<CollectionId>,
+    /// Set if only notices about the same video belong together.
+    video: Option<VideoId>,
+    finding: Option<String>,
+    day: Date,
+    is_unread: bool,
+}
+
+/// Something that the list mentions only once, although it may have been announced twice.
+type Subject =
+    (NoticeKind, Option<CollectionId>, Option<VideoId>, Option<CommentId>, Option<Timestamp>, Option<String>);
+
+struct List<'a> {
+    app: &'a App,
+    caller: &'a Identity,
+    id: UserId,
+    groups: &'a [String],
+    /// `None` for those that the caller may not watch.
+    collections: HashMap<CollectionId, Option<CollectionRecord>>,
+    notices: Vec<(Topic, Notice)>,
+    seen: HashSet<Subject>,
+}
+
+impl List<'_> {
+    async fn add(&mut self, entry: &NoticeEntry, video: Option<VideoId>, is_unread: bool) -> Result<(), ApiError> {
+        if !self.seen.insert((
+            entry.kind,
+            entry.collection,
+            video,
+            entry.comment,
+            entry.deadline,
+            entry.finding.clone(),
+        )) {
+            return Ok(());
+        }
+        let Some((kind, notice)) = self.checked(entry, video).await? else { return Ok(()) };
+        let is_of_one_video =
+            matches!(kind, NoticeKind::Broadcast | NoticeKind::Question | NoticeKind::Reply | NoticeKind::Feedback);
+        let topic = Topic {
+            kind,
+            collection: entry.collection,
+            video: video.filter(|_| is_of_one_video),
+            finding: entry.finding.clone(),
+            day: TimeZone::UTC.to_datetime(entry.at).date(),
+            is_unread,
+        };
+        if let Some((_, same)) = self.notices.iter_mut().find(|(known, _)| *known == topic) {
+            same.count += 1;
+            return Ok(());
+        }
+        let by = match entry.by {
+            Some(id) => self.app.accounts.user(id).await?.map(|user| user.display_name),
+            None => None,
+        };
+        let kind = serde_json::json!(kind).as_str().unwrap_or_default().to_owned();
+        self.notices.push((topic, Notice { kind, unread: is_unread, by: notice.by.or(by), ..notice }));
+        Ok(())
+    }
+
+    /// The notice, if it still holds and the caller may see it.
+    async fn checked(
+        &mut self,
+        entry: &NoticeEntry,
+        video: Option<VideoId>,
+    ) -> Result<Option<(NoticeKind, Notice)>, ApiError> {
+        let mut collection = None;
+        if let Some(id) = entry.collection {
+            collection = self.collection(id).await?;
+            // The sender of a hand-in reads its feedback without being in the audience.
+            if collection.is_none() && entry.comment.is_none() {
+                return Ok(None);
+            }
+        }
+        let mut notice = texts::blank(entry, collection.as_ref());
+        let Some(id) = video else {
+            if let Some(code) = entry.finding.as_ref().filter(|_| self.caller.is_admin()) {
+                notice.finding = warnings::current(self.app, code).await?;
+            }
+            let holds =
+                notice.finding.is_some() || collection.is_some_and(|one| self.holds_for_collection(entry, &one));
+            return Ok(holds.then_some((entry.kind, notice)));
+        };
+        let video = self.app.store.video(id).await?.map(|video| video.value);
+        let Some(video) = video.filter(|video| video.deleted_at.is_none()) else { return Ok(None) };
+        (notice.video_id, notice.video_title) = (Some(id), Some(video.title.clone()));
+        if let Some(comment) = entry.comment {
+            let Some(text) = comments::readable_text(self.app, self.caller, &video, entry.collection, comment).await?
+            else {
+                return Ok(None);
+            };
+            notice.excerpt = Some(excerpt(&text));
+            return Ok(Some((entry.kind, notice)));
+        }
+        // A video that was released earlier has had its notice.
+        let of_loan = entry.collection.and_then(|id| video.loan_to(id)?.available_from);
+        if notice.deadline.take().is_some_and(|start| Some(start) != video.available_from.max(of_loan)) {
+            return Ok(None);
+        }
+        let kind = match entry.kind {
+            NoticeKind::Broadcast if !video.is_on_air() && collection.is_some() => NoticeKind::NewVideo,
+            NoticeKind::Broadcast if !video.is_on_air() => NoticeKind::Shared,
+            kind => kind,
+        };
+        notice.by =
+            video.hand_in.as_ref().filter(|_| kind == NoticeKind::HandIn).and_then(|hand_in| hand_in.from.clone());
+        Ok(self.holds_for_video(kind, &video, collection.as_ref()).await?.then_some((kind, notice)))
+    }
+
+    async fn holds_for_video(
+        &self,
+        kind: NoticeKind,
+        video: &VideoRecord,
+        collection: Option<&CollectionRecord>,
+    ) -> Result<bool, ApiError> {
+        let is_at_home = collection.is_some_and(|collection| video.collection == Some(collection.id));
+        Ok(match (kind, collection) {
+            (NoticeKind::HandIn, _) => is_at_home && may(self.caller, Action::Manage, video, collection),
+            (NoticeKind::Failed, _) => {
+                let home = self.app.store.home_of(video).await?;
+                video.state == VideoState::Failed && may(self.caller, Action::Watch, video, home.as_ref())
+            }
+            (NoticeKind::NewVideo | NoticeKind::Broadcast, Some(collection)) => {
+                let admits = may_borrowed(self.caller, video, collection) || (is_at_home && !video.is_withheld());
+                admits && !collection.is_archived
+            }
+            (NoticeKind::Shared | NoticeKind::Broadcast, None) => {
+                self.is_among(&video.access.users, &video.access.groups) && may(self.caller, Action::Watch, video, None)
+            }
+            _ => false,
+        })
+    }
+
+    fn holds_for_collection(&self, entry: &NoticeEntry, collection: &CollectionRecord) -> bool {
+        let CollectionRecord { access, editors, .. } = collection;
+        let manages = may_collection(self.caller, Action::Manage, collection);
+        let is_ahead = |time: Option<Timestamp>| time == entry.deadline && time.is_some_and(|time| time > clock::now());
+        match entry.kind {
+            NoticeKind::Shared => {
+                let is_named =
+                    self.is_among(&access.users, &access.groups) || self.is_among(&editors.users, &editors.groups);
+                !collection.is_archived && (is_named || access.owner == Some(self.id))
+            }
+            NoticeKind::Due => is_ahead(collection.due_at) && !collection.is_archived && !manages,
+            NoticeKind::Reminder => !collection.is_archived,
+            NoticeKind::Deletion => is_ahead(deletion_day::time_of(collection)) && manages,
+            _ => false,
+        }
+    }
+
+    /// The name of a group may have passed to another class since the notice was written.
+    fn is_among(&self, users: &[UserId], groups: &[String]) -> bool {
+        users.contains(&self.id) || self.groups.iter().any(|group| groups.contains(group))
+    }
+
+    async fn collection(&mut self, id: CollectionId) -> Result<Option<CollectionRecord>, ApiError> {
+        if let Some(known) = self.collections.get(&id) {
+            return Ok(known.clone());
+        }
+        let found = self.app.store.collection(id).await?.map(|collection| collection.value);
+        let found = found.filter(|collection| may_collection(self.caller, Action::Watch, collection));
+        Ok(self.collections.entry(id).or_insert(found).clone())
+    }
+}
+
+fn excerpt(text: &str) -> String {
+    match text.char_indices().nth(EXCERPT_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+        None => text.to_owned(),
+    }
+}

@@ -1,0 +1,65 @@
+//! Lists a person's notices, and marks them as read.
+
+use axum::{Extension, extract::State, response::IntoResponse};
+use http::{HeaderMap, StatusCode, header::ACCEPT_LANGUAGE};
+use triton_accounts::{Identity, Unaudited};
+use triton_api::{
+    clock,
+    rest::notice::{NoticeQuery, Notices, ReadNotices, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+    routes,
+};
+use utoipa_axum::router::OpenApiRouter;
+
+use super::reading;
+use crate::{
+    app::App,
+    library::{access::Viewer, collections::entries},
+};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list)).routes(routes!(mark_read))
+}
+
+/// List your notices.
+///
+/// A notice disappears when you lose the right to see its subject, or when it no longer holds.
+#[utoipa::path(
+    get, path = route::NOTICES, tag = "accounts", operation_id = "listNotices", params(NoticeQuery),
+    responses(
+        (status = 200, description = "The notices.", body = Notices),
+        (status = 401, description = "Nobody is signed in."),
+    )
+)]
+async fn list(
+    State(app): State<App>,
+    caller: Identity,
+    _: Viewer,
+    Query(NoticeQuery { unread }): Query<NoticeQuery>,
+    headers: HeaderMap,
+) -> Result<Json<Notices>, ApiError> {
+    let is_german = headers.get(ACCEPT_LANGUAGE).is_some_and(|languages| languages.as_bytes().starts_with(b"de"));
+    let items = reading::current(&app, &caller, unread, is_german).await?;
+    Ok(Json(Notices { unread: items.iter().filter(|notice| notice.unread).count(), items }))
+}
+
+/// Mark your notices as read.
+#[utoipa::path(
+    post, path = route::READ, tag = "accounts", operation_id = "readNotices", request_body = ReadNotices,
+    responses(
+        (status = 204, description = "The notices are read."),
+        (status = 401, description = "Nobody is signed in."),
+    )
+)]
+async fn mark_read(
+    State(app): State<App>,
+    Viewer(person): Viewer,
+    Json(ReadNotices { until }): Json<ReadNotices>,
+) -> Result<impl IntoResponse, ApiError> {
+    let now = clock::now();
+    entries::set_notices_read(&app, person, until.unwrap_or(now).min(now)).await?;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}

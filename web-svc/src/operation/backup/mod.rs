@@ -1,0 +1,29 @@
+//! The service's side of backups and restores. `tritonctl` has the other side: it reads and writes the destination.
+//!
+//! So the service needs neither access to the destination nor its keys. A path there never has two contents, so a file
+//! that exists is not copied again.
+//!
+//! A restore sends the blobs first, and then the records. The service adapts each video to the files that have arrived.
+//! A video without its renditions joins the backlog.
+
+mod restore_records;
+pub(crate) mod routes;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::operation::{
+    backup::routes::{backup_routes, restore_routes},
+    transfer::TransferState,
+};
+
+pub(super) fn routes() -> OpenApiRouter<TransferState> {
+    OpenApiRouter::new()
+        .routes(routes!(backup_routes::begin))
+        .routes(routes!(backup_routes::records))
+        .routes(routes!(backup_routes::blob))
+        .routes(routes!(backup_routes::report))
+        .routes(routes!(restore_routes::begin))
+        .routes(routes!(restore_routes::blobs))
+        .routes(routes!(restore_routes::records))
+}

@@ -1,0 +1,75 @@
+//! The local authority's certificate, and the page that explains how to install it.
+//!
+//! The page is one document without scripts. The usual page needs the API, which a new device cannot reach yet.
+
+use std::sync::Arc;
+
+use axum::{
+    Extension,
+    extract::State,
+    response::{Html, IntoResponse, Response},
+};
+use http::{HeaderMap, header};
+use qrcode::{QrCode, render::svg};
+use quick_xml::escape::escape;
+use triton_api::rest::certificate::route;
+use triton_http::{ApiError, public_url::own_origin, server::tls::Encrypted};
+
+use super::HttpsSite;
+use crate::operation::https::RootCertificate;
+
+const FRAME: &str = include_str!("trust.html");
+/// The language, the title and the content. The first one is the default.
+const TEXTS: [(&str, &str, &str); 2] = [
+    ("en", "Trust this site", include_str!("trust.en.html")),
+    ("de", "Dieser Website vertrauen", include_str!("trust.de.html")),
+];
+const CONTENT_SECURITY_POLICY: &str =
+    "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'self'";
+
+pub(super) async fn authority(State(site): State<Arc<HttpsSite>>) -> Result<Response, ApiError> {
+    // iOS installs by the media type, and Windows by the end of the name.
+    let headers = [
+        (header::CONTENT_TYPE, "application/x-x509-ca-cert"),
+        (header::CONTENT_DISPOSITION, "inline; filename=\"tritontube.crt\""),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    Ok((headers, root(&site)?.pem).into_response())
+}
+
+pub(super) async fn page(
+    State(site): State<Arc<HttpsSite>>,
+    encrypted: Option<Extension<Encrypted>>,
+    request: HeaderMap,
+) -> Result<Response, ApiError> {
+    let (root, public_url) = (root(&site)?, &site.https.settings.public_url);
+    let used = own_origin(None, &request).filter(|origin| encrypted.is_none() && origin.contains(public_url.host()));
+    let origin = used.unwrap_or_else(|| format!("http://{}:{}", public_url.host(), site.plain_port));
+    let address = format!("{}{}", origin.trim_end_matches(":80"), route::TRUST);
+    let code = QrCode::new(&address).map_err(|_| ApiError::bad_request("The host name is too long."))?;
+    let code = code.render::<svg::Color<'_>>().build();
+    let (language, title, content) = text_for(&request);
+    let page = FRAME
+        .replace("{content}", content)
+        .replace("{language}", language)
+        .replace("{title}", title)
+        .replace("{code}", code.find("<svg").and_then(|start| code.get(start..)).unwrap_or_default())
+        // A line may break after each byte.
+        .replace("{fingerprint}", &root.fingerprint.replace(':', ":<wbr>"))
+        .replace("{name}", &escape(public_url.host()))
+        .replace("{site}", &escape(public_url.as_str()))
+        .replace("{address}", &escape(address.as_str()));
+    let headers = [(header::CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY), (header::CACHE_CONTROL, "no-store")];
+    Ok((headers, Html(page)).into_response())
+}
+
+fn root(site: &HttpsSite) -> Result<RootCertificate, ApiError> {
+    site.https.root().ok_or_else(|| ApiError::not_found("This site has no authority of its own to install."))
+}
+
+/// Browsers list their languages in the order of preference.
+fn text_for(request: &HeaderMap) -> (&'static str, &'static str, &'static str) {
+    let accepted = request.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let mut languages = accepted.split(',').filter_map(|language| language.trim().split(['-', ';']).next());
+    languages.find_map(|language| TEXTS.into_iter().find(|text| text.0 == language)).unwrap_or(TEXTS[0])
+}

@@ -1,0 +1,88 @@
+//! Collects the facts for the verdicts from the store and the storage nodes.
+
+use serde::{Deserialize, de::DeserializeOwned};
+use triton_api::{
+    clock,
+    rest::{
+        health::{QueuedVideo, VideoQueue},
+        video::VideoState,
+    },
+};
+use triton_cluster::Cluster;
+use triton_http::ApiError;
+use triton_metadata::{journal::RecordKey, store::StoreError};
+
+use super::{
+    health_recorder::SpaceHistory,
+    hosts,
+    names::MachineNames,
+    verdicts::{Facts, Services},
+};
+use crate::{app::App, operation::https::Https};
+
+/// The number of videos that the queue shows of each state.
+const VIDEOS_PER_STATE: u32 = 3;
+
+/// The number in the record that the search for orphans writes.
+#[derive(Deserialize)]
+struct LostOriginals {
+    videos: u64,
+}
+
+pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiError> {
+    let survey = cluster.survey().await?;
+    let names: Option<MachineNames> = read(app, RecordKey::machine_names()).await?;
+    let history: Option<SpaceHistory> = read(app, RecordKey::space_history()).await?;
+    let lost: Option<LostOriginals> = read(app, RecordKey::lost_originals()).await?;
+    Ok(Facts {
+        now: clock::now(),
+        hosts: hosts::of(&survey.nodes).await,
+        survey,
+        bucket: cluster.bucket_status().await?,
+        names: names.unwrap_or_default().names,
+        rebalance: cluster.rebalance().await?,
+        services: services(app),
+        queue: queue(app).await?,
+        history: history.unwrap_or_default().samples,
+        last_backup: read(app, RecordKey::last_backup()).await?,
+        lost_originals: lost.map_or(0, |lost| lost.videos),
+    })
+}
+
+async fn read<T: DeserializeOwned>(app: &App, key: RecordKey) -> Result<Option<T>, StoreError> {
+    Ok(app.store.get(&key).await?.map(|stored| stored.value))
+}
+
+fn services(app: &App) -> Services {
+    let processes = app.membership.processes();
+    Services {
+        uses_etcd: !app.membership.is_alone(),
+        has_others: processes.iter().any(|process| process.id != *app.process_id),
+        has_slots: processes.iter().any(|process| process.slots > 0),
+        obstacle: app.journal.obstacle(),
+        etcd: app.membership.etcd_condition(),
+        feature_warnings: app.membership.feature_warnings(),
+        slides: app.membership.slide_support(),
+        certificate: app.https.as_ref().map(Https::status),
+        speech: processes.into_iter().filter_map(|process| process.speech).collect(),
+    }
+}
+
+async fn queue(app: &App) -> Result<VideoQueue, ApiError> {
+    // A broadcast is `processing`, but waits for no worker.
+    let broadcasts = app.store.arriving_broadcasts().await?.iter().filter(|video| video.deleted_at.is_none()).count();
+    let (limit, mut videos) = (VIDEOS_PER_STATE.saturating_add(broadcasts.try_into().unwrap_or(0)), Vec::new());
+    for state in [VideoState::Failed, VideoState::Processing, VideoState::Queued] {
+        let listed = app.store.videos_in_state(state, limit).await?.into_iter();
+        for video in listed.filter(|video| video.value.arriving().is_none()).take(VIDEOS_PER_STATE as usize) {
+            let progress = app.jobs_of(&video.value).await?.progress;
+            videos.push(QueuedVideo { id: video.value.id, title: video.value.title, state, progress });
+        }
+    }
+    Ok(VideoQueue {
+        failed: app.store.count_videos_in_state(VideoState::Failed).await?,
+        processing: app.store.count_videos_in_state(VideoState::Processing).await?.saturating_sub(broadcasts as u64),
+        waiting: app.store.count_videos_in_state(VideoState::Queued).await?,
+        videos,
+    })
+}

@@ -1,0 +1,7 @@
+//! The layer that keeps an installation running.
+
+pub(crate) mod backup;
+pub(crate) mod https;
+pub(crate) mod machines;
+pub(crate) mod transfer;
+pub(crate) mod upkeep;

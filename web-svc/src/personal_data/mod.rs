@@ -1,4 +1,0 @@
-//! Hands out the data of a person, and removes a person together with their videos.
-
-pub(crate) mod export;
-pub(crate) mod removal;

@@ -1,0 +1,88 @@
+//! Runs the leader's tasks: starts them when a term begins, and stops them when it ends.
+
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use triton_accounts::ExpiredRecords;
+use triton_cluster::Cluster;
+use triton_http::background::run_counted;
+use triton_metadata::journal::Term;
+
+use crate::{
+    app::App,
+    ingest::{
+        jobs::reaper::Reaper,
+        live::{Finisher, Silences},
+    },
+    library::{collections::deletion_day::DeletionDays, videos::lifecycle::backlog::Backlog},
+    messages::{notices::mailer::NoticeMailer, outbox::Courier},
+    operation::{
+        machines::HealthRecorder,
+        upkeep::{janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
+    },
+    teaching::{comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
+};
+
+/// Leads whenever this process is elected, until `app.shutdown`.
+pub(crate) async fn run(app: App, cluster: Cluster) {
+    metrics::gauge!("triton_leads").set(0);
+    let mut term = app.membership.term();
+    loop {
+        let Some(current) = term.borrow_and_update().clone() else {
+            // Cancel safe: a token and a watch.
+            tokio::select! {
+                () = app.shutdown.cancelled() => return,
+                changed = term.changed() => match changed {
+                    Ok(()) => continue,
+                    Err(_) => return,
+                },
+            }
+        };
+        metrics::gauge!("triton_leads").set(1);
+        Box::pin(serve_term(&app, &cluster, &mut term, current)).await;
+        metrics::gauge!("triton_leads").set(0);
+        if app.shutdown.is_cancelled() {
+            return;
+        }
+    }
+}
+
+/// Runs the leader's tasks until the term ends. The journal refuses later changes of tasks that are still running.
+async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Option<Term>>, current: Term) {
+    let ended = app.shutdown.child_token();
+    let app = app.in_term(current.clone(), ended.clone());
+    let cluster = cluster.in_term(Arc::clone(&app.journal));
+    let panics = metrics::counter!("triton_leader_duties_lost_total");
+    let watch_term = async {
+        // Cancel safe: a token and a watch.
+        tokio::select! {
+            () = ended.cancelled() => {}
+            Ok(()) = end_of_term(term, &current) => tracing::warn!("this process is no longer the leader"),
+        }
+        ended.cancel();
+    };
+    tokio::join!(
+        watch_term,
+        cluster.lead(app.ring.clone(), ended.clone()),
+        run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
+        Courier::run(app.clone(), panics.clone()),
+        run_counted(NoticeMailer::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(MemberRounds(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(CommentSweep::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Finisher::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
+        run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),
+    );
+}
+
+/// Waits for the end of a term.
+async fn end_of_term(term: &mut watch::Receiver<Option<Term>>, current: &Term) -> Result<(), watch::error::RecvError> {
+    term.wait_for(|term| term.as_ref() != Some(current)).await.map(drop)
+}

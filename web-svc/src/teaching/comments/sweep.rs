@@ -1,0 +1,103 @@
+//! Deletes the comments of deleted videos, collections, people and threads.
+//!
+//! They are too many for the change that deletes their owner, and nobody can read them after it. Each round looks at all
+//! comments, so it also finishes the work of a leader that has crashed.
+
+use std::time::Duration;
+
+use serde::de::IgnoredAny;
+use tokio::{sync::broadcast::Receiver, time::timeout};
+use tokio_util::sync::CancellationToken;
+use triton_api::{CollectionId, RecordKind, clock};
+use triton_http::{ApiError, background::BackgroundWork};
+use triton_metadata::{
+    journal::{CHANGE_OPS_MAX, Change, Expect, RecordKey},
+    store::Changed,
+};
+
+use crate::{app::App, operation::upkeep::is_receiving_records};
+
+/// The pause before a round, so that one covers many deletions.
+const PAUSE: Duration = Duration::from_secs(30);
+const INTERVAL_MAX: Duration = Duration::from_secs(12 * 60 * 60);
+const COMMENTS_PER_ROUND: u32 = 20_000;
+
+/// Only the leader runs this.
+pub(crate) struct CommentSweep {
+    app: App,
+    changes: Receiver<Changed>,
+    has_work: bool,
+}
+
+impl BackgroundWork for CommentSweep {
+    const NAME: &'static str = "sweep comments";
+
+    async fn wait(&mut self) {
+        if !self.has_work {
+            timeout(INTERVAL_MAX, self.deletion()).await.ok();
+        }
+        clock::sleep(PAUSE).await;
+        // The round covers the changes so far.
+        self.changes = self.changes.resubscribe();
+    }
+
+    async fn work(&mut self, stop: &CancellationToken) {
+        let Some(outcome) = stop.run_until_cancelled(round(&self.app)).await else { return };
+        self.has_work = outcome.unwrap_or_else(|error| {
+            tracing::warn!(?error, "cannot delete lost comments; the next round tries again");
+            true
+        });
+    }
+}
+
+impl CommentSweep {
+    pub(crate) fn new(app: App) -> Self {
+        Self { changes: app.store.subscribe(), app, has_work: true }
+    }
+
+    /// Waits until a video, a collection or a person may have been deleted.
+    async fn deletion(&mut self) {
+        while let Ok(Changed { keys, .. }) = self.changes.recv().await {
+            for key in keys.iter() {
+                let owns_comments = matches!(key.kind(), RecordKind::Video | RecordKind::Collection | RecordKind::User);
+                if owns_comments && matches!(self.app.store.get::<IgnoredAny>(key).await, Ok(None)) {
+                    return;
+                }
+            }
+        }
+    }
+}
+
+/// Returns true if another round is needed, for example for the replies to the threads that this one has deleted.
+async fn round(app: &App) -> Result<bool, ApiError> {
+    if is_receiving_records(app).await? {
+        return Ok(true);
+    }
+    let (discussions, comments) =
+        (app.store.lost_discussions().await?, app.store.lost_comments(COMMENTS_PER_ROUND).await?);
+    // An import may have begun during the search.
+    if is_receiving_records(app).await? {
+        return Ok(true);
+    }
+    delete(app, &comments).await?;
+    for discussion in discussions {
+        delete(app, &app.store.discussion_records(discussion).await?).await?;
+    }
+    Ok(!comments.is_empty())
+}
+
+/// Deletes the discussions of a collection that stays.
+pub(crate) async fn forget(app: &App, collection: CollectionId) -> Result<(), ApiError> {
+    for discussion in app.store.discussions_of(collection).await? {
+        delete(app, &app.store.discussion_records(discussion).await?).await?;
+    }
+    Ok(())
+}
+
+async fn delete(app: &App, keys: &[RecordKey]) -> Result<(), ApiError> {
+    for keys in keys.chunks(CHANGE_OPS_MAX) {
+        let change = keys.iter().fold(Change::new(), |change, key| change.delete(key.clone(), Expect::Anything));
+        app.journal.commit(change).await?;
+    }
+    Ok(())
+}

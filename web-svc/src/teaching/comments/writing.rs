@@ -1,0 +1,305 @@
+//! Writes, changes and deletes comments, and closes discussions.
+
+use serde_json::json;
+use triton_accounts::{Identity, NotedChange};
+use triton_api::{
+    CommentId, ProblemType, UserId,
+    rest::{
+        account::Scope,
+        comment::{COMMENT_CHARS_MAX, Comment, CommentPatch, DiscussionPatch, MOMENT_MS_MAX, NewComment},
+        feature::Feature,
+        video::Visibility,
+    },
+};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{Change, Expect, decide},
+    records::{CommentRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient},
+    store::{ListedComment, Stored},
+};
+
+use super::{
+    discussion::{Discussion, Found, Visit},
+    pages,
+};
+use crate::base::events::{self, Event};
+
+/// A thread with all its replies fits into one change.
+const REPLIES_MAX: u32 = 100;
+const DISCUSSION_COMMENTS_MAX: u32 = 20_000;
+/// The number of comments that one person writes in a discussion that they do not manage.
+const OWN_COMMENTS_MAX: u32 = 500;
+
+pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Comment, ApiError> {
+    require_writing(visit.caller)?;
+    let (id, text) = (CommentId::generate(), checked_text(&new.text)?);
+    let discussion = match new.reply_to {
+        Some(thread) => find(visit, thread).await?.discussion,
+        None => visit.choose(new.collection, new.own).await?,
+    };
+    require_open(visit, &discussion).await?;
+    require_room(visit, &discussion).await?;
+    visit.app.membership.require(Feature::Comments)?;
+    let mut record = CommentRecord::new(discussion.id, visit.person, text);
+    (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
+    if new.reply_to.is_none() {
+        begin_thread(visit, &discussion, new, &mut record)?;
+    }
+    visit.app.comment_rates.spend(visit.person, discussion.is_managed()).await?;
+    let comment = ListedComment { id, record, author_name: name_of(visit.caller) };
+    decide(&*visit.app.journal, || async {
+        let (thread, change, notices) = match new.reply_to {
+            Some(thread) => continue_thread(visit, thread, new).await?,
+            None => (comment.record.clone(), Change::new(), notices_of_thread(visit, &comment.record)),
+        };
+        let view = pages::view(visit.video, visit.person, &comment, &thread);
+        let change = change.put(CommentRecord::key(id), Expect::Absent, &comment.record)?;
+        Ok::<_, ApiError>((view.clone(), Some(announce(visit, &discussion, &view, change, notices).await?)))
+    })
+    .await
+}
+
+fn begin_thread(
+    visit: &Visit<'_>,
+    discussion: &Discussion,
+    new: &NewComment,
+    record: &mut CommentRecord,
+) -> Result<(), ApiError> {
+    let video = visit.video;
+    if let Some(at_ms) = new.at_ms {
+        let complete = video.published.as_ref().filter(|published| published.growing_since.is_none());
+        if at_ms > complete.map_or(MOMENT_MS_MAX, |published| published.duration_ms) {
+            return Err(ApiError::new(ProblemType::Unprocessable, "`at_ms` is after the end of the video."));
+        }
+        record.set_moment(video, at_ms);
+    }
+    record.private = new.private || visit.is_only_private(discussion);
+    let is_at_home = discussion.id.collection_id.is_none_or(|id| Some(id) == video.collection);
+    let is_feedback = record.private && record.by_manager && is_at_home;
+    record.sender = video.hand_in.as_ref().and_then(|hand_in| hand_in.sender).filter(|_| is_feedback);
+    Ok(())
+}
+
+fn notices_of_thread(visit: &Visit<'_>, thread: &CommentRecord) -> Vec<NoticeEntry> {
+    if thread.by_manager {
+        vec![NoticeEntry::new(NoticeKind::Feedback, thread.sender.map(Recipient::Person))]
+    } else {
+        vec![NoticeEntry::new(NoticeKind::Question, [managers(visit, thread)])]
+    }
+}
+
+/// The first comment of the thread, the change that a reply makes to it, and the notices. A manager's reply answers a question,
+/// and a further one of its author opens it again.
+async fn continue_thread(
+    visit: &Visit<'_>,
+    id: CommentId,
+    new: &NewComment,
+) -> Result<(CommentRecord, Change, Vec<NoticeEntry>), ApiError> {
+    let Found { discussion, comment: Stored { value: mut thread, revision }, .. } = find(visit, id).await?;
+    let refusals = [
+        (thread.reply_to.is_some(), "Replies have one level. Reply to the first comment of the thread."),
+        (new.private && !thread.private, "Everybody in the discussion reads this thread. Begin a private one instead."),
+        (
+            new.collection.is_some_and(|named| Some(named) != thread.collection_id),
+            "The thread belongs to another discussion.",
+        ),
+    ];
+    if let Some((_, detail)) = refusals.into_iter().find(|(is_refused, _)| *is_refused) {
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    let replies = visit.app.store.replies(discussion.id, &[id], REPLIES_MAX).await?;
+    if replies.len() >= REPLIES_MAX as usize {
+        return Err(ApiError::new(
+            ProblemType::Conflict,
+            format!("The thread has {REPLIES_MAX} replies. Begin a new one."),
+        ));
+    }
+    let mut people: Vec<UserId> = replies.iter().map(|reply| reply.record.author).collect();
+    people.extend(thread.sender.into_iter().chain([thread.author]));
+    people.sort();
+    people.dedup();
+    let follows_up = thread.author == visit.person && !discussion.is_managed();
+    let recipients = people.into_iter().filter(|person| *person != visit.person).map(Recipient::Person);
+    let notice = NoticeEntry::new(NoticeKind::Reply, recipients.chain(follows_up.then(|| managers(visit, &thread))));
+    let answered = !thread.by_manager && !follows_up && (thread.answered || discussion.is_managed());
+    // Most replies leave the thread as it is, so that a whole class can reply at once without conflicts.
+    let change = if std::mem::replace(&mut thread.answered, answered) == answered {
+        Change::new().require(CommentRecord::key(id), Expect::At(revision))
+    } else {
+        Change::new().put(CommentRecord::key(id), Expect::At(revision), &thread)?
+    };
+    Ok((thread, change, vec![notice]))
+}
+
+fn managers(visit: &Visit<'_>, thread: &CommentRecord) -> Recipient<'static> {
+    let owner = visit.video.access.owner.map_or(Recipient::Administrators, Recipient::Person);
+    thread.collection_id.map_or(owner, Recipient::Managers)
+}
+
+/// Adds the notices and the event of a new comment to its change.
+async fn announce(
+    visit: &Visit<'_>,
+    discussion: &Discussion,
+    comment: &Comment,
+    change: Change,
+    notices: Vec<NoticeEntry>,
+) -> Result<Change, ApiError> {
+    // The sender of a hand-in must not learn the id of an unlisted collection. The comment alone also opens its discussion.
+    let is_secret =
+        discussion.collection.as_ref().is_some_and(|collection| collection.visibility == Visibility::Unlisted);
+    let complete = |notice: NoticeEntry| NoticeEntry {
+        by: Some(visit.person),
+        videos: vec![visit.video.id],
+        collection: discussion.id.collection_id.filter(|_| !is_secret || notice.kind == NoticeKind::Question),
+        comment: Some(comment.id),
+        ..notice
+    };
+    let change = NoticeRecord::add_to(change, notices.into_iter().map(complete).collect())?;
+    let data = json!({
+        "comment_id": comment.id,
+        "collection_id": discussion.id.collection_id,
+        "reply_to": comment.reply_to,
+        "author_id": visit.person,
+        "at_ms": comment.at_ms,
+        "private": comment.private,
+        "text": (!comment.private).then_some(&comment.text),
+    });
+    let event = Event::of_video(visit.app, "comment.created", visit.video, data);
+    Ok(events::add_to(visit.app, change, vec![event]).await?)
+}
+
+pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch) -> Result<Comment, ApiError> {
+    require_writing(visit.caller)?;
+    let Found { discussion, comment, .. } = find(visit, id).await?;
+    let text = patch.text.as_deref().map(checked_text).transpose()?;
+    if patch.pinned.is_some() || patch.answered.is_some() {
+        require_managing(visit, &discussion)?;
+        if comment.value.reply_to.is_some() {
+            let detail = "Only the first comment of a thread can be pinned or marked as answered.";
+            return Err(ApiError::new(ProblemType::Unprocessable, detail));
+        }
+    }
+    if text.is_some() {
+        if comment.value.author != visit.person {
+            return Err(visit.caller.refusal("Only the author of a comment may change its text."));
+        }
+        require_open(visit, &discussion).await?;
+        visit.app.comment_rates.spend(visit.person, discussion.is_managed()).await?;
+    }
+    decide(&*visit.app.journal, || async {
+        let Stored { value: mut record, revision } = find(visit, id).await?.comment;
+        let before = record.clone();
+        if let Some(text) = text.clone().filter(|text| *text != before.text) {
+            (record.text, record.edited) = (text, true);
+        }
+        (record.pinned, record.answered) =
+            (patch.pinned.unwrap_or(record.pinned), patch.answered.unwrap_or(record.answered));
+        let change = Change::new().put(CommentRecord::key(id), Expect::At(revision), &record)?;
+        Ok::<_, ApiError>(((), (record != before).then_some(change)))
+    })
+    .await?;
+    let Found { discussion, thread, .. } = find(visit, id).await?;
+    let thread = pages::with_replies(visit, &discussion, vec![thread]).await?.pop().ok_or_else(|| no_comment(id))?;
+    Ok(thread.replies.iter().find(|reply| reply.id == id).cloned().unwrap_or(thread))
+}
+
+/// Deletes a comment with its replies. The sweep finds a reply that arrives at the same moment.
+pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiError> {
+    require_writing(visit.caller)?;
+    let Found { discussion, comment, .. } = find(visit, id).await?;
+    let (app, author) = (visit.app, comment.value.author);
+    if author != visit.person {
+        require_managing(visit, &discussion)?;
+    }
+    let replies = app.store.replies(discussion.id, &[id], REPLIES_MAX).await?;
+    // The notices go too, so that writing and deleting cannot push others out of a teacher's list.
+    for key_of in [NoticeRecord::key_of_comment, CommentRecord::key] {
+        let keys = replies.iter().map(|reply| reply.id).chain([id]).map(key_of);
+        app.journal.commit(keys.fold(Change::new(), |change, key| change.delete(key, Expect::Anything))).await?;
+    }
+    if author != visit.person {
+        let (video, collection) = (Some(visit.video.id), discussion.id.collection_id);
+        let noted =
+            NotedChange { video, collection, person: Some(author), ..NotedChange::of_access("comment-deleted") };
+        app.accounts.note(visit.caller, vec![noted]).await;
+    }
+    Ok(())
+}
+
+pub(super) async fn set_closed(visit: &Visit<'_>, patch: DiscussionPatch) -> Result<(), ApiError> {
+    let discussion = visit.choose(patch.collection, patch.own).await?;
+    require_managing(visit, &discussion)?;
+    let key = discussion.id.closing_key();
+    let change = if patch.closed {
+        visit.app.membership.require(Feature::Comments)?;
+        Change::new().put(key, Expect::Anything, &discussion.id)?
+    } else {
+        Change::new().delete(key, Expect::Anything)
+    };
+    Ok(visit.app.journal.commit(change).await.map(drop)?)
+}
+
+async fn find(visit: &Visit<'_>, id: CommentId) -> Result<Found, ApiError> {
+    visit.find(id).await?.ok_or_else(|| no_comment(id))
+}
+
+fn no_comment(id: CommentId) -> ApiError {
+    ApiError::not_found(format!("There is no comment {id}."))
+}
+
+/// The text without surrounding space and control characters, except line breaks and tabs.
+fn checked_text(text: &str) -> Result<String, ApiError> {
+    let text: String = text.chars().filter(|c| !c.is_control() || matches!(c, '\n' | '\t')).collect();
+    let text = text.trim();
+    if text.is_empty() || text.chars().count() > COMMENT_CHARS_MAX {
+        let detail = format!("A comment needs between 1 and {COMMENT_CHARS_MAX} characters.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    Ok(text.to_owned())
+}
+
+fn name_of(caller: &Identity) -> Option<String> {
+    let Identity::Person(person) = caller else { return None };
+    Some(person.display_name.clone())
+}
+
+fn require_writing(caller: &Identity) -> Result<(), ApiError> {
+    match caller {
+        Identity::Person(person) if !person.scopes.contains(&Scope::Manage) => {
+            Err(caller.refusal("To write comments, an API token needs the scope `manage`."))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn require_managing(visit: &Visit<'_>, discussion: &Discussion) -> Result<(), ApiError> {
+    if discussion.is_managed() {
+        Ok(())
+    } else {
+        Err(visit.caller.refusal("Only the managers of the discussion may do this."))
+    }
+}
+
+async fn require_open(visit: &Visit<'_>, discussion: &Discussion) -> Result<(), ApiError> {
+    if !discussion.is_enabled {
+        return Err(visit
+            .caller
+            .refusal("Comments are off here. The owner of the video or the collection can allow them."));
+    }
+    if !discussion.is_managed() && visit.is_closed(discussion).await? {
+        return Err(ApiError::new(ProblemType::Conflict, "The discussion is closed. You can still read it."));
+    }
+    Ok(())
+}
+
+async fn require_room(visit: &Visit<'_>, discussion: &Discussion) -> Result<(), ApiError> {
+    let (all, own) = visit.app.store.count_comments(discussion.id, visit.person).await?;
+    let detail = if all >= DISCUSSION_COMMENTS_MAX {
+        format!("The discussion is full: it has {DISCUSSION_COMMENTS_MAX} comments.")
+    } else if own >= OWN_COMMENTS_MAX && !discussion.is_managed() {
+        format!("You have written {OWN_COMMENTS_MAX} comments here. Delete some of them first.")
+    } else {
+        return Ok(());
+    };
+    Err(ApiError::new(ProblemType::Conflict, detail))
+}

@@ -1,0 +1,81 @@
+//! Removes a person, and on request puts their videos into the trash.
+//!
+//! The account is disabled first and deleted last. So the same request finishes an interrupted removal.
+
+use triton_accounts::{Identity, NotedChange};
+use triton_api::{
+    UserId, VideoId,
+    rest::{activity::ActivityKind, people::Removal},
+};
+use triton_http::ApiError;
+use triton_metadata::{records::VideoRecord, store::StoreError};
+
+use crate::{
+    app::App,
+    ingest::{
+        live,
+        uploads::tus::{self, TusError},
+    },
+    library::{access::Permit, collections::loans::LoansInTransit, videos::lifecycle::deletion},
+};
+
+pub(crate) async fn remove(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
+    caller.require_admin()?;
+    // Disabling the account would end its loans, which then could spare no video. They end with the account.
+    let loans = if removal.trash_videos { Some(LoansInTransit::take(app, id).await?) } else { None };
+    let begun = app.accounts.begin_removal(caller, id).await;
+    if let Some(loans) = loans.filter(|_| begun.is_err()) {
+        loans.give_back(app).await?;
+    }
+    let user = begun?;
+    if removal.trash_videos {
+        let mut has_trashed = false;
+        for video in app.store.videos_made_by(id).await? {
+            has_trashed |= Box::pin(trash(app, caller, id, video)).await?;
+        }
+        if has_trashed {
+            let noted = NotedChange::of_access("videos-trashed");
+            let noted = NotedChange { kind: ActivityKind::PersonChanged, person: Some(id), ..noted };
+            app.accounts.note(caller, vec![noted]).await;
+        }
+    }
+    app.accounts.finish_removal(caller, &user, removal.erase_name).await
+}
+
+/// The numbers of uploaded and of handed-in videos that a removal would put into the trash.
+pub(crate) async fn count_for_trash(app: &App, person: UserId) -> Result<(usize, usize), StoreError> {
+    let (mut uploaded, mut handed_in) = (0, 0);
+    for id in app.store.videos_made_by(person).await? {
+        match for_trash(app, person, id).await?.filter(|video| video.check_received().is_ok()) {
+            Some(video) if video.hand_in.is_some() => handed_in += 1,
+            Some(_) => uploaded += 1,
+            None => {}
+        }
+    }
+    Ok((uploaded, handed_in))
+}
+
+/// The video, if it goes to the trash with this person. Every rule that spares a video belongs here.
+async fn for_trash(app: &App, person: UserId, id: VideoId) -> Result<Option<VideoRecord>, StoreError> {
+    let Some(video) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
+    // A hand-in is the work of its sender, although the recipient owns it.
+    let maker = video.hand_in.as_ref().map_or(video.access.owner, |hand_in| hand_in.sender);
+    Ok((maker == Some(person) && video.deleted_at.is_none() && video.loans.is_empty()).then_some(video))
+}
+
+/// Returns true if the video has gone to the trash.
+async fn trash(app: &App, caller: &Identity, person: UserId, id: VideoId) -> Result<bool, ApiError> {
+    let Some(video) = for_trash(app, person, id).await? else { return Ok(false) };
+    if video.is_on_air() {
+        live::end_and_wait(app, id).await?;
+    } else if video.check_received().is_err() {
+        // A hand-in needs only its link to continue, so it could arrive after the removal.
+        match tus::end(app, id, None).await {
+            Ok(()) | Err(TusError::Finished) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+    let video = for_trash(app, person, id).await?.filter(|video| video.check_received().is_ok());
+    let Some(permit) = video.and_then(|video| Permit::of_caller(caller, &video)) else { return Ok(false) };
+    deletion::delete(app, &permit, |_| Ok(())).await.map(|()| true)
+}

@@ -1,0 +1,93 @@
+//! Statistics of videos, and the attendance of collections.
+//!
+//! Players report what they have played. Each web service adds the reports up in memory (`pending`), and commits the sums in
+//! batches (`committer`). The records contain only counters, except those of `attendance` and `grades`.
+//!
+//! A report requires only `Playable`, so guest links and embeds count, too. Older processes ignore the records, so they
+//! need no `Feature`.
+
+mod allowance;
+pub(crate) mod attendance;
+mod committer;
+mod counters;
+mod curve;
+pub(crate) mod grades;
+mod pending;
+mod periods;
+pub(crate) mod routes;
+pub(crate) mod summary;
+mod sweeper;
+
+use std::{ops::Range, sync::Arc};
+
+use jiff::{civil::Date, tz::TimeZone};
+use triton_api::{
+    ProblemType, clock,
+    rest::statistics::{PlayReport, REPORT_RANGES_MAX},
+};
+use triton_http::ApiError;
+use triton_metadata::records::VideoRecord;
+
+use self::{allowance::Allowances, pending::Pending};
+pub(crate) use self::{allowance::Reporter, committer::commit_until, counters::Counters, sweeper::Sweeper};
+
+/// The reports that this process has received. Cloning is cheap.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Reports {
+    pending: Pending,
+    allowances: Allowances,
+    open_lists: Arc<tokio::sync::Mutex<Vec<attendance::OpenList>>>,
+}
+
+impl Reports {
+    /// Counts a report of somebody who may play the video.
+    pub(crate) async fn count(
+        &self,
+        reporter: Reporter,
+        video: &VideoRecord,
+        report: &PlayReport,
+    ) -> Result<(), ApiError> {
+        let played = Played::checked(video, report)?;
+        self.pending.check_room()?;
+        let is_new_viewer = self.allowances.spend(reporter, video.id, &played).await?;
+        self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today()));
+        Ok(())
+    }
+}
+
+/// A report whose ranges lie inside the video.
+#[derive(Debug)]
+struct Played {
+    begins_view: bool,
+    ranges_ms: Vec<Range<u64>>,
+    /// The length of the video as viewers see it.
+    duration_ms: u64,
+}
+
+impl Played {
+    fn checked(video: &VideoRecord, report: &PlayReport) -> Result<Self, ApiError> {
+        let does_not_play = || ApiError::new(ProblemType::Conflict, "The video does not play yet.");
+        let duration_ms = video.published.as_ref().ok_or_else(does_not_play)?.duration_ms;
+        let PlayReport { begins_view, played } = report;
+        if !(1..=REPORT_RANGES_MAX).contains(&played.len()) || played.iter().any(|part| part.start_ms >= part.end_ms) {
+            let detail = format!("A report needs 1 to {REPORT_RANGES_MAX} ranges, and each must end after its start.");
+            return Err(ApiError::new(ProblemType::Unprocessable, detail));
+        }
+        let ranges_ms = played.iter().map(|part| part.start_ms.min(duration_ms)..part.end_ms.min(duration_ms));
+        Ok(Self { begins_view: *begins_view, ranges_ms: ranges_ms.collect(), duration_ms })
+    }
+
+    fn total_ms(&self) -> u64 {
+        self.ranges_ms.iter().map(|range| range.end - range.start).fold(0, u64::saturating_add)
+    }
+}
+
+/// The middle of one of `parts` equal parts of a duration.
+fn middle_ms(part: usize, parts: usize, duration_ms: u64) -> u64 {
+    let middle = u128::from(duration_ms) * (2 * part as u128 + 1) / (2 * parts as u128);
+    u64::try_from(middle).unwrap_or(duration_ms)
+}
+
+fn today() -> Date {
+    TimeZone::UTC.to_datetime(clock::now()).date()
+}

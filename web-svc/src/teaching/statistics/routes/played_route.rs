@@ -1,0 +1,56 @@
+//! Receives the reports of players.
+
+use std::sync::Arc;
+
+use axum::{Extension, extract::State, response::IntoResponse};
+use http::StatusCode;
+use triton_accounts::{Identity, Unaudited};
+use triton_api::{
+    VideoId,
+    rest::statistics::{PlayReport, route},
+};
+use triton_http::{
+    ApiError,
+    request::{client_address::ClientAddress, extract::Json},
+};
+
+use crate::{
+    app::App,
+    library::{
+        access::Playable,
+        videos::{self, not_found},
+    },
+    teaching::statistics::Reporter,
+};
+
+/// Report what a player has played.
+///
+/// Take the path from the video's `playback.played`: like the other media, a restricted video needs its grant. Only counters
+/// are stored. A session or an API token only decides which limit applies.
+#[utoipa::path(
+    post, path = route::PLAYED, tag = "media", operation_id = "reportPlayed", params(("id" = VideoId, Path, description = "The id of the video.")),
+    request_body = PlayReport,
+    responses(
+        (status = 204, description = "The report is counted. The statistics show it after the next batch."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video does not play yet."),
+        (status = 422, description = "The report has no range, too many, or an empty one."),
+        (status = 429, description = "This client has reached its limit for the video and the day."),
+    )
+)]
+pub(super) async fn report(
+    State(app): State<Arc<App>>,
+    playable: Playable,
+    caller: Identity,
+    address: ClientAddress,
+    report: Result<Json<PlayReport>, ApiError>,
+) -> Result<impl IntoResponse, ApiError> {
+    let video = videos::find(&app, playable.id()).await?.value;
+    if video.deleted_at.is_some() {
+        return Err(not_found(video.id));
+    }
+    let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
+    app.reports.count(reporter, &video, &report?.0).await?;
+    // The audit log must not tell who has watched what.
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
