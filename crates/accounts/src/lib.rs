@@ -12,15 +12,16 @@ mod accounts;
 mod audit;
 mod expired_records;
 pub mod grant;
+mod groups;
 mod identity;
 pub mod launches;
 pub mod links;
 mod loans;
 pub mod mail;
 mod passwords;
+mod people;
 mod permission;
 pub mod records;
-mod removal;
 mod routes;
 mod second_factor;
 mod secrets;
@@ -32,11 +33,12 @@ pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
 pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
+pub use people::spreadsheets::cell_text::write as text_cell;
 pub use permission::{
     Action,
     admitted::{Admitted, Lent, Watchable, Who, who_can_watch},
     finds, is_in_charge_of, is_visible, list_viewer, may, may_borrowed, may_collection, may_download, may_lend,
     may_manage_stream, may_upload_into, reaches_further, watching_ends_at,
 };
-pub use routes::{bulk::cell_text::write as text_cell, document_security, routes};
+pub use routes::{document_security, routes};
 pub use second_factor::demanded_roles;

@@ -17,8 +17,8 @@ use triton_metadata::{
 
 use crate::{
     Accounts, Action, Identity, Person, may, may_collection, may_manage_stream,
+    people::users,
     records::{InvitationRecord, UserRecord},
-    routes::users,
     secrets,
 };
 

@@ -13,8 +13,8 @@ use triton_metadata::{
 use super::credentials::COOKIE;
 use crate::{
     Accounts,
+    people::users,
     records::{SessionKind, SessionRecord, UserRecord},
-    routes::users,
     second_factor::rewritten,
     secrets,
 };

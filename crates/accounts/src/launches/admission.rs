@@ -19,8 +19,8 @@ use triton_metadata::{
 use super::{LaunchMessage, LaunchState, PlatformIdentity, Refusal, sessions};
 use crate::{
     Accounts,
+    people::{names::usable_name, users},
     records::{NameRecord, SessionKind, SessionRecord, UserRecord},
-    routes::{names::usable_name, users},
     secrets,
 };
 

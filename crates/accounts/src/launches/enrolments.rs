@@ -20,8 +20,8 @@ use triton_metadata::{
 use super::PlatformIdentity;
 use crate::{
     Accounts, Identity,
+    people::{end_access::end_sessions, users},
     records::{NameRecord, SessionRecord, UserRecord},
-    routes::{end_access::end_sessions, users},
 };
 
 /// The time after a sign-in in which accounts can be joined. At a shared computer, an older session may be somebody else's.
@@ -50,7 +50,7 @@ impl UserRecord {
     }
 
     /// Adds a course, or makes its learner an instructor. Only this moment makes a creator, so an administrator can undo it.
-    pub(super) fn enrol(&mut self, new: Enrolment) {
+    pub(crate) fn enrol(&mut self, new: Enrolment) {
         let known = self.courses.iter_mut().find(|known| known.collection == new.collection);
         if new.teaches && known.as_ref().is_none_or(|known| !known.teaches) {
             self.role = self.role.max(Role::Creator);

@@ -16,7 +16,7 @@ use triton_metadata::{
 };
 
 use super::quoted;
-use crate::{Accounts, identity::open_mode::is_loopback, routes::names::checked_name};
+use crate::{Accounts, identity::open_mode::is_loopback, people::names::checked_name};
 
 /// A learning platform. Schools that share an issuer differ in their client id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -22,8 +22,8 @@ use triton_metadata::{
 
 use super::{Letter, Purpose, limits::Counted};
 use crate::{
-    Accounts, Identity, NotedChange, Unaudited, identity::group_authority::GroupAuthority, records::UserRecord,
-    routes::users,
+    Accounts, Identity, NotedChange, Unaudited, identity::group_authority::GroupAuthority, people::users,
+    records::UserRecord,
 };
 
 /// Ask for a link after forgetting your password.

@@ -7,7 +7,7 @@ use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 
-use crate::{Accounts, links, records::UserRecord, routes::users};
+use crate::{Accounts, links, people::users, records::UserRecord};
 
 /// The action that a link permits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -20,16 +20,16 @@ use triton_http::{
 };
 use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
-use super::{
-    bulk::group_references,
-    invitation_routes::INVITATIONS_MAX,
-    names::{cleaned_group, group_look, spelled_groups},
-};
+use super::invitation_routes::INVITATIONS_MAX;
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::Admin,
     records::{GroupRecord, InvitationRecord},
     single_sign_on::Provider,
+};
+use crate::{
+    groups::group_references,
+    people::names::{cleaned_group, group_look, spelled_groups},
 };
 
 /// The maximum number of groups that administrators have created or renamed.

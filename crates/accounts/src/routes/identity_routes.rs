@@ -11,10 +11,10 @@ use triton_http::{
 };
 use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
-use super::{end_access::end_sessions, users};
 use crate::{
     Accounts, AuditDetail,
     identity::Admin,
+    people::{end_access::end_sessions, users},
     records::{NameRecord, UserRecord},
 };
 

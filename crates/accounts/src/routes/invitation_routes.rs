@@ -29,9 +29,9 @@ use triton_metadata::{
 };
 use utoipa::IntoParams;
 
-use super::{
+use super::session_routes::signed_in;
+use crate::people::{
     names::checked_groups,
-    session_routes::signed_in,
     users::{self, create_with, free_name},
 };
 use crate::{
@@ -47,7 +47,7 @@ const VALID_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 /// The longest time for which an invitation can be valid.
 const VALID_FOR_MAX: SignedDuration = SignedDuration::from_hours(90 * 24);
 /// The maximum number of open invitations.
-pub(super) const INVITATIONS_MAX: u32 = 1_000;
+pub(crate) const INVITATIONS_MAX: u32 = 1_000;
 /// The maximum number of open invitations of one group leader, so that some are left for others.
 const LEADER_INVITATIONS_MAX: usize = 20;
 /// The maximum number of people who can accept the invitation of a group leader.
@@ -340,7 +340,7 @@ pub(super) async fn accept_with_account(
 ///
 /// A whole class accepts at the same moment. A conflict on the invitation means that somebody else has succeeded, so
 /// this tries again until no use is left.
-pub(super) async fn with_one_use<T, F>(
+pub(crate) async fn with_one_use<T, F>(
     accounts: &Accounts,
     invitation: Option<&InvitationRecord>,
     decision: impl Fn(Option<Vec<String>>) -> F,

@@ -18,7 +18,8 @@ use triton_http::{
 };
 use triton_metadata::store::{PeopleListing, PeopleScope, PeopleSet};
 
-use super::{group_routes, users};
+use super::group_routes;
+use crate::people::users;
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::{Admin, group_authority::GroupAuthority},

@@ -2,17 +2,15 @@
 
 mod activity_routes;
 pub(crate) mod bulk;
-pub(crate) mod end_access;
 pub(crate) mod group_routes;
 mod identity_routes;
-mod invitation_routes;
+pub(crate) mod invitation_routes;
 mod leader_routes;
-pub(crate) mod names;
+pub(crate) mod list_routes;
 mod provider_routes;
 mod session_routes;
 mod token_routes;
 mod user_routes;
-pub(crate) mod users;
 
 use triton_http::routes;
 use utoipa::openapi::{
@@ -21,10 +19,7 @@ use utoipa::openapi::{
 };
 use utoipa_axum::router::OpenApiRouter;
 
-use self::{
-    bulk::{import_routes, password_link_routes, selection_routes},
-    users::list_routes,
-};
+use self::bulk::{import_routes, password_link_routes, selection_routes};
 use crate::{
     Accounts, identity::credentials::COOKIE, mail::routes as mail_routes, second_factor::routes as second_factor_routes,
 };

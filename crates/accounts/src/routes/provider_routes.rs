@@ -18,14 +18,14 @@ use triton_http::{ApiError, error_chain, request::extract::Query};
 use triton_metadata::journal::RecordKey;
 use utoipa::IntoParams;
 
-use super::{
-    invitation_routes,
-    names::{usable_groups, usable_name},
-    users::{self, NewIdentity},
-};
+use super::invitation_routes;
 use crate::{
     Accounts,
     identity::credentials::COOKIE,
+    people::{
+        names::{usable_groups, usable_name},
+        users::{self, NewIdentity},
+    },
     records::{InvitationRecord, NameRecord, SessionKind, UserRecord},
     single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path},
 };

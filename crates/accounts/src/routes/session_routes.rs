@@ -21,10 +21,11 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{provider_routes, users};
+use super::provider_routes;
 use crate::{
     Accounts, Identity,
     identity::{SignedIn, credentials::COOKIE, new_session::SESSIONS_READ_MAX},
+    people::users,
     records::{SessionKind, SessionRecord, UserRecord},
     secrets,
 };

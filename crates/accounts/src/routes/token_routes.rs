@@ -12,8 +12,7 @@ use triton_http::{
 };
 use triton_metadata::journal::{Change, Expect, RecordKey};
 
-use super::names::checked_name;
-use crate::{Accounts, identity::SignedIn, records::TokenRecord, secrets};
+use crate::{Accounts, identity::SignedIn, people::names::checked_name, records::TokenRecord, secrets};
 
 /// The maximum number of API tokens per person.
 const TOKENS_MAX: u32 = 100;

@@ -15,11 +15,12 @@ use triton_http::{
     request::extract::{Json, Path},
 };
 
-use super::{session_routes::with_cookies, users};
+use super::session_routes::with_cookies;
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::{Admin, OwnOrAdmin},
     mail::{check_address, routes::request_address},
+    people::users,
     records::{SessionKind, UserRecord},
 };
 

@@ -24,8 +24,8 @@ use self::record::Attempt;
 pub use self::record::SecondFactorRecord;
 use crate::{
     Accounts, Person,
+    people::users,
     records::{SessionKind, SessionRecord, UserRecord},
-    routes::users,
 };
 
 /// The known roles in the stored setting `second_factor_roles`, from the lowest to the highest.

@@ -21,11 +21,11 @@ use super::{SecondFactorRecord, rewritten};
 use crate::{
     Accounts, NotedChange, Unaudited,
     identity::{Oneself, OwnOrAdmin},
-    records::UserRecord,
-    routes::{
+    people::{
         end_access::{end_other_sessions, end_sessions, with_end_of_other_sessions, with_end_of_sessions},
         users,
     },
+    records::UserRecord,
 };
 
 /// Begin to set up your second factor.

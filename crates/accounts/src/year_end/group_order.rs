@@ -8,7 +8,7 @@ use triton_api::rest::{
 };
 
 use super::Step;
-use crate::routes::names::{cleaned_group, group_look};
+use crate::people::names::{cleaned_group, group_look};
 
 /// The groups of an installation.
 #[derive(Default)]

@@ -10,7 +10,7 @@ use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect, Journal, JournalError, RecordKey, Revision};
 
 use super::Step;
-use crate::{Accounts, routes::names::group_look};
+use crate::{Accounts, people::names::group_look};
 
 /// A journal that adds a condition on the record of the run to every change.
 pub(crate) struct YearFence {

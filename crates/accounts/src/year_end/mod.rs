@@ -24,10 +24,7 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use crate::{
-    Accounts, Identity, NotedChange,
-    routes::{bulk::group_references, group_routes},
-};
+use crate::{Accounts, Identity, NotedChange, groups::group_references, routes::group_routes};
 
 /// The record of the last run. Backups contain it, so a restored run continues at the step that fits the groups.
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -22,11 +22,7 @@ use super::{
     group_order::{self, KnownGroups, problem},
     lock,
 };
-use crate::{
-    Accounts, Identity,
-    records::UserRecord,
-    routes::{group_routes, users},
-};
+use crate::{Accounts, Identity, people::users, records::UserRecord, routes::group_routes};
 
 /// The number of people or collections in one step. Each step rewrites the record of the run.
 const IDS_PER_STEP: usize = 20;

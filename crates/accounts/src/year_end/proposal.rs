@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     Accounts, Identity,
-    routes::{names::group_look, users},
+    people::{names::group_look, users},
     single_sign_on::Provider,
 };
 

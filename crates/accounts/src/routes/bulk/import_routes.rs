@@ -27,16 +27,18 @@ use triton_http::{
 };
 use triton_metadata::journal::Change;
 
-use super::{group_references, import_note::Note, import_plan, links_file, password_link_routes, people_file};
+use super::password_link_routes;
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
+    groups::group_references,
     identity::Admin,
     mail::Letter,
-    records::{PasswordLinkRecord, UserRecord},
-    routes::{
+    people::{
         names::checked_groups,
+        spreadsheets::{import_note::Note, import_plan, links_file, people_file},
         users::{self, PEOPLE_PER_CHANGE},
     },
+    records::{PasswordLinkRecord, UserRecord},
 };
 
 /// The longest time for a file to arrive.

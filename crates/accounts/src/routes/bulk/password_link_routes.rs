@@ -31,12 +31,12 @@ use crate::{
     links,
     mail::Purpose,
     passwords,
-    records::{PasswordLinkRecord, UserRecord},
-    routes::{
+    people::{
         end_access::{end_sessions, with_end_of_sessions},
-        session_routes::{session_info, signed_in},
         users,
     },
+    records::{PasswordLinkRecord, UserRecord},
+    routes::session_routes::{session_info, signed_in},
 };
 
 /// Create a link with which a person chooses a password.

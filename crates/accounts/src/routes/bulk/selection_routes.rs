@@ -16,11 +16,11 @@ use triton_http::{ApiError, request::extract::Json};
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Unaudited,
     identity::Admin,
-    records::UserRecord,
-    routes::{
+    people::{
         names::checked_groups,
         users::{self, PEOPLE_PER_CHANGE},
     },
+    records::UserRecord,
 };
 
 /// Change the role, the groups and the notices by mail of several people.

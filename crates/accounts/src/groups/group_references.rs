@@ -16,11 +16,9 @@ use triton_metadata::{
 
 use crate::{
     Accounts,
+    people::users::{self, PEOPLE_PER_CHANGE},
     records::InvitationRecord,
-    routes::{
-        invitation_routes::INVITATIONS_MAX,
-        users::{self, PEOPLE_PER_CHANGE},
-    },
+    routes::invitation_routes::INVITATIONS_MAX,
 };
 
 /// The maximum number of videos and collections in one change.

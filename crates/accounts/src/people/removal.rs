@@ -14,7 +14,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use crate::{Accounts, AuditDetail, Identity, records::UserRecord, routes::users};
+use crate::{Accounts, AuditDetail, Identity, people::users, records::UserRecord};
 
 /// The number of saved changes that one commit rewrites.
 const ACTIVITIES_PER_CHANGE: usize = 100;

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::routes::names::visible_form;
+use crate::people::names::visible_form;
 
 /// Decodes UTF-8, UTF-16 or Windows-1252, and ends all lines with `\n`.
-pub(super) fn decode(file: &[u8]) -> String {
+pub(crate) fn decode(file: &[u8]) -> String {
     let text = match Encoding::for_bom(file).map(|(encoding, _)| encoding).or_else(|| utf_16_without_mark(file)) {
         Some(encoding) => encoding.decode(file).0,
         None if is_mostly_utf_8(file) => String::from_utf8_lossy(file),
@@ -33,7 +33,7 @@ fn is_mostly_utf_8(file: &[u8]) -> bool {
 }
 
 /// Returns true if a text shows the signs of a wrong encoding, such as `JÃ¼rgen` or `JŸrgen`.
-pub(super) fn is_damaged(text: &str) -> bool {
+pub(crate) fn is_damaged(text: &str) -> bool {
     let is_wrong = |(before, letter): (char, char)| match letter {
         '\u{fffd}' | '\u{80}'..='\u{9f}' => true,
         '\u{a1}'..='\u{bf}' | '–' | 'œ' if before == 'Ã' => true,
@@ -45,7 +45,7 @@ pub(super) fn is_damaged(text: &str) -> bool {
 }
 
 /// The text of a cell, without the marks that keep it text in a spreadsheet, and without invisible characters.
-pub(super) fn read(cell: &str) -> String {
+pub(crate) fn read(cell: &str) -> String {
     let cell = cell.trim();
     // Control characters are a sign of damage, so the checks of names have to see them.
     if cell.contains(|letter: char| letter.is_control() && !letter.is_ascii_whitespace()) {

@@ -5,13 +5,13 @@ use triton_api::rest::{
     people::{IMPORTED_PEOPLE_MAX, RowProblem},
 };
 
-use crate::routes::users::USERS_MAX;
+use crate::people::users::USERS_MAX;
 
 /// The number of characters of a cell that a message repeats.
 const VALUE_CHARS_MAX: usize = 80;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Reason {
+pub(crate) enum Reason {
     NotCsv,
     NoHeader,
     RepeatedColumn,
@@ -32,7 +32,7 @@ pub(super) enum Reason {
 
 impl Reason {
     /// The problem in a row. `value` is the cell that causes it.
-    pub(super) fn at(self, row: usize, value: &str) -> RowProblem {
+    pub(crate) fn at(self, row: usize, value: &str) -> RowProblem {
         let value = excerpt(value);
         RowProblem { row, reason: self.name().to_owned(), detail: format!("Row {row}: {}", self.text(&value)), value }
     }
@@ -99,6 +99,6 @@ impl Reason {
 }
 
 /// The beginning of a cell, on one line.
-pub(super) fn excerpt(cell: &str) -> String {
+pub(crate) fn excerpt(cell: &str) -> String {
     cell.chars().take(VALUE_CHARS_MAX).map(|letter| if letter.is_control() { ' ' } else { letter }).collect()
 }

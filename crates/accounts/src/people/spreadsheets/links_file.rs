@@ -5,7 +5,7 @@ use triton_api::rest::people::ImportedPerson;
 use super::cell_text;
 
 /// Returns `None` if nobody has a link. With the separator of the imported file, the same spreadsheet can open it.
-pub(super) fn write(people: &[ImportedPerson], separator: u8) -> Result<Option<String>, csv::Error> {
+pub(crate) fn write(people: &[ImportedPerson], separator: u8) -> Result<Option<String>, csv::Error> {
     if people.iter().all(|person| person.link.is_none()) {
         return Ok(None);
     }

@@ -5,7 +5,7 @@ use triton_api::rest::people::ImportNote;
 use super::row_problem::excerpt;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Note {
+pub(crate) enum Note {
     SkippedRow,
     GuessedColumn,
     GuessedRole,
@@ -18,7 +18,7 @@ pub(super) enum Note {
 
 impl Note {
     /// The note about a row; see [`ImportNote`].
-    pub(super) fn at(self, row: usize, value: &str, context: &str) -> ImportNote {
+    pub(crate) fn at(self, row: usize, value: &str, context: &str) -> ImportNote {
         let (value, context) = (excerpt(value), excerpt(context));
         let (reason, text) = match self {
             Self::SkippedRow => ("skipped-row", format!("\"{value}\" is skipped as a heading.")),

@@ -16,12 +16,12 @@ const RESERVED: [&str; 2] = ["local", "cluster secret"];
 const PROVIDER_NAME_CHARS_MAX: usize = 50;
 
 /// The record that reserves a name.
-pub(super) fn name_key(name: &str) -> RecordKey {
+pub(crate) fn name_key(name: &str) -> RecordKey {
     key_of(&folded_name(name))
 }
 
 /// The record with which earlier versions reserved a name, if it is another one.
-pub(super) fn former_name_key(name: &str) -> Option<RecordKey> {
+pub(crate) fn former_name_key(name: &str) -> Option<RecordKey> {
     let lower_case = name.trim().to_lowercase();
     (lower_case != folded_name(name)).then(|| key_of(&lower_case))
 }
@@ -32,7 +32,7 @@ fn key_of(folded: &str) -> RecordKey {
 }
 
 /// Returns true if no new person can have this user name.
-pub(super) fn is_reserved(name: &str) -> bool {
+pub(crate) fn is_reserved(name: &str) -> bool {
     RESERVED.contains(&folded_name(name).as_str())
 }
 
@@ -42,18 +42,18 @@ pub(crate) fn checked_name(text: &str, what: &str) -> Result<String, ApiError> {
 }
 
 /// Like [`checked_name`], for the names by which others recognise a person.
-pub(super) fn checked_visible_name(text: &str, what: &str) -> Result<String, ApiError> {
+pub(crate) fn checked_visible_name(text: &str, what: &str) -> Result<String, ApiError> {
     let name = checked_name(text, what)?;
     check_visible(&name, what)?;
     Ok(name)
 }
 
-pub(super) fn checked_group(text: &str) -> Result<String, ApiError> {
+pub(crate) fn checked_group(text: &str) -> Result<String, ApiError> {
     checked_line(text, "name of a group", GROUP_CHARS_MAX)
 }
 
 /// A display name without the invisible characters that pasted text brings along.
-pub(super) fn cleaned_name(text: &str) -> Result<String, ApiError> {
+pub(crate) fn cleaned_name(text: &str) -> Result<String, ApiError> {
     checked_name(&cleaned(checked_name(text, "name")?), "name")
 }
 
@@ -72,7 +72,7 @@ fn cleaned(mut name: String) -> String {
 
 /// Gives typed names the spelling of the `existing` groups, unless they are among those to be `kept`. A name that fits
 /// several groups stays separate, because a guess would give access to the wrong people.
-pub(super) fn spelled_groups(
+pub(crate) fn spelled_groups(
     typed: &[String],
     kept: &[String],
     existing: &BTreeSet<String>,
@@ -139,7 +139,7 @@ fn with_visibility(name: &str) -> impl Iterator<Item = (char, bool)> {
 }
 
 /// Removes the invisible characters, and replaces unusual spaces with the ordinary one.
-pub(super) fn visible_form(name: &str) -> String {
+pub(crate) fn visible_form(name: &str) -> String {
     let visible = with_visibility(name).filter_map(|(character, is_visible)| {
         if is_visible { Some(character) } else { character.is_whitespace().then_some(' ') }
     });
@@ -151,7 +151,7 @@ pub(crate) fn group_look(name: &str) -> String {
     folded_name(&visible_form(name))
 }
 
-pub(super) fn checked_groups(groups: &[String]) -> Result<Vec<String>, ApiError> {
+pub(crate) fn checked_groups(groups: &[String]) -> Result<Vec<String>, ApiError> {
     let groups = groups.iter().map(|group| checked_group(group)).collect::<Result<BTreeSet<_>, _>>()?;
     if groups.len() > GROUPS_MAX {
         let detail = format!("A person can be in at most {GROUPS_MAX} groups.");
@@ -167,7 +167,7 @@ pub(crate) fn usable_name(name: &str) -> Option<String> {
 }
 
 /// The groups of an identity provider that can be groups here. Others are left out, so that the person can sign in.
-pub(super) fn usable_groups(person: &str, groups: &BTreeSet<String>) -> Vec<String> {
+pub(crate) fn usable_groups(person: &str, groups: &BTreeSet<String>) -> Vec<String> {
     let usable: BTreeSet<String> = groups.iter().filter_map(|group| checked_group(group).ok()).collect();
     let usable: Vec<String> = usable.into_iter().take(GROUPS_MAX).collect();
     if usable.len() < groups.len() {

@@ -25,40 +25,40 @@ const HEADER_ROWS_MAX: usize = 50;
 const SUMS: [&str; 6] = ["total", "sum", "count", "summe", "gesamt", "anzahl"];
 
 #[derive(Debug, Default)]
-pub(super) struct PeopleFile {
-    pub(super) separator: u8,
-    pub(super) ignored_columns: Vec<String>,
-    pub(super) rows: Vec<Result<PersonRow, RowProblem>>,
-    pub(super) left_out: Vec<LeftOut>,
-    pub(super) notes: Vec<ImportNote>,
+pub(crate) struct PeopleFile {
+    pub(crate) separator: u8,
+    pub(crate) ignored_columns: Vec<String>,
+    pub(crate) rows: Vec<Result<PersonRow, RowProblem>>,
+    pub(crate) left_out: Vec<LeftOut>,
+    pub(crate) notes: Vec<ImportNote>,
 }
 
 /// A person whom the file marks as inactive or external.
 #[derive(Debug)]
-pub(super) struct LeftOut {
-    pub(super) number: usize,
-    pub(super) name: String,
+pub(crate) struct LeftOut {
+    pub(crate) number: usize,
+    pub(crate) name: String,
     /// The header and the cell that say so.
-    pub(super) cause: String,
+    pub(crate) cause: String,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct PersonRow {
-    pub(super) number: usize,
-    pub(super) name: String,
-    pub(super) display_name: Option<String>,
+pub(crate) struct PersonRow {
+    pub(crate) number: usize,
+    pub(crate) name: String,
+    pub(crate) display_name: Option<String>,
     /// The display name that release 0.2.0 made from this row, if it differs.
-    pub(super) former_display_name: Option<String>,
-    pub(super) role: Option<Role>,
-    pub(super) groups: Vec<GroupCell>,
-    pub(super) email: Option<String>,
+    pub(crate) former_display_name: Option<String>,
+    pub(crate) role: Option<Role>,
+    pub(crate) groups: Vec<GroupCell>,
+    pub(crate) email: Option<String>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct GroupCell {
-    pub(super) text: String,
+pub(crate) struct GroupCell {
+    pub(crate) text: String,
     /// True if the header says that the cell can have several groups.
-    pub(super) is_list: bool,
+    pub(crate) is_list: bool,
 }
 
 /// A row that is not empty.
@@ -91,7 +91,7 @@ impl Row {
 }
 
 /// Reads a file. Returns an error if the problem concerns all rows.
-pub(super) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
+pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
     let text = cell_text::decode(file);
     // Files of Excel, LibreOffice and Numbers are ZIP archives or other binary formats.
     if file.starts_with(b"PK\x03\x04") || text.contains('\0') {

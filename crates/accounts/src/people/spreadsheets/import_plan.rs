@@ -13,23 +13,23 @@ use super::{
     row_problem::Reason,
 };
 use crate::{
-    records::UserRecord,
-    routes::{
+    people::{
         names::{checked_group, checked_visible_name, group_look, is_reserved},
         users::USERS_MAX,
     },
+    records::UserRecord,
 };
 
 const PROBLEMS_MAX: usize = 100;
 const LIST_SEPARATORS: [char; 4] = [',', ';', '|', '\n'];
 
 /// The people by the folded form of their user name.
-pub(super) fn by_name(users: &[UserRecord]) -> HashMap<String, &UserRecord> {
+pub(crate) fn by_name(users: &[UserRecord]) -> HashMap<String, &UserRecord> {
     users.iter().map(|user| (folded_name(&user.name), user)).collect()
 }
 
 /// The preview of an import into an installation with these people and groups.
-pub(super) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<String>) -> PeopleImport {
+pub(crate) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<String>) -> PeopleImport {
     let mut planner = Planner {
         users: by_name(users),
         groups,
@@ -131,7 +131,7 @@ mod tests {
     use triton_api::rest::account::Role;
 
     use super::*;
-    use crate::routes::bulk::people_file;
+    use crate::people::spreadsheets::people_file;
 
     fn preview(file: &str) -> PeopleImport {
         let anna = UserRecord::new("anna".to_owned(), "Anna Berg".to_owned(), Role::Creator, vec!["7b".to_owned()]);

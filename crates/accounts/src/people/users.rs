@@ -1,6 +1,5 @@
 //! Finds, creates, changes and deletes people.
 
-pub(super) mod list_routes;
 mod lookups;
 
 use triton_api::{
@@ -19,18 +18,18 @@ use triton_metadata::{
 
 use super::{
     end_access::{delete_all, delete_attendance, end_sessions, with_end_of_sessions},
-    invitation_routes,
     names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
     Accounts, mail, passwords,
     records::{InvitationRecord, NameRecord, ProtectedRecord, UserRecord},
+    routes::invitation_routes,
 };
 
 /// The maximum number of people.
-pub(super) const USERS_MAX: u32 = 100_000;
+pub(crate) const USERS_MAX: u32 = 100_000;
 /// The number of people that one change creates or edits.
-pub(super) const PEOPLE_PER_CHANGE: usize = 50;
+pub(crate) const PEOPLE_PER_CHANGE: usize = 50;
 /// The number of watch positions that one change moves to another person.
 const POSITIONS_PER_CHANGE: u32 = 50;
 
@@ -49,7 +48,7 @@ pub(crate) async fn find_by_name(accounts: &Accounts, name: &str) -> Result<Opti
 }
 
 /// The user name if nobody has it, or else the same name with a number.
-pub(super) async fn free_name(accounts: &Accounts, wanted: &str) -> Result<String, ApiError> {
+pub(crate) async fn free_name(accounts: &Accounts, wanted: &str) -> Result<String, ApiError> {
     let wanted = checked_visible_name(wanted, "user name")?;
     let mut name = wanted.clone();
     for number in 2..=USERS_MAX {
@@ -75,20 +74,20 @@ pub(crate) async fn check_room(accounts: &Accounts) -> Result<(), ApiError> {
 }
 
 /// The identity of a new person at the identity provider.
-pub(super) struct NewIdentity {
+pub(crate) struct NewIdentity {
     /// The record that connects it to the person.
-    pub(super) key: RecordKey,
+    pub(crate) key: RecordKey,
     /// See [`UserRecord::needs_claim`].
-    pub(super) needs_claim: bool,
+    pub(crate) needs_claim: bool,
 }
 
 /// Creates a person. The first one must be an administrator, and protects the installation.
-pub(super) async fn create(accounts: &Accounts, new: NewUser) -> Result<UserRecord, ApiError> {
+pub(crate) async fn create(accounts: &Accounts, new: NewUser) -> Result<UserRecord, ApiError> {
     create_with(accounts, new, None, None).await
 }
 
 /// Like [`create`], for a person who accepts an invitation or signs in with the identity provider.
-pub(super) async fn create_with(
+pub(crate) async fn create_with(
     accounts: &Accounts,
     new: NewUser,
     invitation: Option<&InvitationRecord>,
@@ -316,7 +315,7 @@ async fn require_other_admin(accounts: &Accounts, ids: &[UserId], change: Change
     Ok(change.require(RecordKey::user(other.value.id), Expect::At(other.revision)))
 }
 
-pub(super) fn only_admin() -> ApiError {
+pub(crate) fn only_admin() -> ApiError {
     conflict("This is the only administrator. Make somebody else an administrator first.")
 }
 
