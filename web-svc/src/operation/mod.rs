@@ -1,6 +1,6 @@
 //! The layer that keeps an installation running.
 
-pub(crate) mod backup;
+mod backup;
 pub(crate) mod https;
 pub(crate) mod machines;
 pub(crate) mod transfer;

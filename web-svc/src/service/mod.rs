@@ -2,7 +2,7 @@
 
 pub(crate) mod dirs;
 mod error;
-pub(crate) mod leader_tasks;
+mod leader_tasks;
 mod listeners;
 pub mod move_storage;
 pub(crate) mod open_metadata;
@@ -61,12 +61,8 @@ use crate::{
         search::caption_indexer::CaptionIndexer,
         videos::{job_summary::JobSummaries, lifecycle::backlog::Beginning},
     },
-    operation::https::Renewer,
-    service::{
-        move_storage::move_storage,
-        recover::recover,
-        router::{self as http, HttpsSite},
-    },
+    operation::https::{Renewer, routes::HttpsSite},
+    service::{move_storage::move_storage, recover::recover},
     teaching::{
         comments::CommentRates,
         statistics::{self, Reports},
@@ -126,7 +122,8 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let stop = CancellationToken::new();
     let tasks = TaskTracker::new();
     let opened = Box::pin(async {
-        let renewer = OptionFuture::from(tls.map(|tls| Renewer::start(tls, &metadata))).await.transpose()?;
+        let start_renewer = |tls| Renewer::start(tls, metadata.store.clone(), Arc::clone(&metadata.journal));
+        let renewer = OptionFuture::from(tls.map(start_renewer)).await.transpose()?;
         Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &tasks, &stop).await?))
     });
     let (renewer, (ring, cluster, node)) = match opened.await {
@@ -273,7 +270,7 @@ async fn choose_service(
     cluster: &Cluster,
 ) -> triton_http::Service {
     if config.role == Some(Role::Worker) {
-        return http::worker_service(readiness);
+        return router::worker_service(readiness);
     }
     let guard = SiteGuard::of_website(address, config.public_url.clone(), secret);
     let own = if address.ip().is_unspecified() { (Ipv4Addr::LOCALHOST, address.port()).into() } else { address };
@@ -285,7 +282,7 @@ async fn choose_service(
     let proxies = config.proxies.trusted();
     let https =
         app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies: proxies.clone() });
-    http::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies)
+    router::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies)
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.

@@ -6,36 +6,24 @@ use axum::{handler::Handler as _, middleware};
 use triton_api::rest::video;
 use triton_cluster::Cluster;
 use triton_http::{
-    Service, SiteGuard, document, routes,
+    Service, SiteGuard, document,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
-pub(crate) use crate::operation::https::routes::HttpsSite;
 use crate::{
     app::App,
     base::http::cross_origin,
-    ingest::{jobs::routes as job_list, live::routes as live_routes, uploads::routes as tus},
-    library::{
-        access::with_grants_in_paths,
-        collections::routes as library,
-        links::routes::share_links,
-        playback::routes::{download_route, media},
-        search::routes as search_routes,
-        site::routes::{oembed, page, site_routes},
-        streams::routes as stream_routes,
-        videos::routes::{
-            captions::{self, transcription_routes},
-            edits, history_routes, posters, slide_routes, video_events, video_list, video_routes as videos,
-        },
-    },
-    operation::{machines, transfer},
-    teaching::{lti::routes as lti, statistics::routes as statistics},
+    ingest::{jobs, live, uploads},
+    library::{access::with_grants_in_paths, collections, links, playback, search, site, streams, videos},
+    messages::{mail, notices, webhooks},
+    operation::{https::routes::HttpsSite, machines, transfer},
+    teaching::{comments, lti, people, statistics},
 };
 
 /// The service's name in metrics and logs.
-pub(crate) const NAME: &str = "web-svc";
+const NAME: &str = "web-svc";
 
 /// Assembles the whole service.
 pub(crate) fn service(
@@ -48,31 +36,31 @@ pub(crate) fn service(
     let (player, accounts) = (Arc::new(app.clone()), app.accounts.clone());
     let (media, media_document) = media_routes().with_state(Arc::clone(&player)).split_for_parts();
     let account_routes = triton_accounts::routes().with_state(accounts.clone());
-    let reports = statistics::player_routes().with_state(Arc::clone(&player));
+    let reports = statistics::routes::player_routes().with_state(Arc::clone(&player));
     let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).merge(reports).split_for_parts();
-    let (admin, admin_document) = admin_routes()
+    let (admin, admin_document) = jobs::routes::routes()
         .with_state(app.clone())
         .merge(cluster.routes())
-        .merge(machines::routes(app.clone(), cluster.clone()))
-        .merge(transfer::routes(app, cluster.clone()))
+        .merge(machines::routes::routes(app.clone(), cluster.clone()))
+        .merge(transfer::routes::routes(app, cluster.clone()))
         .split_for_parts();
     let (mut service, service_document) = health_routes::routes::<()>(readiness).split_for_parts();
     let https = https.map(Arc::new);
-    if let Some(site) = &https {
-        service = site.guard_metrics(service, &accounts).merge(site.routes(player.store.clone()));
+    if let Some(https) = &https {
+        service = https.guard_metrics(service, &accounts).merge(https.routes(player.store.clone()));
     }
     let document = assemble(document, [media_document, admin_document, service_document]);
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
-    let page = page::page.with_state(Arc::clone(&player));
+    let page = site::routes::page::page.with_state(Arc::clone(&player));
     let router = open.merge(admin).merge(service).merge(document::docs(document)).fallback_service(page);
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
-    let router = with_grants_in_paths(tus::with_method_override(layers::layers(router, NAME)));
+    let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
     let service = Service::from(router).with_fast_path(guard, NAME, video::route::MEDIA_FILE, move |uri, headers| {
-        media::file_from_memory(&player, uri, headers)
+        playback::routes::media::file_from_memory(&player, uri, headers)
     });
     match https {
-        Some(site) => site.redirect_others(service),
+        Some(https) => https.redirect_others(service, NAME),
         None => service,
     }
 }
@@ -90,12 +78,12 @@ pub fn openapi() -> OpenApi {
         open_routes().into_openapi(),
         [
             triton_accounts::routes().into_openapi(),
-            statistics::player_routes().into_openapi(),
+            statistics::routes::player_routes().into_openapi(),
             media_routes().into_openapi(),
-            admin_routes().into_openapi(),
+            jobs::routes::routes().into_openapi(),
             triton_cluster::document(),
-            machines::document(),
-            transfer::document(),
+            machines::routes::document(),
+            transfer::routes::document(),
             service,
         ],
     )
@@ -126,63 +114,30 @@ fn open_routes() -> OpenApiRouter<App> {
         ],
     );
     OpenApiRouter::with_openapi(base)
-        .merge(crate::messages::notices::routes::routes())
-        .routes(routes!(crate::messages::mail::routes::test))
-        .routes(routes!(video_list::list))
-        .routes(routes!(videos::create))
-        .routes(routes!(videos::show))
-        .routes(routes!(videos::edit))
-        .routes(routes!(videos::delete))
-        .routes(routes!(videos::retry))
-        .routes(routes!(videos::restore))
-        .routes(routes!(posters::put, posters::delete))
-        .routes(routes!(share_links::list, share_links::create))
-        .routes(routes!(share_links::delete))
-        .routes(routes!(share_links::restore))
-        .routes(routes!(share_links::open))
-        .routes(routes!(oembed::oembed))
-        .routes(routes!(search_routes::search))
-        .routes(routes!(video_events::events))
-        .routes(routes!(history_routes::put, history_routes::delete))
-        .routes(routes!(history_routes::unfinished))
-        .routes(routes!(history_routes::history))
-        .routes(routes!(download_route::download))
-        .routes(routes!(download_route::download_episode))
-        .routes(routes!(captions::list))
-        .routes(routes!(captions::put))
-        .routes(routes!(captions::post))
-        .routes(routes!(captions::delete))
-        .routes(routes!(transcription_routes::start, transcription_routes::cancel))
-        .routes(routes!(slide_routes::list, slide_routes::read))
-        .routes(routes!(site_routes::show, site_routes::edit))
-        .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
-        .merge(edits::routes())
-        .merge(tus::routes())
-        .merge(library::routes())
-        .merge(statistics::routes())
-        .merge(stream_routes::routes())
-        .merge(live_routes::routes())
-        .merge(lti::routes())
-        .merge(crate::teaching::comments::routes::routes())
-        .merge(crate::messages::webhooks::routes::routes())
+        .merge(videos::routes::routes())
+        .merge(playback::routes::routes())
+        .merge(collections::routes::routes())
+        .merge(links::routes::routes())
+        .merge(streams::routes::routes())
+        .merge(search::routes::routes())
+        .merge(site::routes::routes())
+        .merge(uploads::routes::routes())
+        .merge(live::routes::routes())
+        .merge(comments::routes::routes())
+        .merge(statistics::routes::routes())
+        .merge(lti::routes::routes())
+        .merge(people::routes::routes())
+        .merge(notices::routes::routes())
+        .merge(mail::routes::routes())
+        .merge(webhooks::routes::routes())
 }
 
 /// The routes for players and platforms, which ignore sessions. Their state is a single pointer, because axum clones it for
 /// each of a player's many small requests.
 fn media_routes() -> OpenApiRouter<Arc<App>> {
     OpenApiRouter::new()
-        .routes(routes!(media::dash))
-        .routes(routes!(media::hls))
-        .routes(routes!(media::poster))
-        .routes(routes!(media::storyboard))
-        .routes(routes!(media::storyboard_sprite))
-        .routes(routes!(captions::file))
-        .routes(routes!(slide_routes::picture))
-        .routes(routes!(media::file))
-        .routes(routes!(site_routes::show_logo))
-        .merge(lti::public_routes())
-}
-
-fn admin_routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(job_list::jobs))
+        .merge(playback::routes::media_routes())
+        .merge(videos::routes::media_routes())
+        .merge(site::routes::media_routes())
+        .merge(lti::routes::public_routes())
 }

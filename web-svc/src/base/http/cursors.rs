@@ -1,4 +1,4 @@
-//! The routes for viewers: search, slides, watch positions and history.
+//! The cursors of searches and of the history.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use triton_http::ApiError;

@@ -11,18 +11,24 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
+    routes,
 };
 use triton_metadata::records::{JobRecord, api_view};
 use utoipa::IntoParams;
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(jobs))
+}
 
 /// Entries per page.
 const PAGE: u32 = 200;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-pub(crate) struct JobQuery {
+pub(super) struct JobQuery {
     /// The `next_cursor` of the previous page. Omit it for the first page.
     cursor: Option<String>,
 }
@@ -34,7 +40,7 @@ pub(crate) struct JobQuery {
     get, path = route::JOBS, tag = "cluster", operation_id = "listJobs", params(JobQuery),
     responses((status = 200, description = "A page of jobs.", body = Page<Job>))
 )]
-pub(crate) async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<Json<Page<Job>>, ApiError> {
+async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<Json<Page<Job>>, ApiError> {
     let rows = app.store.jobs(query.cursor.as_deref(), PAGE).await?;
     let mut siblings: HashMap<(VideoId, Generation), Vec<JobRecord>> = HashMap::new();
     let mut titles: HashMap<VideoId, String> = HashMap::new();

@@ -11,6 +11,7 @@ use triton_api::{
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
+    routes,
 };
 use triton_metadata::{
     records::VideoRecord,
@@ -19,6 +20,7 @@ use triton_metadata::{
         caption_index::{FoundPlace, RankedRequest, RankedVideo, SearchRequest},
     },
 };
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
     app::App,
@@ -29,6 +31,10 @@ use crate::{
         videos::{routes::video_list::page_limit, slides::picture_url},
     },
 };
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(search))
+}
 
 /// Sentences per video if the request sets no number.
 const SENTENCES_DEFAULT: u32 = 3;
@@ -41,7 +47,7 @@ const SENTENCES_DEFAULT: u32 = 3;
         (status = 404, description = "The collection does not exist."),
     )
 )]
-pub(crate) async fn search(
+async fn search(
     State(app): State<App>,
     caller: Identity,
     Query(query): Query<SearchQuery>,

@@ -21,7 +21,6 @@ use crate::{
     app::App,
     library::{
         access::stream_access::{ManagedStream, find_visible, view},
-        links::routes::stream_link_routes,
         streams,
     },
 };
@@ -30,13 +29,7 @@ use crate::{
 const PAGE: usize = 200;
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list, create))
-        .routes(routes!(show, edit, delete))
-        .routes(routes!(replace_key))
-        .routes(routes!(stream_link_routes::list, stream_link_routes::create))
-        .routes(routes!(stream_link_routes::delete))
-        .routes(routes!(stream_link_routes::open))
+    OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(show, edit, delete)).routes(routes!(replace_key))
 }
 
 /// List streams.

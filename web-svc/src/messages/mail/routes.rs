@@ -5,7 +5,8 @@ use std::time::Duration;
 use axum::extract::State;
 use triton_accounts::{Identity, mail::check_address};
 use triton_api::rest::mail::{MailTest, MailTestResult, route};
-use triton_http::{ApiError, request::extract::Json};
+use triton_http::{ApiError, request::extract::Json, routes};
+use utoipa_axum::router::OpenApiRouter;
 use uuid::Uuid;
 
 use super::{
@@ -13,6 +14,10 @@ use super::{
     smtp::{Failure, FailureKind},
 };
 use crate::{app::App, library::site};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(test))
+}
 
 /// The page waits 20 seconds for an answer.
 const TEST_TIMEOUT: Duration = Duration::from_secs(15);
@@ -29,7 +34,7 @@ const CAUSE_CHARS_MAX: usize = 500;
         (status = 422, description = "The address is not allowed."),
     )
 )]
-pub(crate) async fn test(
+async fn test(
     State(app): State<App>,
     caller: Identity,
     request: Result<Json<MailTest>, ApiError>,

@@ -8,22 +8,3 @@
 
 mod restore_records;
 pub(crate) mod routes;
-
-use triton_http::routes;
-use utoipa_axum::router::OpenApiRouter;
-
-use crate::operation::{
-    backup::routes::{backup_routes, restore_routes},
-    transfer::TransferState,
-};
-
-pub(super) fn routes() -> OpenApiRouter<TransferState> {
-    OpenApiRouter::new()
-        .routes(routes!(backup_routes::begin))
-        .routes(routes!(backup_routes::records))
-        .routes(routes!(backup_routes::blob))
-        .routes(routes!(backup_routes::report))
-        .routes(routes!(restore_routes::begin))
-        .routes(routes!(restore_routes::blobs))
-        .routes(routes!(restore_routes::records))
-}

@@ -26,7 +26,6 @@ use triton_metadata::{
 };
 
 use super::{Https, HttpsError};
-use crate::service::open_metadata::Metadata;
 
 const AUTHORITY_LIFETIME: SignedDuration = SignedDuration::from_hours(24 * 365 * 20);
 /// Apple's systems accept at most 825 days.
@@ -63,8 +62,8 @@ pub(super) struct LocalIssuer {
 }
 
 impl LocalIssuer {
-    pub(super) fn new(metadata: &Metadata) -> Self {
-        Self { store: metadata.store.clone(), journal: Arc::clone(&metadata.journal), renew_at: Timestamp::MIN }
+    pub(super) fn new(store: Store, journal: Arc<dyn Journal>) -> Self {
+        Self { store, journal, renew_at: Timestamp::MIN }
     }
 
     pub(super) async fn load(&mut self, https: &Https) -> Result<(), HttpsError> {

@@ -22,14 +22,14 @@ use triton_http::{
     background::BackgroundWork,
     server::tls::{CertificateError, ServerCertificate, Tls},
 };
-use triton_metadata::{journal::JournalError, store::StoreError};
+use triton_metadata::{
+    journal::{Journal, JournalError},
+    store::{Store, StoreError},
+};
 
 pub(crate) use self::local_authority::RootCertificate;
 use self::{acme::Acme, local_authority::LocalIssuer, own_files::OwnFiles};
-use crate::{
-    config::{CertificateSource, TlsSettings},
-    service::open_metadata::Metadata,
-};
+use crate::config::{CertificateSource, TlsSettings};
 
 /// The time between two looks at the files or the records.
 const ROUND_INTERVAL: Duration = Duration::from_secs(2);
@@ -146,14 +146,18 @@ impl Renewer {
     ///
     /// # Errors
     /// A file that a flag names is unusable.
-    pub(crate) async fn start(settings: TlsSettings, metadata: &Metadata) -> Result<Self, HttpsError> {
+    pub(crate) async fn start(
+        settings: TlsSettings,
+        store: Store,
+        journal: Arc<dyn Journal>,
+    ) -> Result<Self, HttpsError> {
         let tls = Tls::new(local_authority::self_signed(&settings.name)?);
         let https = Https { settings: Arc::new(settings), tls, state: Arc::default() };
         let mut source = match &https.settings.source {
             CertificateSource::Acme { directory, ca_file } => {
-                Source::Acme(Acme::new(directory, ca_file.as_deref(), &https.settings.name, metadata).await?)
+                Source::Acme(Acme::new(directory, ca_file.as_deref(), &https.settings.name, store, journal).await?)
             }
-            CertificateSource::Local => Source::Local(LocalIssuer::new(metadata)),
+            CertificateSource::Local => Source::Local(LocalIssuer::new(store, journal)),
             CertificateSource::Files { chain, key } => Source::Files(OwnFiles::open(chain, key, &https).await?),
         };
         https.report(source.load(&https).await);

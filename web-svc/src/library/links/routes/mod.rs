@@ -1,6 +1,30 @@
 //! The routes for the links of videos, collections and streams, and for hand-in links.
 
-pub(crate) mod guest_link_routes;
-pub(crate) mod hand_in_routes;
-pub(crate) mod share_links;
-pub(crate) mod stream_link_routes;
+mod guest_link_routes;
+mod hand_in_routes;
+mod share_links;
+mod stream_link_routes;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(share_links::list, share_links::create))
+        .routes(routes!(share_links::delete))
+        .routes(routes!(share_links::restore))
+        .routes(routes!(share_links::open))
+        .routes(routes!(guest_link_routes::list, guest_link_routes::create))
+        .routes(routes!(guest_link_routes::delete))
+        .routes(routes!(guest_link_routes::restore))
+        .routes(routes!(guest_link_routes::open))
+        .routes(routes!(hand_in_routes::list, hand_in_routes::create))
+        .routes(routes!(hand_in_routes::delete))
+        .routes(routes!(hand_in_routes::missing))
+        .routes(routes!(hand_in_routes::open))
+        .routes(routes!(stream_link_routes::list, stream_link_routes::create))
+        .routes(routes!(stream_link_routes::delete))
+        .routes(routes!(stream_link_routes::open))
+}

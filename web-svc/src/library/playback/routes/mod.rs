@@ -1,7 +1,32 @@
 //! The routes for players and downloads.
 
-pub(crate) mod download_route;
-pub(crate) mod early_media;
+mod download_route;
+mod early_media;
 pub(crate) mod media;
 pub(crate) mod zip_routes;
 pub(crate) mod zip_stream;
+
+use std::sync::Arc;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(download_route::download))
+        .routes(routes!(download_route::download_episode))
+        .routes(routes!(zip_routes::of_collection))
+        .routes(routes!(zip_routes::of_selection))
+}
+
+pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+    OpenApiRouter::new()
+        .routes(routes!(media::dash))
+        .routes(routes!(media::hls))
+        .routes(routes!(media::poster))
+        .routes(routes!(media::storyboard))
+        .routes(routes!(media::storyboard_sprite))
+        .routes(routes!(media::file))
+}

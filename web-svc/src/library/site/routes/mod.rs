@@ -1,6 +1,24 @@
 //! The routes for the settings of the site, the web page, and the previews that other sites show.
 
-pub(crate) mod link_preview;
-pub(crate) mod oembed;
+mod link_preview;
+mod oembed;
 pub(crate) mod page;
-pub(crate) mod site_routes;
+mod site_routes;
+
+use std::sync::Arc;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(oembed::oembed))
+        .routes(routes!(site_routes::show, site_routes::edit))
+        .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
+}
+
+pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+    OpenApiRouter::new().routes(routes!(site_routes::show_logo))
+}

@@ -1,11 +1,49 @@
 //! The routes for videos, with their posters, captions, slides, edits and watch positions.
 
-pub(crate) mod captions;
-pub(crate) mod edits;
-pub(crate) mod history_routes;
+mod captions;
+mod edits;
+mod history_routes;
 pub(crate) mod posters;
-pub(crate) mod selection_routes;
-pub(crate) mod slide_routes;
-pub(crate) mod video_events;
+mod selection_routes;
+mod slide_routes;
+mod video_events;
 pub(crate) mod video_list;
-pub(crate) mod video_routes;
+mod video_routes;
+
+use std::sync::Arc;
+
+use triton_http::routes;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::app::App;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(video_list::list))
+        .routes(routes!(video_routes::create))
+        .routes(routes!(video_routes::show))
+        .routes(routes!(video_routes::edit))
+        .routes(routes!(video_routes::delete))
+        .routes(routes!(video_routes::retry))
+        .routes(routes!(video_routes::restore))
+        .routes(routes!(posters::put, posters::delete))
+        .routes(routes!(video_events::events))
+        .routes(routes!(history_routes::put, history_routes::delete))
+        .routes(routes!(history_routes::unfinished))
+        .routes(routes!(history_routes::history))
+        .routes(routes!(captions::list))
+        .routes(routes!(captions::put))
+        .routes(routes!(captions::post))
+        .routes(routes!(captions::delete))
+        .routes(routes!(captions::transcription_routes::start, captions::transcription_routes::cancel))
+        .routes(routes!(slide_routes::list, slide_routes::read))
+        .routes(routes!(selection_routes::edit))
+        .routes(routes!(selection_routes::own_videos))
+        .routes(routes!(selection_routes::find_file))
+        .routes(routes!(selection_routes::duplicates_of))
+        .merge(edits::routes())
+}
+
+pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+    OpenApiRouter::new().routes(routes!(captions::file)).routes(routes!(slide_routes::picture))
+}

@@ -25,9 +25,9 @@ use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 use uuid::Uuid;
 
 use crate::operation::transfer::{
-    TransferState,
     error::ExportError,
     export::{self, Content},
+    routes::TransferState,
 };
 
 /// Begin a backup.
@@ -38,7 +38,7 @@ use crate::operation::transfer::{
     post, path = route::BACKUPS, tag = "cluster", operation_id = "beginBackup",
     responses((status = 200, description = "The id of this installation.", body = Installation))
 )]
-pub(crate) async fn begin(
+pub(super) async fn begin(
     State(TransferState { app, .. }): State<TransferState>,
 ) -> Result<Json<Installation>, ApiError> {
     let installation = decide(&*app.journal, || async {
@@ -69,7 +69,7 @@ pub(crate) async fn begin(
         (status = 429, description = "Other exports are running."),
     )
 )]
-pub(crate) async fn records(
+pub(super) async fn records(
     State(state): State<TransferState>,
     Query(query): Query<BackupQuery>,
 ) -> Result<Response, ApiError> {
@@ -89,7 +89,7 @@ pub(crate) async fn records(
         (status = 404, description = "The blob does not exist."),
     )
 )]
-pub(crate) async fn blob(
+pub(super) async fn blob(
     State(state): State<TransferState>,
     Query(BlobQuery { key }): Query<BlobQuery>,
 ) -> Result<Response, ApiError> {
@@ -114,7 +114,7 @@ pub(crate) async fn blob(
         (status = 422, description = "The destination is too long."),
     )
 )]
-pub(crate) async fn report(
+pub(super) async fn report(
     State(state): State<TransferState>,
     Json(backup): Json<LastBackup>,
 ) -> Result<Json<LastBackup>, ApiError> {

@@ -35,7 +35,7 @@ use crate::{
     app::App,
     operation::{
         backup::restore_records,
-        transfer::{TransferState, spool},
+        transfer::{routes::TransferState, spool},
     },
 };
 
@@ -55,7 +55,7 @@ const WRITES_IN_FLIGHT: usize = 8;
         (status = 409, description = "The installation is not empty."),
     )
 )]
-pub(crate) async fn begin(
+pub(super) async fn begin(
     State(TransferState { app, .. }): State<TransferState>,
     caller: Identity,
     Query(RestoreQuery { backup }): Query<RestoreQuery>,
@@ -83,7 +83,7 @@ pub(crate) async fn begin(
         (status = 422, description = "The contents do not match the list."),
     )
 )]
-pub(crate) async fn blobs(
+pub(super) async fn blobs(
     State(state): State<TransferState>,
     caller: Identity,
     Query(RestoreQuery { backup }): Query<RestoreQuery>,
@@ -119,7 +119,7 @@ pub(crate) async fn blobs(
         (status = 422, description = "The records are incomplete or invalid."),
     )
 )]
-pub(crate) async fn records(
+pub(super) async fn records(
     State(state): State<TransferState>,
     caller: Identity,
     Query(RestoreQuery { backup }): Query<RestoreQuery>,

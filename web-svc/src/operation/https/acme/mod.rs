@@ -20,7 +20,6 @@ use url::Url;
 
 use self::order::OrderError;
 use super::{Https, HttpsError, own_files};
-use crate::service::open_metadata::Metadata;
 
 /// The pauses after attempts in a row. Let's Encrypt allows five failures an hour.
 const PAUSE_MINUTES: [i64; 5] = [2, 5, 15, 45, 60];
@@ -92,7 +91,8 @@ impl Acme {
         directory: &Url,
         ca_file: Option<&Path>,
         name: &str,
-        metadata: &Metadata,
+        store: Store,
+        journal: Arc<dyn Journal>,
     ) -> Result<Self, HttpsError> {
         let mut http = reqwest::Client::builder().https_only(true).timeout(REQUEST_TIMEOUT);
         if let Some(path) = ca_file {
@@ -100,7 +100,6 @@ impl Acme {
             let missing = || HttpsError::File { path: path.to_owned(), source: CertificateError::NoCertificate };
             http = http.tls_certs_merge(roots.filter(|roots| !roots.is_empty()).ok_or_else(missing)?);
         }
-        let (store, journal) = (metadata.store.clone(), Arc::clone(&metadata.journal));
         Ok(Self {
             directory: directory.clone(),
             name: name.to_owned(),

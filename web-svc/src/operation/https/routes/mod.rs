@@ -28,10 +28,8 @@ use triton_http::{
 };
 use triton_metadata::store::Store;
 
-use crate::{
-    config::CertificateSource,
-    operation::https::{Https, acme},
-};
+use super::{Https, acme};
+use crate::config::CertificateSource;
 
 /// The paths that other machines may use without TLS, beside challenges.
 const PLAIN_PATHS: [&str; 4] = [route::TRUST, route::AUTHORITY, "/healthz", "/readyz"];
@@ -64,19 +62,16 @@ impl HttpsSite {
         routes.route_layer(middleware::from_fn_with_state((Arc::clone(self), for_admins), guard_metrics))
     }
 
-    /// Redirects the plain requests of other machines to HTTPS.
-    pub(crate) fn redirect_others(self: Arc<Self>, service: Service) -> Service {
+    /// Redirects the plain requests of other machines to HTTPS. `name` is that of the service in metrics.
+    pub(crate) fn redirect_others(self: Arc<Self>, service: Service, name: &'static str) -> Service {
         let redirect = Router::new().fallback(redirect).with_state(self.https.settings.public_url.clone());
-        service.with_plain_requests_diverted(
-            layers::layers(redirect, crate::service::router::NAME),
-            move |peer, path| {
-                let may_be_plain = self.is_this_machine(peer.ip())
-                    || self.proxies.contain(ClientAddress::new(peer.ip()))
-                    || PLAIN_PATHS.contains(&path)
-                    || path.starts_with(route::CHALLENGES);
-                !may_be_plain
-            },
-        )
+        service.with_plain_requests_diverted(layers::layers(redirect, name), move |peer, path| {
+            let may_be_plain = self.is_this_machine(peer.ip())
+                || self.proxies.contain(ClientAddress::new(peer.ip()))
+                || PLAIN_PATHS.contains(&path)
+                || path.starts_with(route::CHALLENGES);
+            !may_be_plain
+        })
     }
 
     /// If `--listen` names one address, programs on this machine can connect only from there.

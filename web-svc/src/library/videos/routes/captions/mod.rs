@@ -2,7 +2,7 @@
 
 mod caption_body;
 pub(crate) mod caption_file;
-pub(crate) mod transcription_routes;
+pub(super) mod transcription_routes;
 
 use axum::extract::{Request, State};
 use bytes::Bytes;
@@ -28,10 +28,10 @@ use crate::{
     },
 };
 
-pub(crate) use self::caption_file::{__path_file, file};
+pub(super) use self::caption_file::{__path_file, file};
 
 #[derive(Debug, Clone, Deserialize)]
-pub(crate) struct CaptionPath {
+pub(super) struct CaptionPath {
     language: Language,
 }
 
@@ -46,7 +46,7 @@ pub(crate) struct CaptionPath {
         (status = 404, description = "The video does not exist."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
 ) -> Result<Json<Page<Caption>>, ApiError> {
@@ -89,7 +89,7 @@ pub(crate) async fn list(
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
     )
 )]
-pub(crate) async fn put(
+pub(super) async fn put(
     State(app): State<App>,
     Authorized { permit, video, collections, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
@@ -141,7 +141,7 @@ pub(crate) async fn put(
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
     )
 )]
-pub(crate) async fn post(
+pub(super) async fn post(
     app: State<App>,
     authorized: Authorized<Manage>,
     path: Path<CaptionPath>,
@@ -169,7 +169,7 @@ pub(crate) async fn post(
         (status = 412, description = "The captions have a newer version."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, .. }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,

@@ -1,0 +1,89 @@
+//! The routes of the Machines page.
+
+use axum::{extract::State, http::StatusCode};
+use triton_accounts::Identity;
+use triton_api::{
+    NodeId,
+    rest::health::{Health, MachineName, RetriedVideos, route},
+};
+use triton_cluster::Cluster;
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Path},
+    routes,
+};
+use utoipa::openapi::OpenApi;
+use utoipa_axum::router::OpenApiRouter;
+
+use super::{facts, failed_videos::Retries, names, verdicts};
+use crate::app::App;
+
+#[derive(Clone)]
+struct Machines {
+    app: App,
+    cluster: Cluster,
+    retries: Retries,
+}
+
+/// The routes, with their API documentation (tag `cluster`).
+pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: App, cluster: Cluster) -> OpenApiRouter<S> {
+    table().with_state(Machines { app, cluster, retries: Retries::default() })
+}
+
+/// The API document of these routes only.
+pub(crate) fn document() -> OpenApi {
+    table().into_openapi()
+}
+
+fn table() -> OpenApiRouter<Machines> {
+    OpenApiRouter::new().routes(routes!(show_health)).routes(routes!(name_machine)).routes(routes!(retry_failed))
+}
+
+/// Show if the installation is safe.
+///
+/// The service compares the content of all storage nodes for this answer, so ask at most every few seconds.
+#[utoipa::path(
+    get, path = route::HEALTH, tag = "cluster", operation_id = "showHealth",
+    responses((status = 200, description = "The findings, the machines, the space and the queue.", body = Health))
+)]
+async fn show_health(State(machines): State<Machines>) -> Result<Json<Health>, ApiError> {
+    let facts = facts::collect(&machines.app, &machines.cluster).await?;
+    Ok(Json(verdicts::judge(&facts)))
+}
+
+/// Name the machine on which a node runs.
+#[utoipa::path(
+    put, path = route::MACHINE_NAME, tag = "cluster", operation_id = "nameMachine", request_body = MachineName,
+    params(("node_id" = NodeId, Path, description = "Any node of the machine.")),
+    responses(
+        (status = 204, description = "The name is saved."),
+        (status = 404, description = "There is no such node."),
+        (status = 422, description = "The name is too long, or contains control characters."),
+    )
+)]
+async fn name_machine(
+    State(machines): State<Machines>,
+    Path(id): Path<NodeId>,
+    Json(MachineName { name }): Json<MachineName>,
+) -> Result<StatusCode, ApiError> {
+    names::rename(&machines.app, &machines.cluster, id, &name).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Process all failed videos again.
+///
+/// The service checks and queues the oldest 1,000 of them, one after the other.
+#[utoipa::path(
+    post, path = route::RETRY_FAILED, tag = "cluster", operation_id = "retryFailedVideos",
+    responses(
+        (status = 202, description = "The retries are running.", body = RetriedVideos),
+        (status = 409, description = "The retries of an earlier request are still running."),
+    )
+)]
+async fn retry_failed(
+    State(machines): State<Machines>,
+    caller: Identity,
+) -> Result<(StatusCode, Json<RetriedVideos>), ApiError> {
+    let videos = machines.retries.start(&machines.app, &caller).await?;
+    Ok((StatusCode::ACCEPTED, Json(RetriedVideos { videos })))
+}
