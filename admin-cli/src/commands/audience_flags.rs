@@ -60,7 +60,7 @@ pub(crate) fn who_can_watch(audience: Option<&Audience>) -> String {
         Some(reason) => format!("withheld ({reason}), then "),
         None => String::new(),
     };
-    let sender = if *includes_sender { "; always its sender" } else { "" };
+    let sender = if *includes_sender { "; also its sender" } else { "" };
     format!("{wait}{}{sender}", parts.collect::<Vec<_>>().join("; "))
 }
 

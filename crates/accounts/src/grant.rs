@@ -5,7 +5,8 @@
 //!
 //! A grant is a MAC over the video, an end time and a reason, such as the video's access epoch or a share link.
 //! Narrowing the audience raises the epoch, and so does leaving the home. Earlier grants end as soon as this change
-//! reaches a web service. A grant for a download names a person, whose rights are checked again.
+//! reaches a web service. The grant of a person also names that person's own epoch, which rises when they lose a group, a course
+//! or a role. A grant for a download names a person, whose rights are checked again.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use jiff::Timestamp;
@@ -17,8 +18,27 @@ pub const PREFIX: &str = "/g/";
 /// Grants end at multiples of this time, so that their addresses stay the same and browsers can use their caches.
 const PERIOD_SECONDS: u32 = 12 * 60 * 60;
 const MAC_BYTES: usize = 16;
-/// The length of the longest grant: the end, the access epoch, the id of a person, and the MAC.
-const GRANT_BYTES_MAX: usize = 4 + 4 + 16 + MAC_BYTES;
+/// The length of the longest reason: an access epoch and the id of a person.
+const REASON_BYTES_MAX: usize = 4 + 16;
+/// A reason with a holder is longer than every reason without one.
+const HOLDER_BYTES: usize = 16 + 4;
+/// The length of the longest grant: the end, the reason, the holder, and the MAC.
+const GRANT_BYTES_MAX: usize = 4 + REASON_BYTES_MAX + HOLDER_BYTES + MAC_BYTES;
+
+/// The content of a grant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Grant {
+    pub reason: Reason,
+    /// Guests and operators have none. Neither have people while an older process runs, which would refuse the grant.
+    pub holder: Option<Holder>,
+}
+
+/// The person who has got a grant, with their access epoch at that time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Holder {
+    pub id: UserId,
+    pub epoch: u32,
+}
 
 /// The reason why somebody may play or download a video.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,6 +57,12 @@ pub enum Reason {
     Download { person: UserId, epoch: u32 },
 }
 
+impl From<Reason> for Grant {
+    fn from(reason: Reason) -> Self {
+        Self { reason, holder: None }
+    }
+}
+
 /// Issues and verifies grants. All web services of an installation share the key.
 #[derive(Clone)]
 pub struct Grants {
@@ -49,7 +75,8 @@ impl Grants {
     }
 
     /// A grant for one video. It is valid for 12 to 24 hours, but not longer than `ends_at`.
-    pub fn issue(&self, video: VideoId, reason: Reason, now: Timestamp, ends_at: Option<Timestamp>) -> String {
+    pub fn issue(&self, video: VideoId, grant: impl Into<Grant>, now: Timestamp, ends_at: Option<Timestamp>) -> String {
+        let Grant { reason, holder } = grant.into();
         let period_end = (seconds(now) / PERIOD_SECONDS).saturating_add(2).saturating_mul(PERIOD_SECONDS);
         let ends_at = period_end.min(ends_at.map_or(u32::MAX, seconds)).to_be_bytes();
         let mut grant = match reason {
@@ -61,18 +88,28 @@ impl Grants {
             Reason::Link(link) => [&ends_at[..], link.as_bytes()].concat(),
             Reason::Download { person, epoch } => [&ends_at[..], &epoch.to_be_bytes(), person.as_bytes()].concat(),
         };
+        if let Some(Holder { id, epoch }) = holder {
+            grant.extend(id.as_bytes().iter().chain(&epoch.to_be_bytes()));
+        }
         let mac = self.mac(video, &grant);
         grant.extend_from_slice(&mac);
         URL_SAFE_NO_PAD.encode(grant)
     }
 
-    /// The reason for a valid grant for this video. `None` if the grant is wrong or has ended. The caller has to check
-    /// that the reason still holds.
-    pub fn verify(&self, grant: &str, video: VideoId, now: Timestamp) -> Option<Reason> {
+    /// The content of a valid grant for this video. `None` if the grant is wrong or has ended. The caller has to check
+    /// that its reason and its holder still count.
+    pub fn verify(&self, grant: &str, video: VideoId, now: Timestamp) -> Option<Grant> {
         let mut bytes = [0; GRANT_BYTES_MAX];
         let length = URL_SAFE_NO_PAD.decode_slice(grant, &mut bytes).ok()?;
         let (content, mac) = bytes.get(..length)?.split_last_chunk::<MAC_BYTES>()?;
-        let (ends_at, reason) = content.split_first_chunk::<4>()?;
+        let (ends_at, mut reason) = content.split_first_chunk::<4>()?;
+        let mut holder = None;
+        if reason.len() > REASON_BYTES_MAX {
+            let (rest, epoch) = reason.split_last_chunk::<4>()?;
+            let (rest, id) = rest.split_last_chunk::<16>()?;
+            holder = Some(Holder { id: UserId::from_bytes(*id), epoch: u32::from_be_bytes(*epoch) });
+            reason = rest;
+        }
         let reason = match reason.len() {
             4 => Reason::Epoch(u32::from_be_bytes(reason.try_into().ok()?)),
             8 => {
@@ -95,7 +132,7 @@ impl Grants {
             }
         };
         let is_authentic = padded(*mac) == padded(self.mac(video, content));
-        (is_authentic && seconds(now) < u32::from_be_bytes(*ends_at)).then_some(reason)
+        (is_authentic && seconds(now) < u32::from_be_bytes(*ends_at)).then_some(Grant { reason, holder })
     }
 
     fn mac(&self, video: VideoId, content: &[u8]) -> [u8; MAC_BYTES] {
@@ -141,9 +178,9 @@ mod tests {
         let epoch = Reason::Epoch(7);
         let grant = grants.issue(id, epoch, now, None);
         assert_eq!(grant.len(), 32);
-        assert_eq!(grants.verify(&grant, id, now), Some(epoch));
+        assert_eq!(grants.verify(&grant, id, now), Some(epoch.into()));
         assert_eq!(grants.issue(id, epoch, now + 10.hours(), None), grant, "the address stays the same");
-        assert_eq!(grants.verify(&grant, id, now + 22.hours()), Some(epoch));
+        assert_eq!(grants.verify(&grant, id, now + 22.hours()), Some(epoch.into()));
         assert_eq!(grants.verify(&grant, id, now + 23.hours()), None, "it has ended");
         assert_eq!(grants.verify(&grant, VideoId::generate(), now), None);
         assert_eq!(Grants::new("other").verify(&grant, id, now), None);
@@ -159,11 +196,28 @@ mod tests {
     }
 
     #[test]
+    fn every_reason_keeps_its_holder() {
+        let (grants, id, person) = (Grants::new("key"), VideoId::generate(), UserId::generate());
+        let reasons = [
+            Reason::Epoch(1),
+            Reason::Home { epoch: 1, home_epoch: 2 },
+            Reason::Loan { epoch: 1, loan_epoch: 2, borrower_epoch: 3 },
+            Reason::Download { person, epoch: 1 },
+        ];
+        for reason in reasons {
+            for holder in [None, Some(Holder { id: person, epoch: 4 })] {
+                let text = grants.issue(id, Grant { reason, holder }, Timestamp::UNIX_EPOCH, None);
+                assert_eq!(grants.verify(&text, id, Timestamp::UNIX_EPOCH), Some(Grant { reason, holder }));
+            }
+        }
+    }
+
+    #[test]
     fn grant_ends_with_its_link() {
         let (grants, id, link) = (Grants::new("key"), VideoId::generate(), Reason::Link(LinkId::generate()));
         let now: Timestamp = "2026-12-19T13:00:00Z".parse().unwrap();
         let grant = grants.issue(id, link, now, Some(now + 1.hour()));
-        assert_eq!(grants.verify(&grant, id, now + 59.minutes()), Some(link));
+        assert_eq!(grants.verify(&grant, id, now + 59.minutes()), Some(link.into()));
         assert_eq!(grants.verify(&grant, id, now + 1.hour()), None);
     }
 

@@ -35,10 +35,12 @@ pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
 pub use people::spreadsheets::cell_text::write as text_cell;
 pub use permission::{
-    Action,
-    admitted::{Admitted, Lent, Watchable, Who, who_can_watch},
-    finds, is_in_charge_of, is_visible, list_viewer, may, may_borrowed, may_collection, may_download, may_lend,
-    may_manage_stream, may_upload_into, reaches_further, watching_ends_at,
+    admitted::{Admitted, Lent, Watchable, who_can_watch},
+    finds, is_in_charge_of, is_sender, is_visible, list_viewer, may, may_borrowed, may_collection, may_discuss,
+    may_download, may_know_id, may_lend, may_manage_stream, may_upload_into,
+    playing::reason_to_play,
+    reaches_further, watching_ends_at,
 };
 pub use routes::{document_security, routes};
 pub use second_factor::demanded_roles;
+pub use triton_metadata::audience::Action;

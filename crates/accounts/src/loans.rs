@@ -2,12 +2,14 @@
 //!
 //! Lists and players do not look at the lender. So the change that takes a right is followed by commits that end the
 //! loans, and the janitor finishes this after a crash.
+//!
+//! While videos and collections change hands, neither their owner nor the heir has that right. So loans stay during a handover.
 
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, LoanRecord, NoticeEntry, NoticeRecord, VideoRecord},
+    records::{CollectionRecord, NoticeEntry, NoticeRecord, VideoRecord},
     store::{AlikeLoans, LoanScope, StoreError, Stored},
 };
 
@@ -58,7 +60,7 @@ impl Accounts {
             let Some(video) = self.sample_of(&loans).await? else { continue };
             let home = self.store().home_of(&video).await?;
             if self.has_lapsed(loans.collection, loans.lender, &video, home.as_ref()).await? {
-                self.end_alike(&loans, |loan| loan.is_in_transit).await?;
+                self.end_alike(&loans).await?;
             }
         }
         Ok(())
@@ -83,7 +85,7 @@ impl Accounts {
 
     pub(crate) async fn end_loans_by(&self, lender: UserId) -> Result<(), ApiError> {
         for loans in self.store().loans(LoanScope::By(lender)).await? {
-            self.end_alike(&loans, |_| false).await?;
+            self.end_alike(&loans).await?;
         }
         Ok(())
     }
@@ -95,7 +97,7 @@ impl Accounts {
         home: Option<&CollectionRecord>,
     ) -> Result<(), StoreError> {
         for loan in std::mem::take(&mut video.loans) {
-            if loan.is_in_transit || !self.has_lapsed(loan.collection, loan.lender, video, home).await? {
+            if !self.has_lapsed(loan.collection, loan.lender, video, home).await? {
                 video.loans.push(loan);
             }
         }
@@ -111,7 +113,11 @@ impl Accounts {
     ) -> Result<bool, StoreError> {
         match self.store().collection(collection).await {
             Ok(Some(borrower)) => {
-                self.lacks_right(lender, |lender| may_lend(lender, video, home, &borrower.value)).await
+                let lacks_right =
+                    self.lacks_right(lender, |lender| may_lend(lender, video, home, &borrower.value)).await?;
+                // The mark is read last, because it is written before the first right changes.
+                let Some(lender) = lender.filter(|_| lacks_right) else { return Ok(false) };
+                Ok(!self.store().is_leaving(lender).await?)
             }
             Ok(None) => Ok(true),
             // A newer version decides about it.
@@ -121,11 +127,9 @@ impl Accounts {
     }
 
     /// A loan that has got another lender in the meantime stays.
-    async fn end_alike(&self, loans: &AlikeLoans, is_spared: fn(&LoanRecord) -> bool) -> Result<(), ApiError> {
+    async fn end_alike(&self, loans: &AlikeLoans) -> Result<(), ApiError> {
         let end = |video: &mut VideoRecord| {
-            video
-                .loans
-                .retain(|loan| is_spared(loan) || (loan.collection, loan.lender) != (loans.collection, loans.lender));
+            video.loans.retain(|loan| (loan.collection, loan.lender) != (loans.collection, loans.lender));
             Ok(())
         };
         self.edit_loans(&loans.videos, end).await.map(drop)
@@ -142,9 +146,10 @@ impl Accounts {
         while let Some(id) = ids.get(count).filter(|_| count < VIDEOS_PER_CHANGE && bytes < FULL_CHANGE_BYTES) {
             count += 1;
             let Some(Stored { value: mut video, revision }) = self.store().video(*id).await? else { continue };
-            let before = video.loans.clone();
+            let before = video.clone();
             notices.extend(edit(&mut video)?);
-            if video.loans != before {
+            if video.loans != before.loans {
+                video.end_lost_grants(&before);
                 let record = serde_json::value::to_raw_value(&video).map_err(ApiError::internal)?;
                 bytes += record.get().len();
                 change = change.put(RecordKey::video(*id), Expect::At(revision), &record)?;

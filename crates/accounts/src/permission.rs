@@ -1,31 +1,17 @@
 //! Decides what an identity may do with a video or a collection.
 //!
-//! The rule of who may watch stands in six places, which have to change together:
-//!
-//! - `may` decides for one video with its home and its loans, and `may_collection` for a collection.
-//! - `list_viewer` turns the caller's role, scopes and groups into a `ListViewer`.
-//! - `ListViewer` in `crates/metadata` filters lists and searches in SQL.
-//! - `MediaState` in `crates/metadata` decides which media play without a grant, and with that of a link.
-//! - `who_can_watch` lists the whole audience, for the page and `tritonctl`.
-//! - `is_narrowed` in `web-svc` decides if an edit narrows the audience, and so has to end earlier grants.
-//!
-//! The property tests in `same_rule` compare the first five. Link previews, `oEmbed` and feeds ask `may` about a
-//! visitor without an account.
-//!
-//! The sender of a hand-in may watch it, and nothing else. Lists do not offer it to them, its media need a grant, and no change of
-//! the audience takes this right away. So only `may` and `who_can_watch` know of senders.
-//!
-//! A loan lets the audience and the editors of the borrower watch, and nothing else. Its media always need a grant.
-//!
-//! The members of a platform's course watch its collection, and its instructors edit it. The session of a launch reaches no other
-//! restricted collection, and no share. An instructor still manages their videos there, in order to lend them.
-//!
-//! A withheld video waits for `available_from` or for its release, or has reached `available_until`. Every decision compares
-//! these times with the clock, and grants end with them. So no task has to publish or to hide a video.
+//! [`triton_metadata::audience`] lists who is admitted, and `callers` tells if an admission means the caller. Link previews,
+//! `oEmbed` and feeds ask about a visitor without an account. The property tests in `same_rule` compare the decisions with the SQL
+//! of lists, the media and the names of an audience. `model` tries sequences of changes.
 
 pub(crate) mod admitted;
+mod callers;
+mod person_changes;
+pub(crate) mod playing;
 #[cfg(test)]
 mod same_rule;
+
+use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
@@ -36,22 +22,13 @@ use triton_api::{
     },
 };
 use triton_metadata::{
-    records::{CollectionRecord, Enrolment, People, StreamRecord, VideoAccess, VideoRecord, Within},
+    audience::{self, Action, Admission, Memberships, Principal, Via},
+    records::{CollectionRecord, People, StreamRecord, VideoRecord, Within},
     store::{Learning, ListViewer},
 };
 
-use crate::{Identity, Person};
-
-/// An action on a video or a collection.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Action {
-    /// See it and its details, and play it.
-    Watch,
-    /// Change and share it. For a video, also delete and restore it.
-    Manage,
-    /// Give it to somebody else, and delete it permanently. For a collection, also choose its editors.
-    Own,
-}
+use self::callers::permits;
+use crate::Identity;
 
 /// Returns true if `identity` may see the video, and it is not deleted.
 pub fn is_visible<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
@@ -61,19 +38,63 @@ pub fn is_visible<'a>(identity: &Identity, video: &VideoRecord, within: impl Int
 /// Returns true if `identity` may do this with the video. Without its collections, only the video's own audience counts.
 /// Ignores `deleted_at`; use [`is_visible`] to hide deleted videos.
 pub fn may<'a>(identity: &Identity, action: Action, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
-    may_at(clock::now(), identity, action, video, within.into())
+    permits(identity, action, audience::of_video(video, within.into()), clock::now())
 }
 
 /// The time at which the end of the video or of a collection takes the right to watch from `identity`.
 pub fn watching_ends_at(identity: &Identity, video: &VideoRecord, within: Within<'_>) -> Option<Timestamp> {
-    let of_collections = within.home.into_iter().chain(within.borrowers).filter_map(|one| one.available_until);
-    let ends = of_collections.chain(video.available_until).filter(|end| *end > clock::now());
-    ends.filter(|end| !may_at(*end, identity, Action::Watch, video, within)).min()
+    let admissions = || audience::of_video(video, within);
+    let ends: BTreeSet<Timestamp> = admissions().filter_map(|one| one.times().until).collect();
+    let now = clock::now();
+    ends.into_iter().find(|end| *end > now && !permits(identity, Action::Watch, admissions(), *end))
 }
 
 /// Returns true if the loan to this collection lets `identity` watch the video, whatever other rights they have.
 pub fn may_borrowed(identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
-    loan_admits(clock::now(), identity, video, borrower)
+    admits_borrowed(identity, video, borrower, |_| true)
+}
+
+/// Returns true if `identity` may watch the video because they have handed it in.
+pub fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
+    let mut senders =
+        audience::of_video(video, Within::default()).filter(|one| matches!(one.who, Principal::Sender(_)));
+    senders.any(|one| one.holds_at(clock::now()) && callers::admits(&one, identity, Action::Watch))
+}
+
+/// Returns true if `identity` is in the audience of a discussion: that of a collection, or else the video's own.
+///
+/// Comments have names. So an open video is no reason for a person who does not count as "Everyone with an account".
+pub fn may_discuss(
+    identity: &Identity,
+    video: &VideoRecord,
+    home: Option<&CollectionRecord>,
+    collection: Option<&CollectionRecord>,
+) -> bool {
+    let is_outsider = matches!(identity, Identity::Person(person) if person.learning.is_outsider);
+    let counts = |one: &Admission<'_>| !(is_outsider && one.who.is_open());
+    let Some(collection) = collection else {
+        let own = audience::of_video(video, Within::default()).filter(|one| one.via == Via::Own);
+        return permits(identity, Action::Watch, own.filter(counts), clock::now());
+    };
+    if video.loan_to(collection.id).is_some() {
+        return admits_borrowed(identity, video, collection, counts);
+    }
+    permits(identity, Action::Watch, audience::of_collection(collection).filter(counts), clock::now())
+        && (!video.is_withheld() || may(identity, Action::Manage, video, home))
+}
+
+fn admits_borrowed(
+    identity: &Identity,
+    video: &VideoRecord,
+    borrower: &CollectionRecord,
+    counts: impl Fn(&Admission<'_>) -> bool,
+) -> bool {
+    // Administrators need no admission, but they borrow only what others could.
+    if video.loan_to(borrower.id).is_none() || video.is_withheld() {
+        return false;
+    }
+    let lent = audience::of_video(video, Within::loan_to(borrower)).filter(|one| one.via == Via::Loan(borrower.id));
+    permits(identity, Action::Watch, lent.filter(counts), clock::now())
 }
 
 /// Returns true if `identity` may lend the video to this collection. A loan ends when its lender no longer may.
@@ -86,59 +107,22 @@ pub fn may_lend(
     may(identity, Action::Manage, video, home) && may_collection(identity, Action::Manage, borrower)
 }
 
-/// Returns true if `identity` may download the original. A loan is no reason. Neither is having handed it in, because
-/// editors can replace the file.
+/// Returns true if `identity` may download the original.
 pub fn may_download(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
     let action = if video.downloads_off { Action::Manage } else { Action::Watch };
-    may_at_home(clock::now(), identity, action, video, home)
-}
-
-fn may_at(now: Timestamp, identity: &Identity, action: Action, video: &VideoRecord, within: Within<'_>) -> bool {
-    let is_borrowed = || within.borrowers.iter().any(|borrower| loan_admits(now, identity, video, borrower));
-    may_at_home(now, identity, action, video, within.home)
-        || (action == Action::Watch && (is_sender(identity, video) || is_borrowed()))
-}
-
-fn loan_admits(now: Timestamp, identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
-    let Some(loan) = video.loan_to(borrower.id).filter(|_| video.availability().contains(now)) else { return false };
-    Rule::of_collection(identity, borrower, !loan.availability(borrower).contains(now)).permits(identity, Action::Watch)
-}
-
-fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
-    let Identity::Person(person) = identity else { return false };
-    let is_reached = person.learning.only.is_none() || person.learning.only == video.collection;
-    is_reached && person.scopes.contains(&Scope::Read) && video.watching_sender() == Some(person.id)
-}
-
-fn may_at_home(
-    now: Timestamp,
-    identity: &Identity,
-    action: Action,
-    video: &VideoRecord,
-    home: Option<&CollectionRecord>,
-) -> bool {
-    let home = home.filter(|home| video.collection == Some(home.id));
-    let (is_editor, is_withheld) =
-        (home.is_some_and(|home| edits(identity, home)), !video.availability().contains(now));
-    let watches_home = || {
-        home.is_some_and(|home| {
-            Rule::of_collection(identity, home, home.has_ended(now)).permits(identity, Action::Watch)
-        })
-    };
-    let (visibility, access) = (video.visibility, &video.access);
-    Rule { visibility, access, is_editor, is_enrolled: false, owner: access.owner, is_withheld }
-        .permits(identity, action)
-        || (action == Action::Watch && !is_withheld && watches_home())
+    let admissions = audience::of_video(video, home.into()).filter(|one| !one.via.is_only_for_playback());
+    permits(identity, action, admissions, clock::now())
 }
 
 /// Returns true if `identity` may do this with the collection itself.
 pub fn may_collection(identity: &Identity, action: Action, collection: &CollectionRecord) -> bool {
-    Rule::of_collection(identity, collection, collection.has_ended(clock::now())).permits(identity, action)
+    permits(identity, action, audience::of_collection(collection), clock::now())
 }
 
 /// Returns true if `identity` may watch the collection even after its end, and its loans before their start.
 pub fn is_in_charge_of(identity: &Identity, collection: &CollectionRecord) -> bool {
-    Rule::of_collection(identity, collection, true).permits(identity, Action::Watch)
+    let in_charge = audience::of_collection(collection).filter(|one| one.who.is_in_charge());
+    permits(identity, Action::Watch, in_charge, clock::now())
 }
 
 /// Returns true if `identity` may change the stream, its key and its links. The editors of its collection may not, because
@@ -149,8 +133,14 @@ pub fn may_manage_stream(identity: &Identity, stream: &StreamRecord) -> bool {
 
 /// Returns true if `identity` may upload into the collection. An API token needs only the scope `upload` for that.
 pub fn may_upload_into(identity: &Identity, collection: &CollectionRecord) -> bool {
-    let is_admin = !matches!(identity, Identity::Person(person) if person.role != Role::Admin);
-    identity.require_upload().is_ok() && (is_admin || (reaches(identity, collection) && edits(identity, collection)))
+    let is_in_charge = match identity {
+        Identity::Person(person) if person.role != Role::Admin => {
+            let mut managers = audience::of_collection(collection).filter(|one| one.right >= Action::Manage);
+            person.role != Role::Viewer && managers.any(|one| callers::means(&one, person))
+        }
+        _ => true,
+    };
+    identity.require_upload().is_ok() && is_in_charge
 }
 
 /// Returns true if `identity` finds the collection in lists, or manages it. Others learn of it only from its address.
@@ -159,22 +149,33 @@ pub fn finds(identity: &Identity, collection: &CollectionRecord) -> bool {
     may_collection(identity, action, collection)
 }
 
+/// Returns true if an answer may tell `identity` the id of the collection. That of an unlisted one opens all its videos.
+pub fn may_know_id(identity: &Identity, collection: &CollectionRecord) -> bool {
+    collection.visibility != Visibility::Unlisted || finds(identity, collection)
+}
+
 /// The filter for the lists of `identity`. With `all`, they also contain the unlisted and private videos that
 /// `identity` may watch as their owner, as an editor of their home or as an administrator.
 pub fn list_viewer(identity: &Identity, all: bool) -> ListViewer {
     match identity {
         Identity::Anonymous { .. } => ListViewer::Public,
         Identity::Operator { .. } if all => ListViewer::Administrator,
-        Identity::Operator { .. } => {
-            let (groups, learning) = (Vec::new(), Learning::default());
-            ListViewer::Person { id: UserId::LOCAL, groups, own: false, is_admin: true, can_edit: true, learning }
-        }
+        Identity::Operator { .. } => ListViewer::Person {
+            id: UserId::LOCAL,
+            groups: Vec::new(),
+            own: false,
+            is_admin: true,
+            can_edit: true,
+            learning: Learning::default(),
+            memberships: Memberships::default(),
+        },
         Identity::Person(person) if !person.scopes.contains(&Scope::Read) => ListViewer::Public,
         Identity::Person(person) if all && person.role == Role::Admin => ListViewer::Administrator,
         Identity::Person(person) => {
             let (is_admin, can_edit) = (person.role == Role::Admin, person.role != Role::Viewer);
             let (groups, learning) = (person.groups.clone(), person.learning.clone());
-            ListViewer::Person { id: person.id, groups, own: all, is_admin, can_edit, learning }
+            let memberships = person.memberships.clone();
+            ListViewer::Person { id: person.id, groups, own: all, is_admin, can_edit, learning, memberships }
         }
     }
 }
@@ -190,77 +191,6 @@ pub fn reaches_further(first: (Visibility, &People), second: (Visibility, &Peopl
     }
 }
 
-/// The facts about a video or a collection that decide who may use it.
-struct Rule<'a> {
-    visibility: Visibility,
-    access: &'a VideoAccess,
-    /// True if the caller edits the collection, or the home of the video.
-    is_editor: bool,
-    /// True if the caller is a member of the collection's course.
-    is_enrolled: bool,
-    /// `None` if the session of a launch hides it even from its owner.
-    owner: Option<UserId>,
-    is_withheld: bool,
-}
-
-impl<'a> Rule<'a> {
-    fn of_collection(identity: &Identity, collection: &'a CollectionRecord, is_withheld: bool) -> Self {
-        let CollectionRecord { visibility, access, .. } = collection;
-        let is_reached = reaches(identity, collection);
-        let is_editor = is_reached && edits(identity, collection);
-        let is_enrolled = is_reached && enrolment(identity, collection).is_some();
-        let owner = access.owner.filter(|_| is_reached);
-        Self { visibility: *visibility, access, is_editor, is_enrolled, owner, is_withheld }
-    }
-
-    fn permits(&self, identity: &Identity, action: Action) -> bool {
-        let is_open = !self.visibility.is_restricted() && !self.is_withheld;
-        let person = match identity {
-            Identity::Operator { .. } => return true,
-            Identity::Anonymous { .. } => return action == Action::Watch && is_open,
-            Identity::Person(person) => person,
-        };
-        let is_owner = self.owner == Some(person.id) && !person.is_launched_learner();
-        let is_admin = person.role == Role::Admin;
-        let can_change = person.scopes.contains(&Scope::Manage) && person.role != Role::Viewer;
-        let is_in_charge = is_admin || is_owner || self.is_editor;
-        match action {
-            Action::Watch if is_open || (can_change && is_in_charge) => true,
-            Action::Watch => {
-                let is_in_audience = (self.visibility == Visibility::Internal && !person.learning.is_outsider)
-                    || self.is_enrolled
-                    || (person.learning.only.is_none() && is_among(person, &self.access.users, &self.access.groups));
-                person.scopes.contains(&Scope::Read) && (is_in_charge || (is_in_audience && !self.is_withheld))
-            }
-            Action::Manage => can_change && is_in_charge,
-            Action::Own => can_change && (is_admin || is_owner),
-        }
-    }
-}
-
-/// Returns true if `identity` owns the collection or is one of its editors, and has the role for that.
-fn edits(identity: &Identity, collection: &CollectionRecord) -> bool {
-    let Identity::Person(person) = identity else { return false };
-    let CollectionRecord { access, editors, .. } = collection;
-    person.role != Role::Viewer
-        && (access.owner == Some(person.id)
-            || is_among(person, &editors.users, &editors.groups)
-            || enrolment(identity, collection).is_some_and(|enrolment| enrolment.teaches))
-}
-
-fn enrolment<'a>(identity: &'a Identity, collection: &CollectionRecord) -> Option<&'a Enrolment> {
-    let Identity::Person(person) = identity else { return None };
-    collection.course.as_ref().and_then(|_| person.learning.enrolment(collection.id))
-}
-
-fn reaches(identity: &Identity, collection: &CollectionRecord) -> bool {
-    !matches!(identity, Identity::Person(person) if !person.learning.reaches(collection.id))
-}
-
-fn is_among(person: &Person, users: &[UserId], groups: &[String]) -> bool {
-    users.contains(&person.id) || person.groups.iter().any(|group| groups.contains(group))
-}
-
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -269,6 +199,7 @@ mod tests {
     use triton_metadata::journal::RecordKey;
 
     use super::*;
+    use crate::Person;
 
     const VISIBILITIES: [Visibility; 4] =
         [Visibility::Public, Visibility::Unlisted, Visibility::Internal, Visibility::Private];
@@ -284,6 +215,8 @@ mod tests {
             scopes: scopes.to_vec(),
             credential: RecordKey::session(id, "x"),
             learning: Learning::default(),
+            memberships: Memberships::default(),
+            access_epoch: 0,
         }))
     }
 

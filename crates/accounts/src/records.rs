@@ -1,5 +1,7 @@
 //! The records of people, sessions and API tokens. An export contains none of them.
 
+use std::collections::BTreeMap;
+
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
@@ -31,6 +33,12 @@ pub struct UserRecord {
     /// The groups of the person.
     #[serde(default)]
     pub groups: Vec<String>,
+    /// The times at which the person joined groups after the creation of the account.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub joined_at: BTreeMap<String, Timestamp>,
+    /// Grows whenever the person loses a role, a group or a course. Their earlier playback grants then stop working.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub access_epoch: u32,
     /// The groups that the person leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leads: Vec<Appointment>,
@@ -79,6 +87,9 @@ pub struct UserRecord {
     /// True if "never" was a choice, and not just the default. The person gets no reminders by mail then.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unsubscribed: bool,
+    /// The hashes of the links that stop mails, the latest first. Unlike their key, they come along in backups and exports.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unsubscription_hashes: Vec<String>,
     /// The language in which the person last used the page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
@@ -87,6 +98,11 @@ pub struct UserRecord {
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 /// The time for which API tokens work after a sign-in with the identity provider.
@@ -102,6 +118,8 @@ impl UserRecord {
             display_name,
             role,
             groups,
+            joined_at: BTreeMap::new(),
+            access_epoch: 0,
             leads: Vec::new(),
             courses: Vec::new(),
             platforms: Vec::new(),
@@ -118,6 +136,7 @@ impl UserRecord {
             pending_email: None,
             mail_notices: MailNotices::Never,
             unsubscribed: false,
+            unsubscription_hashes: Vec::new(),
             language: None,
             created_at: clock::now(),
             rest: UnknownFields::new(),
@@ -289,6 +308,9 @@ pub(crate) struct GroupRecord {
     /// The new name while the group is being renamed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) renamed_to: Option<String>,
+    /// Its last names, the latest first. Earlier notices have these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) former_names: Vec<String>,
 }
 
 /// Reserves a user name, so that no two people have the same one.

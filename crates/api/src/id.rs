@@ -177,6 +177,11 @@ base64_id!(
 );
 
 impl UserId {
+    /// Returns true if the id was created a moment ago. See [`is_new`].
+    pub fn is_new(self) -> bool {
+        is_new(self.0)
+    }
+
     /// The built-in administrator of an installation without accounts.
     pub const LOCAL: Self = Self(Uuid::nil());
 }

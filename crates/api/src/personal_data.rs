@@ -1,4 +1,5 @@
-//! The data about a person that each kind of record contains. The export of a person's data follows these declarations.
+//! The data about a person that each kind of record contains. Three things follow these declarations: the export of a
+//! person's data, the joining of two accounts, and a removal.
 //!
 //! Only the fields that are listed here leave the installation, so a new secret in a record stays inside. Keep
 //! `docs/run/personal-data.md` in step.
@@ -31,6 +32,10 @@ pub struct Extract {
     pub person: Option<&'static str>,
     /// The path of a field that marks the record as somebody else's data.
     pub unless: Option<&'static str>,
+    /// True if the record begins a thread that others have written. It is exported with their replies, if the person can read it.
+    pub is_foreign_thread: bool,
+    /// True if a removal deletes the whole record. Other records keep the id, which then names nobody.
+    pub goes_with_person: bool,
     /// The paths of the exported fields.
     pub fields: &'static [&'static str],
 }
@@ -61,6 +66,21 @@ impl RecordKind {
             | Site | Cluster | BackupFile | Webhook | Launch | Unknown => PersonalData::None,
         }
     }
+
+    /// The extracts whose person stands in a field. Joining two accounts changes these fields.
+    pub fn person_fields(self) -> impl Iterator<Item = &'static Extract> {
+        let extracts = if let PersonalData::Extracts(all) = self.personal_data() { all } else { &[] };
+        extracts.iter().filter(|extract| extract.person.is_some())
+    }
+
+    /// Returns true if a person has such records of their own, which a removal deletes.
+    pub fn goes_with_person(self) -> bool {
+        match self.personal_data() {
+            PersonalData::Extracts(extracts) => extracts.iter().any(|extract| extract.goes_with_person),
+            PersonalData::WatchHistory => true,
+            PersonalData::Internal | PersonalData::None => false,
+        }
+    }
 }
 
 const ACCOUNT: &[Extract] = &[
@@ -75,6 +95,7 @@ const ACCOUNT_FIELDS: &[&str] = &[
     "display_name",
     "role",
     "groups",
+    "joined_at",
     "quota_bytes",
     "disabled",
     "created_at",
@@ -100,7 +121,7 @@ const VIDEO: &[Extract] = &[
     Extract { each_of: Some("loans"), ..by_field("loans", "lender", &["collection", "created_at"]) },
 ];
 const HAND_IN_FIELDS: &[&str] =
-    &["hand_in/from", "hand_in/assignment", "hand_in/len_bytes", "original/file_name", "created_at"];
+    &["hand_in/from", "hand_in/assignment", "hand_in/len_bytes", "hand_in/file_name", "hand_in/title", "created_at"];
 const VIDEO_FIELDS: &[&str] = &[
     "title",
     "description",
@@ -135,8 +156,14 @@ const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_re
 const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished"])];
 const GRADE: &[Extract] = &[by_key("grades", &["collection", "video", "parts", "expires_at"])];
 const COMMENT: &[Extract] = &[
-    by_field("comments", "author", &["video_id", "text", "at_ms", "private", "created_at"]),
-    by_field("feedback-for-you", "sender", &["video_id", "text", "at_ms", "created_at"]),
+    Extract {
+        goes_with_person: true,
+        ..by_field("comments", "author", &["video_id", "text", "at_ms", "private", "created_at"])
+    },
+    Extract {
+        is_foreign_thread: true,
+        ..by_field("feedback-for-you", "sender", &["video_id", "text", "at_ms", "created_at"])
+    },
 ];
 const ACTIVITY: &[Extract] = &[
     // The detail of such a change may name another person.
@@ -145,11 +172,19 @@ const ACTIVITY: &[Extract] = &[
 ];
 
 const fn by_key(file: &'static str, fields: &'static [&'static str]) -> Extract {
-    Extract { file, each_of: None, person: None, unless: None, fields }
+    Extract {
+        file,
+        each_of: None,
+        person: None,
+        unless: None,
+        is_foreign_thread: false,
+        goes_with_person: true,
+        fields,
+    }
 }
 
 const fn by_field(file: &'static str, person: &'static str, fields: &'static [&'static str]) -> Extract {
-    Extract { person: Some(person), ..by_key(file, fields) }
+    Extract { person: Some(person), goes_with_person: false, ..by_key(file, fields) }
 }
 
 /// The name of a link often tells who has received it, so only its times are exported.

@@ -1,9 +1,7 @@
 //! The kinds of records, and how each of them is exported, backed up and expired.
 //!
-//! Code that treats kinds differently matches all of them without a wildcard, so that the compiler asks about a new one.
-//! [`crate::personal_data`] has the match for the data of people.
-
-#![allow(clippy::enum_glob_use, reason = "each match lists all kinds")]
+//! No column of the table has a default. Other code that treats kinds differently matches all of them without a wildcard. So the
+//! compiler asks about a new kind. [`crate::personal_data`] has the match for the data of people.
 
 /// The kind of a record: the part of its key before the first slash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,9 +101,28 @@ pub enum Exported {
     Never,
 }
 
-/// Defines the names in one list, from which both directions and the list of all kinds follow.
-macro_rules! names {
-    ($($kind:ident = $name:literal,)*) => {
+/// The pass of a restore that writes a kind of record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Restored {
+    First,
+    /// Records with which somebody can sign in.
+    Last,
+    /// Backups lack work in progress, and records that belong to one installation.
+    No,
+}
+
+/// A row of the table.
+struct Rules {
+    name: &'static str,
+    exported: Exported,
+    restored: Restored,
+    expires: bool,
+    section: u8,
+}
+
+/// Defines the rules, the kind of a key and the list of all kinds from one table.
+macro_rules! table {
+    ($($kind:ident = $name:literal, $exported:ident, $restored:ident, $expires:literal, $section:literal;)*) => {
         /// All kinds that this version knows.
         pub const KNOWN: &[Self] = &[$(Self::$kind),*];
 
@@ -117,121 +134,89 @@ macro_rules! names {
             }
         }
 
-        /// The beginning of the keys, without the slash. It never changes.
-        pub fn name(self) -> &'static str {
-            match self {
-                $(Self::$kind => $name,)*
-                Self::Unknown => "unknown",
-            }
+        fn rules(self) -> Rules {
+            let (name, exported, restored, expires, section) = match self {
+                $(Self::$kind => ($name, Exported::$exported, Restored::$restored, $expires, $section),)*
+                Self::Unknown => ("unknown", Exported::Always, Restored::First, false, 0),
+            };
+            Rules { name, exported, restored, expires, section }
         }
     };
 }
 
 impl RecordKind {
-    names! {
-        Video = "video",
-        Plan = "plan",
-        Track = "track",
-        Renditions = "renditions",
-        Job = "job",
-        Upload = "upload",
-        Trash = "trash",
-        Link = "link",
-        Collection = "collection",
-        Entries = "entries",
-        Saved = "saved",
-        Stream = "stream",
-        Comment = "comment",
-        Notice = "notice",
-        Outbox = "outbox",
-        Webhook = "webhook",
-        Lti = "lti",
-        Launch = "launch",
-        Grade = "grade",
-        User = "user",
-        UserName = "user-name",
-        Identity = "identity",
-        Group = "group",
-        YearEnd = "year-end",
-        Position = "position",
-        History = "history",
-        Statistics = "statistics",
-        Attendance = "attendance",
-        Invitation = "invitation",
-        Token = "token",
-        Session = "session",
-        Signature = "signature",
-        WrongPasswords = "wrong-passwords",
-        Activity = "activity",
-        Access = "access",
-        Site = "site",
-        Cluster = "cluster",
-        Worker = "worker",
-        BackupFile = "backup-file",
+    table! {
+        // Kind          Name               Exported       Restored  Expires   Section
+        Video          = "video",           Always,        First,    false,    1;
+        Plan           = "plan",            Always,        First,    false,    0;
+        Track          = "track",           Always,        First,    false,    0;
+        Renditions     = "renditions",      Always,        First,    false,    0;
+        Job            = "job",             Always,        No,       false,    2;
+        Upload         = "upload",          Always,        No,       false,    2;
+        Trash          = "trash",           Always,        No,       false,    2;
+        Link           = "link",            Always,        First,    false,    0;
+        Collection     = "collection",      Always,        First,    false,    0;
+        Entries        = "entries",         Always,        First,    false,    0;
+        Saved          = "saved",           WithPeople,    First,    false,    0;
+        Stream         = "stream",          Always,        First,    false,    0;
+        Comment        = "comment",         WithPeople,    First,    false,    0;
+        Notice         = "notice",          Never,         No,       true,     0;
+        Outbox         = "outbox",          Never,         No,       true,     0;
+        Webhook        = "webhook",         Never,         First,    false,    0;
+        Lti            = "lti",             WithPeople,    Last,     false,    0;
+        Launch         = "launch",          Never,         No,       true,     0;
+        Grade          = "grade",           WithPositions, First,    true,     0;
+        User           = "user",            WithPeople,    Last,     false,    0;
+        UserName       = "user-name",       WithPeople,    Last,     false,    0;
+        Identity       = "identity",        WithPeople,    Last,     false,    0;
+        Group          = "group",           WithPeople,    First,    false,    0;
+        YearEnd        = "year-end",        WithPeople,    First,    false,    0;
+        Position       = "position",        WithPositions, First,    false,    0;
+        History        = "history",         WithPositions, First,    false,    0;
+        Statistics     = "statistics",      Always,        First,    false,    0;
+        Attendance     = "attendance",      WithPositions, First,    false,    0;
+        Invitation     = "invitation",      Never,         Last,     true,     0;
+        Token          = "token",           Never,         Last,     true,     0;
+        Session        = "session",         Never,         No,       true,     0;
+        Signature      = "signature",       Never,         No,       true,     0;
+        WrongPasswords = "wrong-passwords", Never,         No,       true,     0;
+        Activity       = "activity",        Never,         First,    true,     0;
+        Access         = "access",          Never,         No,       false,    0;
+        Site           = "site",            Always,        First,    false,    0;
+        Cluster        = "cluster",         Never,         No,       false,    0;
+        Worker         = "worker",          Never,         No,       true,     0;
+        BackupFile     = "backup-file",     Never,         First,    false,    0;
+    }
+
+    /// The beginning of the keys, without the slash. It never changes.
+    pub fn name(self) -> &'static str {
+        self.rules().name
     }
 
     /// The exports that contain such records.
     pub fn exported(self) -> Exported {
-        use RecordKind::*;
-        match self {
-            Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Statistics
-            | Stream | Site | Unknown => Exported::Always,
-            User | UserName | Identity | Group | YearEnd | Saved | Comment | Lti => Exported::WithPeople,
-            Position | History | Attendance | Grade => Exported::WithPositions,
-            Invitation | Token | Session | Signature | WrongPasswords | Activity | Access | Cluster | Worker
-            | BackupFile | Notice | Outbox | Webhook | Launch => Exported::Never,
-        }
+        self.rules().exported
     }
 
     /// Returns true if backups contain such records.
     pub fn is_backed_up(self) -> bool {
-        use RecordKind::*;
-        match self {
-            Video | Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity
-            | Group | Position | History | Statistics | Attendance | Invitation | Token | Activity | Site | Stream
-            | YearEnd | Comment | Webhook | Lti | Grade | BackupFile | Unknown => true,
-            // Work in progress, and records that belong to one installation.
-            Job | Upload | Trash | Session | Signature | WrongPasswords | Access | Cluster | Worker | Notice
-            | Outbox | Launch => false,
-        }
+        self.rules().restored != Restored::No
     }
 
-    /// Returns true for records with which somebody can sign in. A restore writes them last.
+    /// Returns true for the records of a backup with which somebody can sign in. A restore writes them last.
     pub fn admits_people(self) -> bool {
-        use RecordKind::*;
-        match self {
-            User | UserName | Identity | Invitation | Token | Session | Lti | Launch => true,
-            Video | Group | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved
-            | Position | History | Statistics | Attendance | Signature | WrongPasswords | Activity | Access | Site
-            | Stream | YearEnd | Cluster | Worker | Comment | Notice | Outbox | Webhook | Grade | BackupFile
-            | Unknown => false,
-        }
+        self.rules().restored == Restored::Last
     }
 
     /// Returns true if such records are deleted after the time in their field `expires_at`. The janitor deletes expired
     /// uploads, because they have blobs.
     pub fn expires(self) -> bool {
-        use RecordKind::*;
-        match self {
-            Session | Token | Invitation | Signature | WrongPasswords | Activity | Worker | Notice | Outbox
-            | Launch | Grade => true,
-            Video | Plan | Track | Renditions | Job | Upload | Trash | Link | Collection | Entries | Saved | User
-            | UserName | Identity | Group | Position | History | Statistics | Attendance | Access | Site | Cluster
-            | Stream | YearEnd | Comment | Webhook | Lti | BackupFile | Unknown => false,
-        }
+        self.rules().expires
     }
 
     /// The section of an export or a backup. Records that others refer to come first. Records that start work come last,
     /// because a running installation drops jobs without a video. Older versions expect new kinds in section 0.
     pub(crate) fn section(self) -> u8 {
-        use RecordKind::*;
-        match self {
-            Plan | Track | Renditions | Link | Collection | Entries | Saved | User | UserName | Identity | Group
-            | Position | History | Statistics | Attendance | Invitation | Token | Session | Signature
-            | WrongPasswords | Activity | Access | Site | Cluster | Worker | Stream | YearEnd | BackupFile
-            | Comment | Notice | Outbox | Webhook | Lti | Launch | Grade | Unknown => 0,
-            Video => 1,
-            Job | Trash | Upload => 2,
-        }
+        self.rules().section
     }
 }

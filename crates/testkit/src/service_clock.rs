@@ -28,6 +28,8 @@ pub enum Work {
     CommentSweep,
     /// Empties the collections whose day has come.
     DeletionDays,
+    /// Finishes interrupted handovers, removals and ends of a year.
+    Tasks,
     /// Compares the members of courses with the lists of their platforms.
     CourseMembers,
     /// Queues the mails about notices.
@@ -46,6 +48,7 @@ impl Work {
             Self::StatisticsSweep => "sweep statistics",
             Self::CommentSweep => "sweep comments",
             Self::DeletionDays => "empty collections",
+            Self::Tasks => "finish interrupted tasks",
             Self::CourseMembers => "check the members of courses",
             Self::NoticeMails => "mail notices",
             Self::Health => "record the health",

@@ -14,13 +14,15 @@ use crate::{
         jobs::reaper::Reaper,
         live::{Finisher, Silences},
     },
-    library::{collections::deletion_day::DeletionDays, videos::lifecycle::backlog::Backlog},
+    library::videos::lifecycle::backlog::Backlog,
     messages::{notices::mailer::NoticeMailer, outbox::Courier},
     operation::{
         machines::HealthRecorder,
-        upkeep::{janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
+        upkeep::{deletion_days::DeletionDays, janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
     },
-    teaching::{comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
+    teaching::{
+        comments::sweep::CommentSweep, lti::members::MemberRounds, people::tasks::InterruptedTasks, statistics::Sweeper,
+    },
 };
 
 /// Leads whenever this process is elected, until `app.shutdown`.
@@ -72,6 +74,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(CommentSweep::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(InterruptedTasks::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),

@@ -21,7 +21,7 @@ async fn finish(session: &Session, mut video: Video, wait: bool) -> Result<(), F
         let reason = plain(video.reason.as_deref().unwrap_or("The server gave no reason."));
         let id = video.id;
         return Err(Failure::Failed(format!(
-            "{reason} Viewers still get the former version. `tritonctl video retry {id}` tries again."
+            "{reason} Earlier viewers still get the former version. `tritonctl video retry {id}` tries again."
         )));
     }
     Ok(())

@@ -4,20 +4,20 @@
 
 use serde::Deserialize;
 use triton_api::{
-    RecordKind, UserId,
+    RecordKind, UserId, VideoId,
     rest::account::{GroupShares, Role},
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, decide},
-    records::{CollectionRecord, StreamRecord, VideoAccess, VideoRecord},
+    journal::{Change, Expect, RecordKey, decide},
+    records::{CollectionRecord, StreamRecord, VideoRecord},
     store::{PeopleSet, Stored},
 };
 
 use crate::{
     Accounts,
     people::users::{self, PEOPLE_PER_CHANGE},
-    records::InvitationRecord,
+    records::{InvitationRecord, UserRecord},
     routes::invitation_routes::INVITATIONS_MAX,
 };
 
@@ -47,17 +47,49 @@ pub(crate) async fn shares(accounts: &Accounts, name: &str) -> Result<Option<Gro
 
 /// Gives a group another name. The members have both names for a while, so they never lose access.
 pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<(), ApiError> {
-    edit_members(accounts, old, |groups| {
-        if !groups.iter().any(|group| group == new) {
-            groups.push(new.to_owned());
-            groups.sort();
-        }
-    })
-    .await?;
+    for id in accounts.store().videos_with_former_audience().await? {
+        decide(accounts.journal(), || rename_in_former_audience(accounts, id, old, new)).await?;
+    }
+    edit_members(accounts, old, |user| user.add_group_name(old, new)).await?;
     replace_in_appointments(accounts, old, Some(new)).await?;
     replace_in_invitations(accounts, old, Some(new)).await?;
     replace_in_shares(accounts, old, Some(new)).await?;
-    edit_members(accounts, old, |groups| replace(groups, old, Some(new))).await
+    let members: Vec<UserId> = accounts.members_of(old).await?.iter().map(|user| user.id).collect();
+    for ids in members.chunks(PEOPLE_PER_CHANGE) {
+        decide(accounts.journal(), || drop_former_name(accounts, ids, old, new)).await?;
+    }
+    Ok(())
+}
+
+async fn rename_in_former_audience(
+    accounts: &Accounts,
+    id: VideoId,
+    old: &str,
+    new: &str,
+) -> Result<((), Option<Change>), ApiError> {
+    let Some(Stored { value: before, revision }) = accounts.store().video(id).await? else { return Ok(((), None)) };
+    let mut video = before.clone();
+    video.former_audience.iter_mut().for_each(|former| former.rename_group(old, new));
+    let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &video)?;
+    Ok(((), (video != before).then_some(change)))
+}
+
+/// The name grants nothing any more, so its members lose nothing with it, and their players continue.
+async fn drop_former_name(
+    accounts: &Accounts,
+    ids: &[UserId],
+    old: &str,
+    new: &str,
+) -> Result<((), Option<Change>), ApiError> {
+    let mut change = None::<Change>;
+    for id in ids {
+        let Some(mut before) = users::find(accounts, *id).await? else { continue };
+        let mut user = before.value.clone();
+        replace(&mut user.groups, old, Some(new));
+        before.value.groups.retain(|group| group != old);
+        change = Some(users::with_changed(change.unwrap_or_default(), &before, &mut user)?);
+    }
+    Ok(((), change))
 }
 
 /// Removes a group, so that a later group with its name inherits nothing.
@@ -65,7 +97,7 @@ pub(crate) async fn remove(accounts: &Accounts, name: &str) -> Result<(), ApiErr
     replace_in_appointments(accounts, name, None).await?;
     replace_in_invitations(accounts, name, None).await?;
     end_shares(accounts, name).await?;
-    edit_members(accounts, name, |groups| replace(groups, name, None)).await
+    edit_members(accounts, name, |user| replace(&mut user.groups, name, None)).await
 }
 
 /// Ends the shares of a group, and the links and loans that its members have made as editors.
@@ -80,14 +112,6 @@ pub(crate) async fn end_shares(accounts: &Accounts, name: &str) -> Result<(), Ap
     Ok(())
 }
 
-/// After a renaming, the same people can watch, so playback addresses stay valid. The end of a share ends them.
-fn replace_in_access(access: &mut VideoAccess, old: &str, new: Option<&str>) {
-    replace(&mut access.groups, old, new);
-    if new.is_none() {
-        access.epoch += 1;
-    }
-}
-
 fn replace(groups: &mut Vec<String>, old: &str, new: Option<&str>) {
     if groups.iter().any(|group| group == old) {
         groups.retain(|group| group != old && Some(group.as_str()) != new);
@@ -96,14 +120,14 @@ fn replace(groups: &mut Vec<String>, old: &str, new: Option<&str>) {
     }
 }
 
-async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut Vec<String>)) -> Result<(), ApiError> {
+async fn edit_members(accounts: &Accounts, name: &str, edit: impl Fn(&mut UserRecord)) -> Result<(), ApiError> {
     let is_member = |groups: &[String]| groups.iter().any(|group| group == name);
     let members: Vec<UserId> = accounts.members_of(name).await?.iter().map(|user| user.id).collect();
     for ids in members.chunks(PEOPLE_PER_CHANGE) {
         users::edit_many(accounts, ids, |user| {
             // The person may have left the group in the meantime.
             if is_member(&user.groups) {
-                edit(&mut user.groups);
+                edit(user);
             }
             Ok(())
         })
@@ -143,6 +167,7 @@ async fn replace_in_invitations(accounts: &Accounts, old: &str, new: Option<&str
     Ok(())
 }
 
+/// After a renaming, the same people can watch, so playback addresses stay valid.
 async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
     let store = accounts.store();
     let next_change = || async {
@@ -151,16 +176,24 @@ async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) ->
         while let Some(key) = keys.next().filter(|_| bytes < FULL_CHANGE_BYTES) {
             let (record, revision) = if key.collection_id().is_some() {
                 let Some(Stored { mut value, revision }) = store.get::<CollectionRecord>(&key).await? else { continue };
-                replace_in_access(&mut value.access, old, new);
+                let before = value.clone();
+                replace(&mut value.access.groups, old, new);
                 replace(&mut value.editors.groups, old, new);
+                if new.is_none() {
+                    value.end_lost_grants(&before);
+                }
                 (serde_json::value::to_raw_value(&value), revision)
             } else if key.kind() == RecordKind::Stream {
                 let Some(Stored { mut value, revision }) = store.get::<StreamRecord>(&key).await? else { continue };
-                replace_in_access(&mut value.access, old, new);
+                replace(&mut value.access.groups, old, new);
                 (serde_json::value::to_raw_value(&value), revision)
             } else {
                 let Some(Stored { mut value, revision }) = store.get::<VideoRecord>(&key).await? else { continue };
-                replace_in_access(&mut value.access, old, new);
+                let before = value.clone();
+                replace(&mut value.access.groups, old, new);
+                if new.is_none() {
+                    value.end_lost_grants(&before);
+                }
                 (serde_json::value::to_raw_value(&value), revision)
             };
             let record = record.map_err(ApiError::internal)?;

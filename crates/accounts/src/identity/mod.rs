@@ -18,7 +18,7 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Path};
-use triton_metadata::{journal::RecordKey, store::Learning};
+use triton_metadata::{audience::Memberships, journal::RecordKey, store::Learning};
 
 use crate::records::UserRecord;
 
@@ -62,14 +62,19 @@ pub struct Person {
     pub credential: RecordKey,
     /// The person's ties to learning platforms.
     pub learning: Learning,
+    /// Decides if the person waits for a pending edit.
+    pub memberships: Memberships,
+    /// The epoch that the person's playback grants name.
+    pub access_epoch: u32,
 }
 
 impl Person {
     /// An account from a launch counts as an outsider. `Accounts::person` asks its platform.
     pub fn new(record: UserRecord, scopes: Vec<Scope>, credential: RecordKey) -> Self {
-        let UserRecord { id, name, display_name, role, groups, courses, made_by, .. } = record;
+        let memberships = record.memberships();
+        let UserRecord { id, name, display_name, role, groups, courses, made_by, access_epoch, .. } = record;
         let learning = Learning { courses, is_outsider: made_by.is_some() && role != Role::Admin, only: None };
-        Self { id, name, display_name, role, groups, scopes, credential, learning }
+        Self { id, name, display_name, role, groups, scopes, credential, learning, memberships, access_epoch }
     }
 
     /// Returns true for a learner in the session of a launch, who does not even reach their own videos.

@@ -13,7 +13,6 @@ use triton_api::{
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
     records::{CollectionRecord, CourseRecord, Enrolment, Title},
-    store::Stored,
 };
 
 use super::{LaunchMessage, LaunchState, PlatformIdentity, Refusal, sessions};
@@ -109,7 +108,7 @@ impl Accounts {
             Some(known) => users::find(self, known.value.user_id).await?,
             None => None,
         };
-        let Some(Stored { value: before, revision }) = found else {
+        let Some(before) = found else {
             users::check_room(self).await?;
             let mut user = new_user(message, &identity);
             enrol(&mut user, message, collection);
@@ -118,16 +117,19 @@ impl Accounts {
             let change = users::with_new_person(change, &user)?;
             return Ok((user, change));
         };
-        if before.disabled {
+        if before.value.disabled {
             return Err(Refusal::new("disabled", "The account for videos is disabled. Ask an administrator."));
         }
-        let (key, mut user) = (RecordKey::user(before.id), before.clone());
+        let mut user = before.value.clone();
         enrol(&mut user, message, collection);
         if user.is_only_of(identity.platform) {
             user.display_name = message.name.as_deref().and_then(usable_name).unwrap_or(user.display_name);
         }
-        let expect = Expect::At(revision);
-        let change = if user == before { change.require(key, expect) } else { change.put(key, expect, &user)? };
+        let change = if user == before.value {
+            change.require(RecordKey::user(user.id), Expect::At(before.revision))
+        } else {
+            users::with_changed(change, &before, &mut user)?
+        };
         Ok((user, change))
     }
 }

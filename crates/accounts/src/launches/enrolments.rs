@@ -7,20 +7,21 @@ use triton_api::{
     CollectionId, PlatformId, ProblemType, RecordKind, UserId, clock,
     rest::{
         account::Role,
+        feature::Feature,
         lti::{COURSES_MAX, LAUNCH_TOKEN_PREFIX},
     },
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::Enrolment,
+    records::{CollectionRecord, Enrolment},
     store::Stored,
 };
 
 use super::PlatformIdentity;
 use crate::{
     Accounts, Identity,
-    people::{end_access::end_sessions, users},
+    people::users,
     records::{NameRecord, SessionRecord, UserRecord},
 };
 
@@ -94,18 +95,36 @@ impl Accounts {
             };
             users::edit_many(self, ids, follow).await?;
         }
-        self.narrow_course(collection, false).await.map(|()| removed)
+        self.after_leaving(collection).await.map(|()| removed)
     }
 
-    /// Ends the grants of a course after it has lost members, and the loans and links of those who have left. With `ends`, the
-    /// collection no longer stands for a course.
-    pub async fn narrow_course(&self, id: CollectionId, ends: bool) -> Result<(), ApiError> {
+    /// Ends the loans and links of the people who have left a course. Beside an older process, grants name no person, so those of
+    /// the whole course end.
+    async fn after_leaving(&self, id: CollectionId) -> Result<(), ApiError> {
+        if self.membership().require(Feature::PersonalGrants).is_err() {
+            decide(self.journal(), || async {
+                let Some(Stored { mut value, revision }) = self.store().collection(id).await? else {
+                    return Ok(((), None));
+                };
+                value.access.epoch += 1;
+                Ok::<_, ApiError>((
+                    (),
+                    Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &value)?),
+                ))
+            })
+            .await?;
+        }
+        self.end_unentitled_links_in(id).await
+    }
+
+    /// Lets a collection no longer stand for a course. This ends the grants, the loans and the links of its members.
+    pub async fn end_course(&self, id: CollectionId) -> Result<(), ApiError> {
         decide(self.journal(), || async {
             let found = self.store().collection(id).await?.filter(|found| found.value.course.is_some());
-            let Some(Stored { mut value, revision }) = found else { return Ok(((), None)) };
-            value.access.epoch += 1;
-            value.course.take_if(|_| ends);
-            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &value)?)))
+            let Some(Stored { value: before, revision }) = found else { return Ok(((), None)) };
+            let mut after = CollectionRecord { course: None, ..before.clone() };
+            after.end_lost_grants(&before);
+            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &after)?)))
         })
         .await?;
         self.end_unentitled_links_in(id).await
@@ -138,41 +157,45 @@ impl Accounts {
         Ok(other)
     }
 
-    /// Lets later launches open the account `own`, and disables the other one. It stays, because it has written comments.
+    /// Lets later launches open the account `own`, and disables the other one.
     pub async fn finish_joining(&self, own: UserId, other: UserId) -> Result<(), ApiError> {
         decide(self.journal(), || async {
-            let mut kept = users::find(self, own).await?.ok_or_else(|| users::not_found(own))?;
-            let mut left = users::find(self, other).await?.ok_or_else(|| users::not_found(other))?;
-            let identity = joinable(&kept.value, &left.value)?;
+            let stored_own = users::find(self, own).await?.ok_or_else(|| users::not_found(own))?;
+            let stored_other = users::find(self, other).await?.ok_or_else(|| users::not_found(other))?;
+            let mut kept = stored_own.value.clone();
+            let mut left = UserRecord { platforms: Vec::new(), disabled: true, ..stored_other.value.clone() };
+            let identity = joinable(&kept, &stored_other.value)?;
             let change = Change::new().put(identity.key(), Expect::Anything, &NameRecord { v: 1, user_id: own })?;
-            left.value.courses.drain(..).for_each(|course| kept.value.enrol(course));
-            kept.value.platforms.push(identity);
-            (left.value.platforms, left.value.disabled) = (Vec::new(), true);
-            let change = change.put(RecordKey::user(own), Expect::At(kept.revision), &kept.value)?;
-            Ok::<_, ApiError>(((), Some(change.put(RecordKey::user(other), Expect::At(left.revision), &left.value)?)))
+            left.courses.drain(..).for_each(|course| kept.enrol(course));
+            kept.platforms.push(identity);
+            let change = users::with_changed(change, &stored_own, &mut kept)?;
+            Ok::<_, ApiError>(((), Some(users::with_changed(change, &stored_other, &mut left)?)))
         })
-        .await?;
-        end_sessions(self, other).await?;
-        self.end_unentitled_links_of(other).await
+        .await
+    }
+
+    /// Deletes an account that [`Self::finish_joining`] has left behind.
+    pub async fn delete_joined(&self, other: UserId) -> Result<(), ApiError> {
+        users::delete(self, other).await
     }
 
     /// Takes a platform's courses from a person. Their next launch creates a new account.
     pub async fn separate(&self, id: UserId, platform: PlatformId) -> Result<(), ApiError> {
         let left = decide(self.journal(), || async {
-            let Stored { value: mut user, revision } =
-                users::find(self, id).await?.ok_or_else(|| users::not_found(id))?;
+            let before = users::find(self, id).await?.ok_or_else(|| users::not_found(id))?;
+            let mut user = before.value.clone();
             let identity = user.platforms.extract_if(.., |known| known.platform == platform).next();
             // A joining that has failed leaves courses without an identity.
             let left: Vec<Enrolment> = user.courses.extract_if(.., |course| course.platform == platform).collect();
             if identity.is_none() && left.is_empty() {
                 return Err(ApiError::not_found("This platform does not know the person."));
             }
-            let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
+            let change = users::with_changed(Change::new(), &before, &mut user)?;
             Ok((left, Some(identity.iter().fold(change, |change, known| change.delete(known.key(), Expect::Anything)))))
         })
         .await?;
         for course in left {
-            self.narrow_course(course.collection, false).await?;
+            self.after_leaving(course.collection).await?;
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! Ends the sessions of a person, and deletes other records that belong to them.
+//! Ends the sessions of a person.
 
 use serde::de::IgnoredAny;
 use triton_api::UserId;
@@ -61,17 +61,8 @@ async fn other_sessions(
     Ok(sessions.into_iter().filter(|(key, _)| Some(key) != kept).take(RECORDS_PER_CHANGE as usize + 1).collect())
 }
 
-/// Deletes what collections have recorded about a person's watching.
-pub(super) async fn delete_attendance(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
-    for keys in accounts.store().attendance_of(id).await?.chunks(RECORDS_PER_CHANGE as usize) {
-        let change = keys.iter().fold(Change::new(), |change, key| change.delete(key.clone(), Expect::Anything));
-        accounts.journal().commit(change).await?;
-    }
-    Ok(())
-}
-
 /// Deletes all records whose keys begin with `prefix`.
-pub(super) async fn delete_all(accounts: &Accounts, prefix: &str) -> Result<(), ApiError> {
+async fn delete_all(accounts: &Accounts, prefix: &str) -> Result<(), ApiError> {
     loop {
         let records = accounts.store().list::<IgnoredAny>(prefix, RECORDS_PER_CHANGE).await?;
         if records.is_empty() {

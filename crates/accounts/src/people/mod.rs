@@ -1,7 +1,8 @@
 //! Creates, changes and removes people.
 
 pub(crate) mod end_access;
+mod named_records;
 pub(crate) mod names;
-pub(crate) mod removal;
+mod removal;
 pub(crate) mod spreadsheets;
 pub(crate) mod users;

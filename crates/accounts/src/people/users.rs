@@ -17,7 +17,7 @@ use triton_metadata::{
 };
 
 use super::{
-    end_access::{delete_all, delete_attendance, end_sessions, with_end_of_sessions},
+    end_access::{end_sessions, with_end_of_sessions},
     names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
@@ -150,6 +150,16 @@ pub(crate) fn with_new_person(change: Change, user: &UserRecord) -> Result<Chang
     change.put(name_key(&user.name), Expect::Absent, &NameRecord { v: 1, user_id: user.id })
 }
 
+/// Adds a changed person to a change. Every change of a role, a group or a course has to come through here.
+pub(crate) fn with_changed(
+    change: Change,
+    before: &Stored<UserRecord>,
+    user: &mut UserRecord,
+) -> Result<Change, JournalError> {
+    user.follow_change(&before.value);
+    change.put(RecordKey::user(user.id), Expect::At(before.revision), user)
+}
+
 fn name_taken(name: &str) -> ApiError {
     conflict(format!("The user name {name} is taken. Choose another one."))
 }
@@ -204,8 +214,8 @@ pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         None => None,
     };
     let user = decide(accounts.journal(), || async {
-        let Stored { value: mut user, revision } = find(accounts, id).await?.ok_or_else(|| not_found(id))?;
-        let was_admin = user.is_active_admin();
+        let before = find(accounts, id).await?.ok_or_else(|| not_found(id))?;
+        let mut user = before.value.clone();
         user.display_name = display_name.clone().unwrap_or(user.display_name);
         user.groups = groups.clone().unwrap_or(user.groups);
         user.role = patch.role.unwrap_or(user.role);
@@ -227,8 +237,8 @@ pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
                 user.forget_wrong_codes();
             }
         }
-        let mut change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
-        if was_admin && !user.is_active_admin() {
+        let mut change = with_changed(Change::new(), &before, &mut user)?;
+        if before.value.is_active_admin() && !user.is_active_admin() {
             change = require_other_admin(accounts, &[id], change).await?;
         }
         if password_hash.is_some() || user.disabled {
@@ -256,12 +266,12 @@ pub(crate) async fn edit_many(
     decide(accounts.journal(), || async {
         let (mut change, mut people, mut demotes_admin) = (None::<Change>, Vec::new(), false);
         for id in ids {
-            let Some(Stored { value: before, revision }) = find(accounts, *id).await? else { continue };
-            let mut user = before.clone();
+            let Some(before) = find(accounts, *id).await? else { continue };
+            let mut user = before.value.clone();
             edit(&mut user)?;
-            if user != before {
-                demotes_admin |= before.is_active_admin() && !user.is_active_admin();
-                change = Some(change.unwrap_or_default().put(RecordKey::user(*id), Expect::At(revision), &user)?);
+            if user != before.value {
+                demotes_admin |= before.value.is_active_admin() && !user.is_active_admin();
+                change = Some(with_changed(change.unwrap_or_default(), &before, &mut user)?);
             }
             people.push(user);
         }
@@ -280,15 +290,13 @@ pub(crate) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
         // Check this before anything is changed.
         require_other_admin(accounts, &[id], Change::new()).await?;
     }
-    // End the links and delete history and attendance before the person, so that a failed request can be repeated. The
+    // End the links and delete the other records before the person, so that a failed request can be repeated. The
     // second calls concern those that were created meanwhile.
     accounts.end_links_of(id).await?;
-    delete_attendance(accounts, id).await?;
-    delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
+    accounts.delete_records_of(id).await?;
     decide(accounts.journal(), || async {
         let Stored { value: user, revision } = find(accounts, id).await?.ok_or_else(|| not_found(id))?;
         let mut change = Change::new().delete(RecordKey::user(id), Expect::At(revision));
-        change = change.delete(RecordKey::saved(id), Expect::Anything).delete(RecordKey::history(id), Expect::Anything);
         // So the person can get a new account with the same name and identity.
         for (key, _) in accounts.store().reservations_of::<NameRecord>(id).await? {
             change = change.delete(key, Expect::Anything);
@@ -301,12 +309,7 @@ pub(crate) async fn delete(accounts: &Accounts, id: UserId) -> Result<(), ApiErr
     })
     .await?;
     accounts.end_links_of(id).await?;
-    // Without the person, sessions and tokens are already invalid.
-    end_sessions(accounts, id).await?;
-    delete_attendance(accounts, id).await?;
-    delete_all(accounts, &RecordKey::positions_prefix(id)).await?;
-    delete_all(accounts, &RecordKey::grades_prefix(id)).await?;
-    delete_all(accounts, &RecordKey::tokens_prefix(id)).await
+    accounts.delete_records_of(id).await
 }
 
 /// Makes a change depend on the existence of another administrator.

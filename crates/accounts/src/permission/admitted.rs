@@ -1,8 +1,11 @@
-//! Lists who can watch a video or a collection, and why. [`super::may`] answers the same question for one caller.
+//! Groups the admissions of a video or a collection for people to read, without those that a wider one covers.
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, UserId, rest::video::Visibility};
-use triton_metadata::records::{CollectionRecord, LinkRecord, People, VideoAccess, VideoRecord, Within};
+use triton_api::{UserId, rest::video::Visibility};
+use triton_metadata::{
+    audience::{self, Admission, Principal, Via},
+    records::{CollectionRecord, People, VideoRecord, Within},
+};
 
 use super::reaches_further;
 
@@ -15,33 +18,17 @@ pub enum Watchable<'a> {
     Collection(&'a CollectionRecord),
 }
 
-/// A part of an audience.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Who<'a> {
-    Everyone,
-    AnyoneWithAddress,
-    Accounts,
-    Owner(UserId),
-    Person(UserId),
-    Group(&'a str),
-    /// The members of the course that this collection stands for.
-    Learners(CollectionId),
-    Instructors(CollectionId),
-    /// People with a guest link that works.
-    Guests,
-}
-
 /// Everybody who can watch, apart from administrators. [`triton_api::rest::video::Audience`] explains the fields.
 #[derive(Debug)]
 pub struct Admitted<'a> {
     pub visibility: Visibility,
-    pub own: Vec<Who<'a>>,
-    pub home: Vec<Who<'a>>,
-    pub editors: Vec<Who<'a>>,
+    pub own: Vec<Principal<'a>>,
+    pub home: Vec<Principal<'a>>,
+    pub editors: Vec<Principal<'a>>,
     pub lent: Vec<Lent<'a>>,
     pub withheld: Option<&'static str>,
     pub wider_than_home: bool,
-    /// The person who has handed in the video. They can watch it even while it is withheld.
+    /// The person who has handed in the video. They can watch it even before its start or its release.
     pub sender: Option<UserId>,
 }
 
@@ -51,112 +38,128 @@ pub struct Lent<'a> {
     pub borrower: &'a CollectionRecord,
     /// Until the start of the loan, only the editors can watch.
     pub has_started: bool,
-    pub audience: Vec<Who<'a>>,
-    pub editors: Vec<Who<'a>>,
+    pub audience: Vec<Principal<'a>>,
+    pub editors: Vec<Principal<'a>>,
 }
 
 /// Computes the whole audience at this time. Ignores `deleted_at`.
 pub fn who_can_watch(watchable: Watchable<'_>, now: Timestamp) -> Admitted<'_> {
-    let (own, home, edited, withheld) = match watchable {
-        Watchable::Video(video, Within { home, .. }) => {
-            let home = home.filter(|home| video.collection == Some(home.id));
-            let own =
-                Sharing { visibility: video.visibility, access: &video.access, links: &video.links, course: None };
-            (own, home.filter(|home| !home.has_ended(now)).map(Sharing::of), home, withheld(video, now))
-        }
+    match watchable {
+        Watchable::Video(video, within) => of_video(video, within, now),
         Watchable::Collection(collection) => {
-            (Sharing::of(collection), None, Some(collection), collection.has_ended(now).then_some("ended"))
+            let shares = Shares::new(audience::of_collection(collection), collection.access.owner, now);
+            let via = Via::Collection(collection.id);
+            let withheld = collection.has_ended(now).then_some("ended");
+            let visibility = shares.visibility(via);
+            let names_editors = visibility == Visibility::Private || withheld.is_some();
+            Admitted {
+                visibility,
+                own: shares.own(via),
+                home: Vec::new(),
+                editors: if names_editors { shares.editors(via) } else { Vec::new() },
+                lent: Vec::new(),
+                withheld,
+                wider_than_home: false,
+                sender: None,
+            }
         }
-    };
-    let unlent = home.map_or(own.visibility, |home| widest(own.visibility, home.visibility));
-    let lent = match watchable {
-        Watchable::Video(video, within) => {
-            within.borrowers.iter().filter_map(|borrower| Lent::of(video, borrower, unlent, now)).collect()
-        }
-        Watchable::Collection(_) => Vec::new(),
-    };
-    let running = lent.iter().filter(|loan| loan.has_started && !loan.borrower.has_ended(now));
-    let visibility = running.map(|loan| loan.borrower.visibility).fold(unlent, widest);
-    let owner = own.access.owner.filter(|_| own.visibility == Visibility::Private).map(Who::Owner);
-    let mut editors = Vec::new();
-    if let Some(collection) = edited.filter(|_| visibility == Visibility::Private || withheld.is_some()) {
-        editors.extend(collection.access.owner.filter(|id| own.access.owner != Some(*id)).map(Who::Owner));
-        editors.extend(chosen(&collection.editors.groups, &collection.editors.users));
-        editors.extend(course_of(collection).map(Who::Instructors));
     }
+}
+
+fn of_video<'a>(video: &'a VideoRecord, within: Within<'a>, now: Timestamp) -> Admitted<'a> {
+    let shares = Shares::new(audience::of_video(video, within), video.access.owner, now);
+    let via_home = video.collection.map(Via::Home);
+    let own = shares.visibility(Via::Own);
+    let unlent = via_home.map_or(own, |via| widest(own, shares.visibility(via)));
+    let mut visibility = unlent;
+    let mut lent = Vec::new();
+    for borrower in within.borrowers {
+        let Some(loan) = video.loan_to(borrower.id) else { continue };
+        let via = Via::Loan(borrower.id);
+        let has_started = loan.available_from.is_none_or(|from| from <= now);
+        if has_started {
+            visibility = widest(visibility, shares.visibility(via));
+        }
+        let editors = if unlent == Visibility::Private { shares.editors(via) } else { Vec::new() };
+        lent.push(Lent { borrower, has_started, audience: shares.beyond(via, unlent), editors });
+    }
+    let withheld = withheld(video, now);
+    let names_editors = visibility == Visibility::Private || withheld.is_some();
+    let running_home = within.home.filter(|home| video.collection == Some(home.id) && !home.has_ended(now));
     Admitted {
         visibility,
-        own: owner.into_iter().chain(own.beyond(Visibility::Private, now)).collect(),
-        home: home.map(|home| home.beyond(own.visibility, now)).unwrap_or_default(),
-        editors,
+        own: shares.own(Via::Own),
+        home: via_home.map(|via| shares.beyond(via, own)).unwrap_or_default(),
+        editors: via_home.filter(|_| names_editors).map(|via| shares.editors(via)).unwrap_or_default(),
         lent,
         withheld,
-        sender: match watchable {
-            Watchable::Video(video, _) => video.watching_sender(),
-            Watchable::Collection(_) => None,
-        },
-        wider_than_home: home.is_some_and(|home| {
-            reaches_further((own.visibility, &People::of(own.access)), (home.visibility, &People::of(home.access)))
+        sender: shares.sender(),
+        wider_than_home: running_home.is_some_and(|home| {
+            reaches_further((own, &People::of(&video.access)), (home.visibility, &People::of(&home.access)))
         }),
     }
 }
 
-impl<'a> Lent<'a> {
-    fn of(video: &VideoRecord, borrower: &'a CollectionRecord, unlent: Visibility, now: Timestamp) -> Option<Self> {
-        let has_started = video.loan_to(borrower.id)?.available_from.is_none_or(|from| from <= now);
-        let audience = if borrower.has_ended(now) { Vec::new() } else { Sharing::of(borrower).beyond(unlent, now) };
-        let mut editors = Vec::new();
-        if unlent == Visibility::Private {
-            editors.extend(borrower.access.owner.filter(|id| video.access.owner != Some(*id)).map(Who::Owner));
-            editors.extend(chosen(&borrower.editors.groups, &borrower.editors.users));
-            editors.extend(course_of(borrower).map(Who::Instructors));
-        }
-        Some(Self { borrower, has_started, audience, editors })
-    }
+/// The admissions whose link or collection has not ended. They include the people who wait while the video is withheld.
+struct Shares<'a> {
+    admissions: Vec<Admission<'a>>,
+    owner: Option<UserId>,
 }
 
-/// The ways in which one video or collection is shared.
-#[derive(Clone, Copy)]
-struct Sharing<'a> {
-    visibility: Visibility,
-    access: &'a VideoAccess,
-    links: &'a [LinkRecord],
-    course: Option<CollectionId>,
-}
-
-impl<'a> Sharing<'a> {
-    fn of(collection: &'a CollectionRecord) -> Self {
-        Self {
-            visibility: collection.visibility,
-            access: &collection.access,
-            links: &collection.links,
-            course: course_of(collection),
-        }
+impl<'a> Shares<'a> {
+    fn new(all: impl Iterator<Item = Admission<'a>>, owner: Option<UserId>, now: Timestamp) -> Self {
+        Self { admissions: all.filter(|one| one.share_times.until.is_none_or(|end| now < end)).collect(), owner }
     }
 
-    /// The people whom it adds to those of another visibility.
-    fn beyond(self, other: Visibility, now: Timestamp) -> Vec<Who<'a>> {
-        let mut added = match self.visibility {
-            Visibility::Private if other == Visibility::Private => chosen(&self.access.groups, &self.access.users),
-            Visibility::Internal if other == Visibility::Private => vec![Who::Accounts],
-            Visibility::Unlisted if other.is_restricted() => vec![Who::AnyoneWithAddress],
-            Visibility::Public if other != Visibility::Public => vec![Who::Everyone],
-            _ => Vec::new(),
+    fn people(&self, via: Via) -> impl Iterator<Item = Principal<'a>> {
+        self.admissions.iter().filter(move |one| one.via == via).map(|one| one.who)
+    }
+
+    fn visibility(&self, via: Via) -> Visibility {
+        let of = |who| match who {
+            Principal::Everyone => Visibility::Public,
+            Principal::AnyoneWithAddress => Visibility::Unlisted,
+            Principal::Accounts => Visibility::Internal,
+            _ => Visibility::Private,
         };
-        if self.visibility.is_restricted() && other.is_restricted() {
-            added.extend(self.course.map(Who::Learners));
-            added.extend(self.links.iter().any(|link| link.is_live(now)).then_some(Who::Guests));
-        }
+        self.people(via).map(of).fold(Visibility::Private, widest)
+    }
+
+    fn own(&self, via: Via) -> Vec<Principal<'a>> {
+        let owner = self.owner.filter(|_| self.visibility(via) == Visibility::Private).map(Principal::Owner);
+        owner.into_iter().chain(self.beyond(via, Visibility::Private)).collect()
+    }
+
+    /// The viewers whom this way adds to those of another visibility. One link stands for all.
+    fn beyond(&self, via: Via, other: Visibility) -> Vec<Principal<'a>> {
+        let both = widest(self.visibility(via), other);
+        let is_added = |who: &Principal<'_>| match who {
+            Principal::Everyone => other != Visibility::Public,
+            Principal::AnyoneWithAddress => other.is_restricted(),
+            Principal::Accounts => other == Visibility::Private,
+            Principal::Group(_) | Principal::Person(_) => both == Visibility::Private,
+            Principal::Learners(_) | Principal::Guests(_) => both.is_restricted(),
+            _ => false,
+        };
+        let mut added: Vec<Principal<'a>> = self.people(via).filter(is_added).collect();
+        added.dedup_by(|first, second| matches!((first, second), (Principal::Guests(_), Principal::Guests(_))));
         added
     }
-}
 
-fn chosen<'a>(groups: &'a [String], users: &[UserId]) -> Vec<Who<'a>> {
-    groups.iter().map(String::as_str).map(Who::Group).chain(users.iter().copied().map(Who::Person)).collect()
-}
+    /// The owner of a collection and its editors, without the owner of the video.
+    fn editors(&self, via: Via) -> Vec<Principal<'a>> {
+        let owner = self.people(via).find_map(|who| if let Principal::Owner(id) = who { Some(id) } else { None });
+        let is_other_editor = |who: &Principal<'_>| match *who {
+            Principal::Owner(id) | Principal::Editor(id) => Some(id) != owner,
+            who => who.is_in_charge(),
+        };
+        let named_owner = owner.filter(|_| owner != self.owner).map(Principal::Owner);
+        named_owner.into_iter().chain(self.people(via).filter(is_other_editor)).collect()
+    }
 
-fn course_of(collection: &CollectionRecord) -> Option<CollectionId> {
-    collection.course.as_ref().map(|_| collection.id)
+    fn sender(&self) -> Option<UserId> {
+        self.admissions.iter().find_map(|one| if let Principal::Sender(id) = one.who { Some(id) } else { None })
+    }
 }
 
 fn widest(first: Visibility, second: Visibility) -> Visibility {

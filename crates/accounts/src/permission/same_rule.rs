@@ -12,13 +12,14 @@ use triton_api::{
     },
 };
 use triton_metadata::{
+    audience::{FormerAudience, Principal},
     journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
     records::{CollectionRecord, CourseId, Enrolment, EntriesRecord, HandIn, LoanRecord, People, VideoRecord, Within},
     store::{CollectionListing, Durability, EntryListing, Learning, ListViewer, MediaAudience, Store, VideoListing},
 };
 
 use super::{Action, is_in_charge_of, is_visible, list_viewer, may, may_collection, may_download, watching_ends_at};
-use crate::{Admitted, Identity, Lent, Person, Watchable, Who, who_can_watch};
+use crate::{Admitted, Identity, Lent, Person, Watchable, records::UserRecord, who_can_watch};
 
 const SEED: u64 = 1;
 const VIDEOS: u32 = 200;
@@ -44,7 +45,7 @@ async fn lists_and_media_follow_the_rules_of_may() {
     }
     let home = |video: &VideoRecord| collections.iter().find(|home| Some(home.id) == video.collection);
     let within = |video: &VideoRecord| Within { home: home(video), borrowers: collections };
-    let videos: Vec<_> = (0..VIDEOS).map(|_| random.video()).collect();
+    let videos: Vec<_> = (0..VIDEOS).map(|_| random.video_with_edit()).collect();
     for video in &videos {
         journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, video).unwrap()).await.unwrap();
         let is_open = store.media_state(video.id).await.unwrap().audience() != MediaAudience::GrantOnly;
@@ -63,6 +64,9 @@ async fn lists_and_media_follow_the_rules_of_may() {
             }
         }
         let viewer = list_viewer(&caller, true);
+        // A small library takes the way for people who reach few videos. The summary has the plain condition.
+        let count = videos.iter().filter(|video| is_listed(true, video)).count();
+        assert_eq!(store.summary(&viewer).await.unwrap().count, count as u64, "{caller:?}");
         let listing = CollectionListing { viewer: viewer.clone(), limit: usize::MAX, ..Default::default() };
         let found = store.collections(&listing).await.unwrap();
         for collection in collections {
@@ -84,7 +88,7 @@ async fn lists_and_media_follow_the_rules_of_may() {
                 let is_member =
                     (video.collection == Some(collection.id) || loan.is_some()) && video.deleted_at.is_none();
                 let waits = !is_in_charge && loan.is_some_and(|loan| loan.available_from == Some(Timestamp::MAX));
-                let expected = !waits && ((is_member && is_presentable(video)) || is_listed(true, video));
+                let expected = !waits && ((is_member && is_presentable(&caller, video)) || is_listed(true, video));
                 assert_eq!(inside.contains(&video.id), expected, "inside: {caller:?} {collection:?} {video:?}");
                 assert!(!expected || is_visible(&caller, video, within(video)), "{caller:?} {collection:?} {video:?}");
             }
@@ -141,7 +145,8 @@ fn sender_gains_only_the_right_to_watch_and_nobody_else_gains_anything() {
         };
         let (watched_before, others) = rights(&unsigned);
         let is_reached = launched(&caller).is_none_or(|course| video.collection == Some(course));
-        let is_sender = is_reached && sender.is_some() && sender == caller.viewer_id();
+        let has_ended = video.available_until == Some(Timestamp::UNIX_EPOCH);
+        let is_sender = is_reached && !has_ended && sender.is_some() && sender == caller.viewer_id();
         assert_eq!(rights(&video), (watched_before || is_sender, others), "{caller:?} {video:?}");
         gains += usize::from(is_sender && !watched_before);
     }
@@ -212,25 +217,29 @@ fn launched(caller: &Identity) -> Option<CollectionId> {
 
 /// Reads an audience as a person would.
 fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
-    let includes = |who: &Who<'_>| match (*who, caller) {
-        (Who::Everyone | Who::AnyoneWithAddress, _) | (Who::Accounts, Identity::Person(_)) => true,
-        (Who::Owner(id) | Who::Person(id), Identity::Person(person)) => person.id == id,
-        (Who::Group(name), Identity::Person(person)) => person.groups.iter().any(|group| group == name),
-        (Who::Learners(id), Identity::Person(person)) => person.learning.enrolment(id).is_some(),
-        (Who::Instructors(id), Identity::Person(person)) => {
+    let includes = |who: &Principal<'_>| match (*who, caller) {
+        (Principal::Everyone | Principal::AnyoneWithAddress, _) | (Principal::Accounts, Identity::Person(_)) => true,
+        (Principal::Owner(id) | Principal::Person(id) | Principal::Editor(id), Identity::Person(person)) => {
+            person.id == id
+        }
+        (Principal::Group(name) | Principal::EditorGroup(name), Identity::Person(person)) => {
+            person.groups.iter().any(|group| group == name)
+        }
+        (Principal::Learners(id), Identity::Person(person)) => person.learning.enrolment(id).is_some(),
+        (Principal::Instructors(id), Identity::Person(person)) => {
             person.learning.enrolment(id).is_some_and(|one| one.teaches)
         }
         _ => false,
     };
     let can_edit = matches!(caller, Identity::Person(person) if person.role != Role::Viewer);
-    let home_owner = admitted.editors.iter().filter(|who| matches!(who, Who::Owner(_)));
+    let home_owner = admitted.editors.iter().filter(|who| matches!(who, Principal::Owner(_)));
     let is_lent = |Lent { has_started, audience, editors, .. }: &Lent<'_>| {
         (*has_started && audience.iter().any(includes))
-            || editors.iter().any(|who| (can_edit || matches!(who, Who::Owner(_))) && includes(who))
+            || editors.iter().any(|who| (can_edit || matches!(who, Principal::Owner(_))) && includes(who))
     };
     (admitted.withheld.is_none() && admitted.lent.iter().any(is_lent))
         || (can_edit && admitted.editors.iter().any(includes))
-        || admitted.sender.is_some_and(|id| includes(&Who::Person(id)))
+        || admitted.sender.is_some_and(|id| includes(&Principal::Person(id)))
         || (admitted.withheld.is_none() && admitted.own.iter().chain(&admitted.home).chain(home_owner).any(includes))
 }
 
@@ -257,6 +266,7 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
     let mut plain = video.clone();
     (plain.available_from, plain.available_until, plain.hand_in, plain.is_released) = (None, None, None, None);
     plain.access.owner = None;
+    plain.former_audience = None;
     let mut listed: Vec<_> =
         within.borrowers.iter().filter(|one| one.visibility != Visibility::Unlisted).cloned().collect();
     for collection in &mut listed {
@@ -264,11 +274,17 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
     }
     let home = listed.iter().find(|home| Some(home.id) == video.collection);
     let is_in_audience = may(&as_viewer, Action::Watch, &plain, Within { home, borrowers: &listed });
-    video.visibility != Visibility::Unlisted && is_in_audience && (is_in_charge || is_presentable(video))
+    video.visibility != Visibility::Unlisted && is_in_audience && (is_in_charge || is_presentable(caller, video))
 }
 
-fn is_presentable(video: &VideoRecord) -> bool {
-    !video.is_withheld() && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
+fn is_presentable(caller: &Identity, video: &VideoRecord) -> bool {
+    let waits = video.only_viewers().is_some_and(|former| match caller {
+        Identity::Person(person) if person.scopes.contains(&Scope::Read) => {
+            !former.includes(&person.memberships, person.learning.is_outsider)
+        }
+        _ => true,
+    });
+    !waits && !video.is_withheld() && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
 }
 
 async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
@@ -277,17 +293,11 @@ async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
 }
 
 fn person(id: UserId, role: Role, groups: Vec<String>, scopes: Vec<Scope>, learning: Learning) -> Identity {
-    let (name, credential) = ("x".to_owned(), RecordKey::session(id, "x"));
-    Identity::Person(Arc::new(Person {
-        id,
-        display_name: name.clone(),
-        name,
-        role,
-        groups,
-        scopes,
-        credential,
-        learning,
-    }))
+    let mut user = UserRecord::new("x".to_owned(), "x".to_owned(), role, groups);
+    (user.id, user.created_at) = (id, Timestamp::UNIX_EPOCH);
+    user.courses.clone_from(&learning.courses);
+    user.joined_at.insert(GROUPS[0].to_owned(), Timestamp::MAX);
+    Identity::Person(Arc::new(Person { learning, ..Person::new(user, scopes, RecordKey::session(id, "x")) }))
 }
 
 struct Random {
@@ -327,12 +337,36 @@ impl Random {
         }
         let is_released = self.rng.random_bool(0.5);
         let sender = self.rng.random_bool(0.7).then(|| self.one_of(&ids));
-        let hand_in =
-            HandIn { link: LinkId::generate(), len_bytes: 1, from: None, sender, assignment: None, is_released };
+        let hand_in = HandIn {
+            link: LinkId::generate(),
+            len_bytes: 1,
+            from: None,
+            sender,
+            assignment: None,
+            is_released,
+            title: None,
+            file_name: None,
+        };
         video.hand_in = self.rng.random_bool(0.2).then_some(hand_in);
         video.is_released = self.one_of(&[None, None, None, None, Some(true), Some(false)]);
         let mut json = serde_json::json!(video);
         (json["state"], json["deleted_at"]) = (serde_json::json!(state), serde_json::json!(deleted_at));
+        serde_json::from_value(json).unwrap()
+    }
+
+    /// Every third video waits for a new file.
+    fn video_with_edit(&mut self) -> VideoRecord {
+        let mut principals = vec![Principal::Everyone, Principal::Accounts];
+        principals.extend(self.ids.map(Principal::Person));
+        principals.extend(GROUPS.map(Principal::Group));
+        principals.extend(self.collections.map(Principal::Learners));
+        let principals = self.some_of(&principals, 0.15).into_iter().map(Principal::name).collect();
+        let former_audience = Some(FormerAudience { since: Timestamp::now(), principals });
+        let mut json = serde_json::json!(self.video());
+        json["former_audience"] = serde_json::json!(former_audience);
+        if self.rng.random_ratio(1, 3) {
+            json["replacement"] = json["original"].clone();
+        }
         serde_json::from_value(json).unwrap()
     }
 

@@ -30,15 +30,15 @@ use triton_metadata::{
 use utoipa::IntoParams;
 
 use super::session_routes::signed_in;
-use crate::people::{
-    names::checked_groups,
-    users::{self, create_with, free_name},
-};
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange, Person, Unaudited,
     identity::group_authority::GroupAuthority,
     links,
     mail::{self, Letter, limits::Counted},
+    people::{
+        names::checked_groups,
+        users::{self, create_with, free_name},
+    },
     records::{InvitationRecord, UserRecord},
 };
 
@@ -312,9 +312,8 @@ pub(super) async fn accept_with_account(
         return Ok(());
     }
     let accepted = with_one_use(accounts, Some(invitation), |invited_groups| async move {
-        let Some(Stored { value: before, revision }) = users::find(accounts, id).await? else {
-            return Ok((None, None));
-        };
+        let Some(stored) = users::find(accounts, id).await? else { return Ok((None, None)) };
+        let before = &stored.value;
         let role = before.role.max(invitation.role);
         let groups = checked_groups(&[&before.groups[..], &invited_groups.unwrap_or_default()].concat())?;
         let has_access = is_allowed || !before.needs_claim;
@@ -324,8 +323,8 @@ pub(super) async fn accept_with_account(
         if before.disabled || adds_nothing || returns_with_more {
             return Ok((None, None));
         }
-        let user = UserRecord { role, groups, needs_claim: before.needs_claim && is_allowed, ..before };
-        let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
+        let mut user = UserRecord { role, groups, needs_claim: before.needs_claim && is_allowed, ..before.clone() };
+        let change = users::with_changed(Change::new(), &stored, &mut user)?;
         Ok::<_, ApiError>((Some(user), Some(change)))
     })
     .await?;

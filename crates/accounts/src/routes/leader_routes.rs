@@ -18,11 +18,10 @@ use triton_http::{
 };
 use triton_metadata::store::{PeopleListing, PeopleScope, PeopleSet};
 
-use super::group_routes;
-use crate::people::users;
 use crate::{
-    Accounts, AuditDetail, Identity, NotedChange, Unaudited,
+    Accounts, AuditDetail, Identity, NotedChange, Unaudited, groups,
     identity::{Admin, group_authority::GroupAuthority},
+    people::users,
     records::{Appointment, UserRecord},
     single_sign_on::Provider,
 };
@@ -58,8 +57,8 @@ pub(super) async fn set_leaders(
     if new.users.len() > LEADERS_MAX {
         return Err(unprocessable(format!("A group can have at most {LEADERS_MAX} leaders.")));
     }
-    let group = group_routes::find(&accounts, &name).await?;
-    group_routes::check_settled(&accounts, &name).await?;
+    let group = groups::find(&accounts, &name).await?;
+    groups::check_settled(&accounts, &name).await?;
     let wanted = accounts.ids_of(&new.users).await?;
     if !wanted.is_empty() {
         accounts.membership().require(Feature::GroupLeaders)?;
@@ -123,7 +122,7 @@ pub(super) async fn list_members(
     Query(paging): Query<PeoplePaging>,
 ) -> Result<Json<Page<GroupMember>>, ApiError> {
     if authority.over_group(&name)?.is_none() {
-        group_routes::find(&accounts, &name).await?;
+        groups::find(&accounts, &name).await?;
     }
     let listing = PeopleListing { group: Some(name), scope: PeopleScope::Active, ..PeopleListing::default() };
     let Page { items: members, next_cursor } = accounts.page_of_people(listing, paging).await?;
@@ -159,7 +158,7 @@ pub(super) async fn remove_member(
 ) -> Result<impl IntoResponse, ApiError> {
     authority.over_group(&name)?;
     // The rest of a renaming would bring the person back.
-    group_routes::check_settled(&accounts, &name).await?;
+    groups::check_settled(&accounts, &name).await?;
     let absent = || ApiError::not_found("This person is not in the group.");
     let ids = [id];
     let changed = users::edit_many(&accounts, &ids, |user| {

@@ -2,11 +2,11 @@
 
 mod activity_routes;
 pub(crate) mod bulk;
-pub(crate) mod group_routes;
+mod group_routes;
 mod identity_routes;
 pub(crate) mod invitation_routes;
 mod leader_routes;
-pub(crate) mod list_routes;
+mod list_routes;
 mod provider_routes;
 mod session_routes;
 mod token_routes;

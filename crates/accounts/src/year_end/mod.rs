@@ -24,7 +24,10 @@ use triton_metadata::{
     store::{StoreError, Stored},
 };
 
-use crate::{Accounts, Identity, NotedChange, groups::group_references, routes::group_routes};
+use crate::{
+    Accounts, Identity, NotedChange,
+    groups::{self, group_references},
+};
 
 /// The record of the last run. Backups contain it, so a restored run continues at the step that fits the groups.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -145,13 +148,13 @@ impl Accounts {
                 (None, Some(("group-shares-ended", group.clone())))
             }
             Step::Dissolve { group } => {
-                group_routes::check_not_renaming(self, group).await?;
+                groups::check_not_renaming(self, group).await?;
                 group_references::remove(&fenced, group).await?;
                 (Some(group), Some(("group-deleted", group.clone())))
             }
             Step::Move { from, to } => {
-                let group = group_routes::all(self).await?.remove(from);
-                group_routes::rename(&fenced, &group.unwrap_or_else(|| group_routes::empty(from.clone())), to).await?;
+                let group = groups::all(self).await?.remove(from);
+                groups::rename(&fenced, &group.unwrap_or_else(|| groups::empty(from.clone())), to).await?;
                 (Some(from), Some(("group-renamed", format!("{from} → {to}"))))
             }
         };
@@ -161,11 +164,11 @@ impl Accounts {
         record.ended_at = record.steps.is_empty().then(clock::now);
         let mut change = Change::new().put(RecordKey::year_end(), Expect::At(run.revision), &record)?;
         if let Some(name) = freed {
-            change = change.delete(group_routes::key(name), Expect::Anything);
+            change = change.delete(groups::key(name), Expect::Anything);
         }
         self.journal().commit(change).await?;
         if let Some((event, detail)) = noted {
-            group_routes::note(self, caller, event, &detail).await;
+            groups::note(self, caller, event, &detail).await;
         }
         if record.ended_at.is_some() {
             self.note_year(caller, "year-ended", None).await;

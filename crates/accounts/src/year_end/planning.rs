@@ -22,7 +22,7 @@ use super::{
     group_order::{self, KnownGroups, problem},
     lock,
 };
-use crate::{Accounts, Identity, people::users, records::UserRecord, routes::group_routes};
+use crate::{Accounts, Identity, groups, people::users, records::UserRecord};
 
 /// The number of people or collections in one step. Each step rewrites the record of the run.
 const IDS_PER_STEP: usize = 20;
@@ -80,10 +80,10 @@ pub(super) fn next_number(last: Option<&YearRecord>) -> u32 {
 }
 
 pub(super) async fn known_groups(accounts: &Accounts) -> Result<KnownGroups, ApiError> {
-    let records = group_routes::records(accounts).await?.into_iter();
+    let records = groups::records(accounts).await?.into_iter();
     Ok(KnownGroups {
         renamings: records.filter_map(|one| Some(GroupMove { to: one.renamed_to?, from: one.name })).collect(),
-        existing: group_routes::all(accounts).await?,
+        existing: groups::all(accounts).await?,
         shared: accounts.store().groups_with_shares().await?.into_iter().collect(),
     })
 }

@@ -160,7 +160,7 @@ mod tests {
     use triton_api::rest::account::Group;
 
     use super::*;
-    use crate::routes::group_routes::empty;
+    use crate::groups::empty;
 
     #[test]
     fn classes_move_up_and_the_top_year_leaves() {

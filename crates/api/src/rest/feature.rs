@@ -51,11 +51,13 @@ pub enum Feature {
     Lti,
     /// The early renditions, with their blobs and jobs.
     EarlyRenditions,
+    /// Playback grants that name their person, and end with that person's rights.
+    PersonalGrants,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 24] = [
+    pub const ALL: [Self; 25] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -80,6 +82,7 @@ impl Feature {
         Self::Outbox,
         Self::Lti,
         Self::EarlyRenditions,
+        Self::PersonalGrants,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -109,6 +112,7 @@ impl Feature {
             Self::Outbox => "outbox",
             Self::Lti => "lti",
             Self::EarlyRenditions => "early-renditions",
+            Self::PersonalGrants => "personal-grants",
         }
     }
 
@@ -139,6 +143,7 @@ impl Feature {
             Self::Outbox => "miss events, and deliver nothing as the leader",
             Self::Lti => "end the loans of instructors, and show internal videos to people from a learning platform",
             Self::EarlyRenditions => "fail to play new videos, and let them wait for unknown jobs",
+            Self::PersonalGrants => "refuse the addresses of restricted videos",
         }
     }
 
@@ -169,6 +174,7 @@ impl Feature {
             Self::Outbox => "Sending mails and webhooks",
             Self::Lti => "Connecting a learning platform",
             Self::EarlyRenditions => "Playing all of a video while it is encoded",
+            Self::PersonalGrants => "Ending playback when a person leaves a group or a course",
         }
     }
 }

@@ -17,6 +17,10 @@ pub mod kind {
     pub const SPHERICAL: &str = "spherical";
     /// A recovery had to guess the file or the cuts. The video is withheld until somebody sets `released`.
     pub const RECOVERED: &str = "recovered";
+    /// People have gained access while a cut or a new file is pending. They wait for the new version.
+    pub const WAITING: &str = "waiting";
+    /// A cut or a new file has failed. New viewers wait until it succeeds, or somebody discards it.
+    pub const FAILED_EDIT: &str = "failed-edit";
     /// A limit or a fault has ended the broadcast.
     pub const STOPPED: &str = "stopped";
 }
@@ -24,8 +28,8 @@ pub mod kind {
 /// A fact about the uploaded file that its owner should know, such as a part that viewers do not get.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FileNotice {
-    /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered` or `stopped`.
-    /// Later versions may add more.
+    /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
+    /// `failed-edit` or `stopped`. Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

@@ -41,7 +41,7 @@ use triton_api::{
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
-    records::RestoreRecord,
+    records::{WorkKind, WorkMark},
     store::StoreError,
 };
 
@@ -197,12 +197,13 @@ impl Cluster {
         if snapshot.revision() < committed {
             return Err(OrphanError::Lagging);
         }
-        if snapshot.get::<serde_json::Value>(&RecordKey::metadata_import()).await?.is_some() {
-            return Err(OrphanError::Import);
-        }
-        let restore = snapshot.get::<RestoreRecord>(&RecordKey::restore()).await?;
-        if restore.is_some_and(|restore| restore.value.is_running(run.began_at)) {
-            return Err(OrphanError::Restore);
+        for (kind, key, obstacle) in [
+            (WorkKind::Import, RecordKey::metadata_import(), OrphanError::Import),
+            (WorkKind::Restore, RecordKey::restore(), OrphanError::Restore),
+        ] {
+            if snapshot.get::<WorkMark>(&key).await?.is_some_and(|mark| mark.value.is_unfinished(kind, run.began_at)) {
+                return Err(obstacle);
+            }
         }
         Ok(References::read(&mut snapshot).await?)
     }

@@ -210,13 +210,37 @@ impl RecordKey {
 
     /// The common prefix of the keys of all grades of a person.
     pub fn grades_prefix(user: UserId) -> String {
-        format!("grade/{user}/")
+        format!("{}{user}/", Self::GRADES_PREFIX)
     }
+
+    /// The common prefix of the keys of all grades.
+    pub const GRADES_PREFIX: &str = "grade/";
+
+    /// Exists as soon as this installation has queued the undelivered grades of a platform.
+    pub fn grades_queued(platform: PlatformId) -> Self {
+        Self(format!("{}{platform}", Self::GRADES_QUEUED_PREFIX))
+    }
+
+    /// The common prefix of these keys.
+    pub const GRADES_QUEUED_PREFIX: &str = "cluster/grades-queued-";
 
     /// The backup that is being restored, or was restored.
     pub fn restore() -> Self {
         Self("cluster/restore".to_owned())
     }
+
+    /// A task that has not ended. Each request has its own `id`, so that it ends no other one.
+    pub fn task(leaver: Option<UserId>, id: &str) -> Self {
+        Self(format!("{}{id}", Self::tasks_prefix(leaver)))
+    }
+
+    /// The common prefix of the keys of all tasks about one person, or about none.
+    pub fn tasks_prefix(leaver: Option<UserId>) -> String {
+        leaver.map_or_else(|| "cluster/task/year/".to_owned(), |id| format!("{}{id}/", Self::LEAVERS_PREFIX))
+    }
+
+    /// The common prefix of the keys of all tasks about people.
+    pub const LEAVERS_PREFIX: &str = "cluster/task/person/";
 
     /// The used space on each of the last days.
     pub fn space_history() -> Self {
@@ -431,6 +455,11 @@ impl RecordKey {
     /// The id of the collection, if this is the record of one.
     pub fn collection_id(&self) -> Option<CollectionId> {
         self.0.strip_prefix("collection/")?.parse().ok()
+    }
+
+    /// The id of the person, if this is the record of one.
+    pub(crate) fn user_id(&self) -> Option<UserId> {
+        self.0.strip_prefix("user/")?.parse().ok()
     }
 
     /// The id after the kind. For the kinds that belong to a video, it is the id of this video.

@@ -3,14 +3,14 @@
 //! Every decision about one of its videos reads the collection's record. So the long lists of videos have a record of
 //! their own.
 
-use jiff::{Timestamp, civil::Date};
+use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     CollectionId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
-use super::{CourseId, LinkRecord, VideoAccess};
+use super::{Availability, CourseId, LinkRecord, VideoAccess};
 
 /// The record of a collection. The videos name their home in their own records.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -99,9 +99,20 @@ impl CollectionRecord {
         Self { title: "Saved".to_owned(), created_at: Timestamp::UNIX_EPOCH, ..new }
     }
 
+    /// The time in which it admits its audience.
+    pub fn availability(&self) -> Availability {
+        Availability { from: None, until: self.available_until }
+    }
+
     /// Returns true if it admits only the people in charge of it at this time.
     pub fn has_ended(&self, now: Timestamp) -> bool {
         self.available_until.is_some_and(|until| until <= now)
+    }
+
+    /// The time of the deletion, unless it waits for a confirmation.
+    pub fn deletion_time(&self) -> Option<Timestamp> {
+        let day = self.delete_on.filter(|_| !self.deletion_waits)?;
+        TimeZone::UTC.to_timestamp(day.at(12, 0, 0, 0)).ok()
     }
 
     /// Returns true if its hand-in links may work.

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{CollectionId, PlatformId, UnknownFields};
 
-use crate::journal::RecordKey;
+use crate::{audience::Principal, journal::RecordKey};
 
 /// The course that a collection stands for. It is a part of the collection's record. Without it, enrolments grant nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,4 +53,12 @@ pub struct Enrolment {
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
+}
+
+impl Enrolment {
+    /// The principals to which it adds its person. Instructors are members, too.
+    pub fn principals<'a>(&self) -> impl Iterator<Item = Principal<'a>> + use<'a> {
+        let instructors = self.teaches.then_some(Principal::Instructors(self.collection));
+        std::iter::once(Principal::Learners(self.collection)).chain(instructors)
+    }
 }

@@ -12,9 +12,6 @@ pub struct LoanRecord {
     pub collection: CollectionId,
     /// The loan ends when this person no longer manages the video and the collection. Operators leave it empty.
     pub lender: Option<UserId>,
-    /// True while an administrator hands over or removes the lender. The loan then outlasts the lender's rights.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_in_transit: bool,
     pub created_at: Timestamp,
     /// The time until which only the people in charge of the collection may watch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -30,20 +27,7 @@ pub struct LoanRecord {
 impl LoanRecord {
     pub fn new(collection: CollectionId, lender: Option<UserId>) -> Self {
         let (created_at, epoch) = (clock::now(), rand::random());
-        Self {
-            collection,
-            lender,
-            is_in_transit: false,
-            created_at,
-            available_from: None,
-            epoch,
-            rest: UnknownFields::new(),
-        }
-    }
-
-    /// The time in which the audience of the borrower may watch, apart from the video's own times.
-    pub fn availability(&self, borrower: &CollectionRecord) -> Availability {
-        Availability { from: self.available_from, until: borrower.available_until }
+        Self { collection, lender, created_at, available_from: None, epoch, rest: UnknownFields::new() }
     }
 }
 
@@ -56,7 +40,22 @@ pub struct Availability {
 
 impl Availability {
     pub fn contains(self, time: Timestamp) -> bool {
-        self.from.is_none_or(|from| from <= time) && self.until.is_none_or(|until| time < until)
+        self.has_begun(time) && self.until.is_none_or(|until| time < until)
+    }
+
+    pub fn has_begun(self, time: Timestamp) -> bool {
+        self.from.is_none_or(|from| from <= time)
+    }
+
+    /// The time that lies in both.
+    #[must_use]
+    pub fn and(self, other: Self) -> Self {
+        let until = if other.ends_before(self) { other.until } else { self.until };
+        Self { from: self.from.max(other.from), until }
+    }
+
+    pub fn ends_before(self, other: Self) -> bool {
+        self.until.is_some_and(|end| other.until.is_none_or(|other_end| end < other_end))
     }
 }
 

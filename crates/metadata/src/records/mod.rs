@@ -17,7 +17,6 @@ mod messages;
 mod packed;
 mod position_record;
 mod poster;
-mod restore_record;
 mod stream_record;
 mod tags;
 mod title;
@@ -27,6 +26,7 @@ mod trash_record;
 mod upload_record;
 mod video_media;
 mod video_record;
+mod work_mark;
 
 pub use caption_record::{AvailableCaption, CaptionRecord};
 pub use collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People};
@@ -40,7 +40,6 @@ pub use messages::{
 };
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
-pub use restore_record::RestoreRecord;
 pub use stream_record::{StreamLinkTarget, StreamRecord};
 pub use tags::{TagError, checked_tags, folded_tag};
 pub use title::{Title, TitleError, title_of_file};
@@ -54,3 +53,4 @@ pub use video_media::{
     SourceNote, Work, cut_chapters,
 };
 pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};
+pub use work_mark::{RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};

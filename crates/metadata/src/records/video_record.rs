@@ -13,6 +13,7 @@ use triton_api::{
 };
 
 use super::{Availability, CaptionRecord, Event, LoanRecord, Media, Refusal, title_of_file};
+use crate::audience::FormerAudience;
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -70,6 +71,9 @@ pub struct VideoRecord {
     /// Set if its upload asked to wait for a release. A hand-in has its own mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_released: Option<bool>,
+    /// The people who could watch it when its pending edit began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_audience: Option<FormerAudience>,
     /// The process that is receiving the upload.
     #[serde(default, rename = "uploader")]
     pub receiving_process: Option<String>,
@@ -126,6 +130,12 @@ pub struct HandIn {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<String>,
     pub is_released: bool,
+    /// The title that the sender gave it. Editors can change that of the video.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    /// The name of the sender's file. Editors can replace that of the video.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_name: Option<String>,
 }
 
 /// A link with which people without an account can watch a video, a collection or a stream, or hand in videos.
@@ -277,6 +287,7 @@ impl VideoRecord {
             available_until: None,
             hand_in: None,
             is_released: None,
+            former_audience: None,
             receiving_process: None,
             rest: UnknownFields::new(),
         }

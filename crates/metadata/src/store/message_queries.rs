@@ -7,7 +7,7 @@ use sqlx::{QueryBuilder, Row as _, Sqlite, SqliteConnection};
 use triton_api::{CollectionId, UserId};
 
 use super::{
-    During, Store, StoreError, Stored,
+    During, ListViewer, Store, StoreError, Stored,
     library::{audience_rows::course_principals, json_list},
     projection::enum_name,
 };
@@ -40,10 +40,13 @@ pub struct NoticeWindow {
 #[derive(Debug, Clone, Copy)]
 pub struct NoticeReader<'a> {
     pub id: UserId,
+    /// With their former names.
     pub groups: &'a [String],
     pub courses: &'a [Enrolment],
     pub pinned: &'a [CollectionId],
     pub is_admin: bool,
+    /// Tells for which videos and collections the person answers.
+    pub viewer: &'a ListViewer,
 }
 
 impl NoticeWindow {
@@ -84,7 +87,19 @@ impl Store {
                WHERE principal IN (SELECT value FROM json_each(",
         );
         let named = named.map(|recipient| recipient.to_string()).chain(course_principals(reader.courses));
-        query.push_bind(json_list(named)).push("))) ORDER BY +n.at_ms DESC LIMIT ").push_bind(limit);
+        query.push_bind(json_list(named)).push("))");
+        if matches!(reader.viewer, ListViewer::Person { can_edit: true, .. }) {
+            query.push(format_args!(
+                " UNION ALL {} CROSS JOIN videos v ON v.id = substr(o.principal, 3) WHERE ",
+                roles("v")
+            ));
+            reader.viewer.push_answers_for_video(&mut query);
+        }
+        if reader.is_admin {
+            query.push(format_args!(" UNION ALL {} WHERE ", roles("m")));
+            reader.viewer.push_answers_for_collection(&mut query, "substr(o.principal, 3)");
+        }
+        query.push(") ORDER BY +n.at_ms DESC LIMIT ").push_bind(limit);
         let rows = query.build().fetch_all(&self.readers).await.during("listing notices")?;
         Ok(rows.iter().filter_map(|row| serde_json::from_str(row.get(3)).ok()).collect())
     }
@@ -132,6 +147,13 @@ impl Store {
         let row = query.bind(receiver).fetch_one(&self.readers).await.during("counting messages")?;
         Ok((row.get(0), row.get(1)))
     }
+}
+
+/// Begins a query over the recipients `o` of all notices for one kind of role.
+fn roles(letter: &str) -> String {
+    format!(
+        "SELECT o.principal FROM (SELECT DISTINCT principal FROM notices WHERE principal > '{letter}:' AND principal < '{letter};') o"
+    )
 }
 
 /// Lists the recipients of a record of notices. One that this version cannot read has none.

@@ -7,6 +7,7 @@ mod disk_fault;
 mod early_queries;
 mod job_queries;
 mod library;
+mod media_state;
 mod message_queries;
 mod packed_queries;
 mod people;
@@ -17,6 +18,7 @@ mod search_words;
 mod snapshot;
 mod title_order;
 mod typed_letters;
+mod unfinished_work;
 mod upload_queries;
 mod video_queries;
 mod word_forms;
@@ -42,13 +44,13 @@ pub use library::{
     list_viewer::{Learning, ListViewer},
     loan_queries::{AlikeLoans, LoanScope},
 };
+pub use media_state::{MediaAudience, MediaState, Publication};
 pub use message_queries::{NoticeMark, NoticeReader, NoticeWindow};
 pub use people::{
     listing::{GroupMatch, PeopleListing, PeopleScope},
     lookups::{GroupCount, PeopleSet},
 };
 pub use projection::check as check_record;
-pub use publications::{MediaAudience, MediaState, Publication};
 pub(crate) use reload::{IncomingBatch, PROGRESS_INTERVAL};
 pub use snapshot::Snapshot;
 pub use upload_queries::UnfinishedUploads;
@@ -214,6 +216,7 @@ fn migrator() -> Migrator {
         migration(12, "notices and outbox", include_str!("../../../../migrations/0012_notices_and_outbox.sql")),
         migration(13, "comments", include_str!("../../../../migrations/0013_comments.sql")),
         migration(14, "people", include_str!("../../../../migrations/0014_people.sql")),
+        migration(15, "former audiences", include_str!("../../../../migrations/0015_former_audiences.sql")),
     ])
 }
 
@@ -316,6 +319,14 @@ impl Store {
             .await
             .during("reading a record")?;
         row.map(|row| decode(key.clone(), row.get(0), row.get::<&str, _>(1))).transpose()
+    }
+
+    /// Those of these records that exist, and that this version can read.
+    pub async fn get_many<T: DeserializeOwned>(&self, keys: &[RecordKey]) -> Result<Vec<T>, StoreError> {
+        let query =
+            sqlx::query("SELECT key, revision, value FROM records WHERE key IN (SELECT value FROM json_each(?))");
+        let rows = query.bind(library::json_list(keys)).fetch_all(&self.readers).await.during("reading records")?;
+        Ok(rows.iter().filter_map(decode_row).map(|(_, stored)| stored.value).collect())
     }
 
     /// All records with this key prefix, in the order of their keys, at most `limit`. Records that this version cannot

@@ -1,6 +1,7 @@
 //! Caches what plays of each video and who may play it, because every request for a segment needs both.
 //!
 //! An entry also has the access epochs and the links of the video's home and borrowers, so a change of one of them evicts it.
+//! The access epochs of people have entries of their own.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -8,170 +9,15 @@ use std::{
 };
 
 use sqlx::Row;
-use triton_api::{CollectionId, Generation, LinkId, VideoId, clock, rest::video::Visibility};
+use triton_api::{CollectionId, UserId, VideoId};
 
-use super::{During, Store, StoreError};
-use crate::{
-    journal::RecordKey,
-    records::{Availability, BroadcastRecord, LinkRecord, VideoCollections, VideoRecord},
-};
+use super::{During, MediaState, Publication, Store, StoreError};
+use crate::{journal::RecordKey, records::VideoRecord};
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
 const CACHED_VIDEOS_MAX: usize = 16 * 1024;
-
-/// The answer of the store to a request for the media of a video.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Publication {
-    /// This generation plays.
-    Playing(Generation),
-    /// Nothing plays yet.
-    Unpublished,
-    /// This process knows no such video. It may be new, and its record may not have arrived here yet.
-    Unknown,
-    /// The video was deleted. It may still be restored.
-    Deleted,
-}
-
-/// The people who may play the media of a video without a grant. This repeats the rules of `may` in
-/// `crates/accounts/src/permission.rs` for people who are not signed in. A loan always needs a grant.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MediaAudience {
-    /// Everybody. Shared caches may keep the media for a while.
-    Public,
-    /// Everybody who has the address.
-    Unlisted,
-    /// Nobody. Every player needs a grant.
-    GrantOnly,
-}
-
-/// The answers to the questions that every request for media asks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MediaState {
-    /// The generation that plays, or the reason why none does.
-    pub publication: Publication,
-    /// The people whom the video itself admits without a grant, unless it is withheld.
-    audience: MediaAudience,
-    /// The same for its home, with the time in which that admits them.
-    home_audience: (MediaAudience, Availability),
-    availability: Availability,
-    /// The home that the video names, even if it was deleted.
-    pub collection: Option<CollectionId>,
-    /// The access epoch of its home, if it has one.
-    pub home_epoch: Option<u32>,
-    /// Grants for other access epochs have ended.
-    pub access_epoch: u32,
-    /// The links of the video and its collections that nobody has ended, with the time in which their collection offers
-    /// the video; `None` for the usual case without links. Grants end together with the expiry of their link, so that need
-    /// not be checked here.
-    links: Option<Arc<[(LinkId, Availability)]>>,
-    loans: Option<Arc<[CachedLoan]>>,
-    /// The name of the poster that somebody chose.
-    pub chosen_poster: Option<Arc<str>>,
-    /// True if generations other than the playing one may show removed parts or a replaced file.
-    pub hides_other_generations: bool,
-    /// The broadcast, if viewers get its live generation.
-    pub broadcast: Option<Arc<BroadcastRecord>>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct CachedLoan {
-    collection: CollectionId,
-    epoch: u32,
-    /// `None` if the collection does not exist.
-    borrower_epoch: Option<u32>,
-}
-
-impl MediaAudience {
-    fn of(visibility: Visibility) -> Self {
-        match visibility {
-            Visibility::Public => Self::Public,
-            Visibility::Unlisted => Self::Unlisted,
-            _ => Self::GrantOnly,
-        }
-    }
-}
-
-impl MediaState {
-    /// The people who may play it without a grant now.
-    pub fn audience(&self) -> MediaAudience {
-        let (now, (of_home, home_availability)) = (clock::now(), self.home_audience);
-        let of_home = if home_availability.contains(now) { of_home } else { MediaAudience::GrantOnly };
-        if self.availability.contains(now) { self.audience.min(of_home) } else { MediaAudience::GrantOnly }
-    }
-
-    /// Returns true if guests with this link may play it now.
-    pub fn admits_link(&self, link: LinkId) -> bool {
-        let now = clock::now();
-        let mut links = self.links.as_deref().unwrap_or_default().iter();
-        self.availability.contains(now) && links.any(|(id, availability)| *id == link && availability.contains(now))
-    }
-
-    /// Returns true if it has a loan with this epoch, to a collection with this access epoch.
-    pub fn has_loan(&self, epoch: u32, borrower_epoch: u32) -> bool {
-        let mut loans = self.loans.as_deref().unwrap_or_default().iter();
-        loans.any(|loan| loan.epoch == epoch && loan.borrower_epoch == Some(borrower_epoch))
-    }
-
-    fn depends_on(&self, collections: &HashSet<CollectionId>) -> bool {
-        let borrowers = self.loans.as_deref().unwrap_or_default().iter().map(|loan| &loan.collection);
-        self.collection.iter().chain(borrowers).any(|id| collections.contains(id))
-    }
-
-    /// The state of a video without a record here.
-    fn without_record(publication: Publication) -> Self {
-        Self {
-            publication,
-            audience: MediaAudience::GrantOnly,
-            home_audience: (MediaAudience::GrantOnly, Availability::default()),
-            availability: Availability::default(),
-            collection: None,
-            home_epoch: None,
-            access_epoch: 0,
-            links: None,
-            loans: None,
-            chosen_poster: None,
-            hides_other_generations: false,
-            broadcast: None,
-        }
-    }
-
-    fn of(video: &VideoRecord, VideoCollections { home, borrowers }: &VideoCollections) -> Self {
-        if video.deleted_at.is_some() {
-            return Self::without_record(Publication::Deleted);
-        }
-        let playing = video.published.as_ref().map(|published| Publication::Playing(published.generation));
-        let home = home.as_ref();
-        let of_home = Availability { from: None, until: home.and_then(|home| home.available_until) };
-        let (mut links, mut loans) = (Vec::new(), Vec::new());
-        let mut add_links = |list: &[LinkRecord], availability: Availability| {
-            links.extend(list.iter().filter(|link| link.ended_at.is_none()).map(|link| (link.id, availability)));
-        };
-        add_links(&video.links, Availability::default());
-        add_links(home.map(|home| home.links.as_slice()).unwrap_or_default(), of_home);
-        for loan in &video.loans {
-            let borrower = borrowers.iter().find(|borrower| borrower.id == loan.collection);
-            if let Some(borrower) = borrower {
-                add_links(&borrower.links, loan.availability(borrower));
-            }
-            let borrower_epoch = borrower.map(|borrower| borrower.access.epoch);
-            loans.push(CachedLoan { collection: loan.collection, epoch: loan.epoch, borrower_epoch });
-        }
-        Self {
-            publication: playing.unwrap_or(Publication::Unpublished),
-            audience: MediaAudience::of(video.visibility),
-            home_audience: (home.map_or(MediaAudience::GrantOnly, |home| MediaAudience::of(home.visibility)), of_home),
-            availability: video.availability(),
-            collection: video.collection,
-            home_epoch: home.map(|home| home.access.epoch),
-            access_epoch: video.access.epoch,
-            links: (!links.is_empty()).then(|| links.into()),
-            loans: (!loans.is_empty()).then(|| loans.into()),
-            chosen_poster: video.shown_poster().map(Arc::from),
-            hides_other_generations: video.hides_other_generations(),
-            broadcast: video.shown_broadcast().cloned().map(Arc::new),
-        }
-    }
-}
+/// The same for people.
+const CACHED_PEOPLE_MAX: usize = 128 * 1024;
 
 /// The cache. It shows a change of a video's records, or of its collections, before the writer gets its answer.
 #[derive(Debug, Clone, Default)]
@@ -189,6 +35,8 @@ struct CacheState {
     committing: Vec<VideoId>,
     /// The same for collections.
     committing_collections: HashSet<CollectionId>,
+    people: HashMap<UserId, u32>,
+    committing_people: Vec<UserId>,
 }
 
 impl PublicationCache {
@@ -212,15 +60,38 @@ impl PublicationCache {
         state.videos.insert(id, video);
     }
 
+    /// Like [`Self::get`], for the access epoch of a person.
+    fn get_person(&self, id: UserId) -> Result<u32, u64> {
+        let state = self.lock();
+        state.people.get(&id).copied().ok_or(state.changes)
+    }
+
+    fn insert_person(&self, id: UserId, epoch: u32, changes_before: u64) {
+        let mut state = self.lock();
+        if state.changes != changes_before || state.committing_people.contains(&id) {
+            return;
+        }
+        if state.people.len() >= CACHED_PEOPLE_MAX {
+            state.people.clear();
+        }
+        state.people.insert(id, epoch);
+    }
+
     /// Called before a transaction that changes these records is committed.
     pub(super) fn begin_commit<'a>(&self, keys: impl Iterator<Item = &'a RecordKey>) {
-        let CacheState { changes, videos, committing, committing_collections } = &mut *self.lock();
+        let CacheState { changes, videos, committing, committing_collections, people, committing_people } =
+            &mut *self.lock();
         for key in keys {
             committing_collections.extend(key.collection_id());
             if let Some(id) = key.affects_playback_of() {
                 *changes += 1;
                 videos.remove(&id);
                 committing.push(id);
+            }
+            if let Some(id) = key.user_id() {
+                *changes += 1;
+                people.remove(&id);
+                committing_people.push(id);
             }
         }
         if !committing_collections.is_empty() {
@@ -232,10 +103,14 @@ impl PublicationCache {
     /// Called when no commit is in progress: after a successful one, and at the start of the next transaction.
     pub(super) fn finish_commit(&self) {
         let mut state = self.lock();
-        if !state.committing.is_empty() || !state.committing_collections.is_empty() {
+        if !state.committing.is_empty()
+            || !state.committing_collections.is_empty()
+            || !state.committing_people.is_empty()
+        {
             state.changes += 1;
             state.committing.clear();
             state.committing_collections.clear();
+            state.committing_people.clear();
         }
     }
 
@@ -265,6 +140,23 @@ impl Store {
         Ok(video)
     }
 
+    /// The access epoch of a person, if it is cached.
+    pub fn cached_access_epoch(&self, id: UserId) -> Option<u32> {
+        self.feed.publications.get_person(id).ok()
+    }
+
+    /// The access epoch of a person, usually from the cache. `None` if they have no account.
+    pub async fn access_epoch(&self, id: UserId) -> Result<Option<u32>, StoreError> {
+        let changes = match self.feed.publications.get_person(id) {
+            Ok(epoch) => return Ok(Some(epoch)),
+            Err(changes) => changes,
+        };
+        let query = sqlx::query_scalar("SELECT ifnull(value ->> 'access_epoch', 0) FROM records WHERE key = ?");
+        let epoch = query.bind(RecordKey::user(id).to_string()).fetch_optional(&self.readers).await;
+        let epoch = epoch.during("reading the access epoch of a person")?;
+        Ok(epoch.inspect(|epoch| self.feed.publications.insert_person(id, *epoch, changes)))
+    }
+
     async fn read_media_state(&self, id: VideoId) -> Result<MediaState, StoreError> {
         if let Some(video) = self.get::<VideoRecord>(&RecordKey::video(id)).await? {
             return Ok(MediaState::of(&video.value, &self.collections_of(&video.value).await?));
@@ -283,6 +175,8 @@ impl Store {
 
 #[cfg(test)]
 mod tests {
+    use triton_api::Generation;
+
     use super::*;
 
     #[test]

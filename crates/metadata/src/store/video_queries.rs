@@ -26,6 +26,9 @@ use crate::{
     records::{Media, VideoRecord, folded_tag},
 };
 
+/// Sorting this many videos takes about as long as finding a page of them among 100,000.
+const FEW_VIDEOS: u32 = 3_000;
+
 /// A position in a list: the last entry of the previous page.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VideoPosition {
@@ -183,6 +186,10 @@ impl Store {
         let source =
             format!("r.key, r.revision, r.value, place, id FROM (SELECT {column} AS place, v.id FROM videos v");
         let Some(mut query) = listing.select(&source) else { return Ok(Vec::new()) };
+        if self.reaches_few(listing).await? {
+            listing.viewer.push_reachable(query.push(" AND v.row_id IN ("));
+            query.push(")");
+        }
         if let Some(after) = &listing.after {
             query.push(format_args!(" AND ({column}, v.id) {comparison} ("));
             if is_by_title {
@@ -202,6 +209,18 @@ impl Store {
             Some((video.value, VideoPosition { key, id: row.get(4) }))
         };
         Ok(rows.iter().filter_map(entry).collect())
+    }
+
+    /// Returns true if it is faster to sort the videos that the viewer reaches than to read the library until a page is full.
+    async fn reaches_few(&self, listing: &VideoListing) -> Result<bool, StoreError> {
+        let has_filter = listing.deleted || listing.tag.is_some() || listing.search.is_some();
+        if has_filter || !matches!(listing.viewer, ListViewer::Public | ListViewer::Person { .. }) {
+            return Ok(false);
+        }
+        let mut query = QueryBuilder::new("SELECT count(*) < ");
+        listing.viewer.push_reachable(query.push_bind(FEW_VIDEOS).push(" FROM ("));
+        let query = query.push(" LIMIT ").push_bind(FEW_VIDEOS).push(")").build_query_scalar();
+        query.fetch_one(&self.readers).await.during("counting the videos of a viewer")
     }
 
     /// Reads the titles of all listed videos, and then the records of one page. Both queries see the same state.

@@ -5,9 +5,10 @@ use triton_api::{
     UserId, clock,
     rest::video::{VideoState, Visibility},
 };
-use triton_metadata::records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoAccess, VideoRecord};
-
-use crate::library::collections::deletion_day;
+use triton_metadata::{
+    audience::{self, Admission, Principal},
+    records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within},
+};
 
 /// The time before a due date at which the audience is told.
 const DUE_WARNING: SignedDuration = SignedDuration::from_hours(3 * 24);
@@ -46,10 +47,8 @@ pub(crate) fn of_video(before: Option<&VideoRecord>, after: &VideoRecord, by: Op
         notices.push(NoticeEntry { collection, by, ..about(NoticeKind::HandIn, collection.map(Recipient::Managers)) });
     }
     if began(|video| video.state == VideoState::Failed) {
-        let mut failed =
-            about(NoticeKind::Failed, Some(after.access.owner.map_or(Recipient::Administrators, Recipient::Person)));
-        failed.to.extend(after.watching_sender().map(|id| Recipient::Person(id).to_string()));
-        notices.push(failed);
+        let to = Recipient::owner_of(after).into_iter().chain(after.watching_sender().map(Recipient::Person));
+        notices.push(NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(NoticeKind::Failed, to) });
     }
     notices
 }
@@ -64,20 +63,19 @@ fn reach(video: &VideoRecord) -> Vec<(Recipient<'_>, Timestamp)> {
     {
         return Vec::new();
     }
-    let start = video.available_from.unwrap_or(Timestamp::UNIX_EPOCH);
-    let own = named(video.visibility, &video.access).into_iter().chain(video.collection.map(Recipient::Audience));
-    let lent = video
-        .loans
-        .iter()
-        .map(|loan| (Recipient::Audience(loan.collection), loan.available_from.unwrap_or(start).max(start)));
-    own.map(|recipient| (recipient, start)).chain(lent).collect()
+    let start = |one: Admission<'_>| one.times().from.unwrap_or(Timestamp::UNIX_EPOCH);
+    let admissions = audience::of_video(video, Within::default()).filter(|one| !one.waits());
+    admissions.filter_map(|one| Some((recipient(video.visibility, one.who)?, start(one)))).collect()
 }
 
-/// The people and groups with whom something private is shared.
-fn named(visibility: Visibility, access: &VideoAccess) -> Vec<Recipient<'_>> {
-    let people = access.users.iter().copied().map(Recipient::Person);
-    let all = people.chain(access.groups.iter().map(|group| Recipient::Group(group)));
-    all.filter(|_| visibility == Visibility::Private).collect()
+/// The recipient for viewers who learn of new things. Shares count only while they are the reason for watching.
+fn recipient(visibility: Visibility, who: Principal<'_>) -> Option<Recipient<'_>> {
+    match who {
+        Principal::Person(id) if visibility == Visibility::Private => Some(Recipient::Person(id)),
+        Principal::Group(name) if visibility == Visibility::Private => Some(Recipient::Group(name)),
+        Principal::AudienceOf(id) => Some(Recipient::Audience(id)),
+        _ => None,
+    }
 }
 
 /// The notices of a change of a collection.
@@ -87,10 +85,12 @@ pub(crate) fn of_collection(
     by: Option<UserId>,
 ) -> Vec<NoticeEntry> {
     fn members(collection: &CollectionRecord) -> Vec<Recipient<'_>> {
-        let mut members = named(collection.visibility, &collection.access);
-        members.extend(collection.editors.users.iter().chain(&collection.access.owner).copied().map(Recipient::Person));
-        members.extend(collection.editors.groups.iter().map(|group| Recipient::Group(group)));
-        members
+        let member = |who| match who {
+            Principal::Owner(id) | Principal::Editor(id) => Some(Recipient::Person(id)),
+            Principal::EditorGroup(name) => Some(Recipient::Group(name)),
+            viewer => recipient(collection.visibility, viewer),
+        };
+        audience::of_collection(collection).filter_map(|one| member(one.who)).collect()
     }
     let (now, collection, former) = (clock::now(), Some(after.id), members(before));
     let added = members(after).into_iter().filter(|member| !former.contains(member));
@@ -102,7 +102,7 @@ pub(crate) fn of_collection(
     if let Some(due_at) = after.due_at.filter(|due_at| after.due_at != before.due_at && *due_at > now) {
         warn(NoticeKind::Due, Recipient::Audience(after.id), due_at, DUE_WARNING);
     }
-    if let Some(time) = deletion_day::time_of(after).filter(|_| after.delete_on != before.delete_on) {
+    if let Some(time) = after.deletion_time().filter(|_| after.delete_on != before.delete_on) {
         for ahead in DELETION_WARNINGS {
             warn(NoticeKind::Deletion, Recipient::Managers(after.id), time, ahead);
         }

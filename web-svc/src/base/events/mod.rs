@@ -1,6 +1,8 @@
-//! The events for webhooks. Their cause commits one record, and the leader makes a message of it for each subscriber.
+//! Adds notices and the events for webhooks to the change that causes them. The layer `messages` delivers both.
 
+pub(crate) mod attempt;
 pub(crate) mod causes;
+pub(crate) mod subscriptions;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -8,19 +10,12 @@ use triton_api::{
     WebhookId, clock,
     rest::{transcription::TranscriptionState, video::VideoState},
 };
-use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, JournalError},
-    records::{CaptionRecord, OutboxRecord, VideoRecord},
+    records::{CaptionRecord, NoticeRecord, OutboxRecord, VideoRecord},
 };
 
-use crate::{
-    app::App,
-    messages::{
-        outbox::{Attempt, Outcome, WAITING_MAX},
-        webhooks,
-    },
-};
+use crate::app::App;
 
 /// Something that webhooks can subscribe to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,10 +26,10 @@ pub(crate) struct Event {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Addressed {
-    to: Vec<WebhookId>,
+pub(crate) struct Addressed {
+    pub(crate) to: Vec<WebhookId>,
     /// The body of the requests.
-    body: Value,
+    pub(crate) body: Value,
 }
 
 impl Event {
@@ -55,11 +50,22 @@ impl Event {
     }
 }
 
+/// Adds the notices and the events of a change of a video's media to it. This takes up to two operations.
+pub(crate) async fn announce(
+    app: &App,
+    change: Change,
+    before: Option<&VideoRecord>,
+    after: Option<&VideoRecord>,
+) -> Result<Change, JournalError> {
+    let notices = after.map(|after| causes::of_video(before, after, None)).unwrap_or_default();
+    add_to(app, NoticeRecord::add_to(change, notices)?, of_video(app, before, after)).await
+}
+
 /// Adds events to the change that causes them. This takes one operation, and none if nobody has subscribed.
 pub(crate) async fn add_to(app: &App, change: Change, events: Vec<Event>) -> Result<Change, JournalError> {
     let mut addressed = Vec::new();
     for Event { name, data } in events {
-        let to = webhooks::subscribers(app, name).await.map_err(JournalError::Unavailable)?;
+        let to = subscriptions::subscribers(app, name).await.map_err(JournalError::Unavailable)?;
         if !to.is_empty() {
             addressed.push(Addressed { to, body: json!({"type": name, "timestamp": clock::now(), "data": data}) });
         }
@@ -114,22 +120,4 @@ fn new_captions(before: &VideoRecord, after: &VideoRecord) -> Vec<String> {
     };
     let captions = after.captions.iter().filter(is_new).filter(|_| playing(before) == playing(after));
     captions.map(|caption| caption.language.to_string()).collect()
-}
-
-/// Makes a message for each subscriber. A full queue takes no more.
-pub(crate) async fn pass_on(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
-    let Ok(events) = Vec::<Addressed>::deserialize(&message.payload) else { return Ok(Outcome::Dropped.into()) };
-    let mut change = Change::new();
-    for Addressed { to, body } in events {
-        for webhook in to {
-            let receiver = webhook.to_string();
-            if app.store.waiting_messages(&receiver).await?.0 < WAITING_MAX {
-                change = OutboxRecord::new(&receiver, body.clone()).add_to(change)?;
-            } else {
-                tracing::warn!(%webhook, "too many events wait for this webhook, so a new one is dropped");
-                crate::messages::outbox::count(&receiver, Outcome::Dropped);
-            }
-        }
-    }
-    Ok(Attempt { outcome: Outcome::Delivered, change })
 }

@@ -15,7 +15,7 @@ use triton_metadata::{
 use triton_ring::{Ring, RingError};
 
 use super::{Slot, commit, ending, report};
-use crate::{app::App, library::streams};
+use crate::{app::App, base::events, library::streams};
 
 /// The time without a new slice after which another sender takes over.
 const SILENCE: Duration = Duration::from_secs(3);
@@ -111,7 +111,7 @@ pub(super) async fn begin(
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
     video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }))?;
     video.recorded_at = Some(video.created_at);
-    let change = Box::pin(crate::messages::notices::announce(app, change, None, Some(&video))).await?;
+    let change = Box::pin(events::announce(app, change, None, Some(&video))).await?;
     app.journal.commit(change.put(RecordKey::video(video.id), Expect::Absent, &video)?).await?;
     if let Some(stream) = stream
         && let Some(former) = open_broadcast(app, &stream.value).await?

@@ -9,7 +9,7 @@ mod details;
 mod finish;
 mod interrupted;
 pub mod multipart;
-pub(crate) mod own_upload;
+mod own_upload;
 mod part_memory;
 mod receive_body;
 pub(crate) mod replacement;
@@ -43,6 +43,7 @@ use crate::library::videos::over_quota;
 pub(crate) use interrupted::{AbandonedUploads, UploadCleaner, delete_cancelled_form};
 pub(crate) use retry::retry;
 pub use upload_form::upload_form;
+pub(crate) use uploader::bytes_left_for_hand_in;
 pub use uploader::{SizeLimit, Uploader, check_queue};
 
 /// Resumable uploads that may be created at the same time.

@@ -7,7 +7,7 @@ use triton_http::{ApiError, ClientAddress};
 use triton_metadata::{records::PART_BYTES, store::StoreError};
 
 use super::UploadError;
-use crate::{app::App, ingest::live};
+use crate::{app::App, ingest::live, library::links::hand_ins::OpenLink};
 
 /// The time after which clients should retry when too many videos are queued, in seconds.
 const QUEUE_RETRY_SECONDS: u32 = 60;
@@ -44,7 +44,7 @@ pub struct SizeLimit {
 
 impl SizeLimit {
     /// The limit for an upload of this person: for `upload`, or for a new one. A replacement can use the space of the present file, and
-    /// also has to fit into the quota of the video's owner.
+    /// counts for the video's owner instead.
     pub(crate) async fn of(
         app: &App,
         sender: Option<UserId>,
@@ -53,15 +53,15 @@ impl SizeLimit {
     ) -> Result<Self, StoreError> {
         let replaced = OptionFuture::from(replaces.map(|id| app.store.video(id))).await.transpose()?.flatten();
         let (owner, freed_bytes) =
-            replaced.map_or((None, 0), |video| (video.value.access.owner, video.value.quota_bytes()));
+            replaced.map_or((sender, 0), |video| (video.value.access.owner, video.value.quota_bytes()));
         let mut left = u64::MAX;
-        for person in [sender, owner].into_iter().flatten() {
-            if let Some(bytes_left) = app.accounts.quota_left(person).await? {
-                let arriving =
-                    app.store.uploading_bytes_of(person, upload).await? + app.uploads.form_bytes_of(person, upload);
-                let arriving = arriving.saturating_add(live::arriving_bytes_of(app, person, None).await?);
-                left = left.min(bytes_left.saturating_add(freed_bytes).saturating_sub(arriving));
-            }
+        if let Some(person) = owner
+            && let Some(bytes_left) = app.accounts.quota_left(person).await?
+        {
+            let arriving =
+                app.store.uploading_bytes_of(person, upload).await? + app.uploads.form_bytes_of(person, upload);
+            let arriving = arriving.saturating_add(live::arriving_bytes_of(app, person, None).await?);
+            left = bytes_left.saturating_add(freed_bytes).saturating_sub(arriving);
         }
         let is_quota = left < app.upload_bytes_max;
         Ok(Self { bytes_max: left.min(app.upload_bytes_max), is_quota, valid_until_bytes: 0, replaces })
@@ -107,4 +107,18 @@ pub async fn check_queue(app: &App, caller: &Identity) -> Result<(), ApiError> {
          until some of them are ready, or ask an administrator."
     );
     Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(QUEUE_RETRY_SECONDS))
+}
+
+/// The size of the largest file that fits into the link's quota, and into that of the collection's owner.
+pub(crate) async fn bytes_left_for_hand_in(app: &App, open: &OpenLink) -> Result<u64, StoreError> {
+    let of_link =
+        open.link.quota_bytes.unwrap_or_default().saturating_sub(app.store.handed_in_bytes(open.link.id).await?);
+    let of_owner = match open.collection.access.owner {
+        Some(owner) => {
+            let live_bytes = live::arriving_bytes_of(app, owner, None).await?;
+            app.accounts.quota_left_for_upload(owner, None).await?.map(|left| left.saturating_sub(live_bytes))
+        }
+        None => None,
+    };
+    Ok(of_link.min(of_owner.unwrap_or(u64::MAX)).min(app.upload_bytes_max))
 }

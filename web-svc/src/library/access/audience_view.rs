@@ -1,6 +1,6 @@
 //! Gives names to the people who can watch a video or a collection.
 
-use triton_accounts::{Action, Admitted, Identity, Lent, Watchable, Who, may_collection, who_can_watch};
+use triton_accounts::{Action, Admitted, Identity, Lent, Watchable, may_collection, who_can_watch};
 use triton_api::{
     clock,
     rest::{
@@ -8,7 +8,7 @@ use triton_api::{
         video::{Audience, Viewers},
     },
 };
-use triton_metadata::{records::Within, store::StoreError};
+use triton_metadata::{audience::Principal, records::Within, store::StoreError};
 
 use crate::app::App;
 
@@ -24,7 +24,8 @@ pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<
         Watchable::Video(_, Within { home: Some(home), .. }) if !may_collection(caller, Action::Manage, home) => 0,
         _ => NAMES_MAX,
     };
-    let is_private = !matches!(own.first(), Some(Who::Everyone | Who::AnyoneWithAddress | Who::Accounts));
+    let is_private =
+        !matches!(own.first(), Some(Principal::Everyone | Principal::AnyoneWithAddress | Principal::Accounts));
     let mut own = named(app, caller, &own, NAMES_MAX, |_| true).await?;
     if is_private {
         own.insert(0, Viewers { kind: "you".to_owned(), name: None });
@@ -62,27 +63,32 @@ async fn through_loans(app: &App, caller: &Identity, loans: &[Lent<'_>]) -> Resu
 async fn named(
     app: &App,
     caller: &Identity,
-    list: &[Who<'_>],
+    list: &[Principal<'_>],
     names_max: usize,
     counts: fn(Role) -> bool,
 ) -> Result<Vec<Viewers>, StoreError> {
     let mut found = Vec::new();
     for who in list {
         let (kind, name) = match *who {
-            Who::Everyone => ("public", None),
-            Who::AnyoneWithAddress => ("unlisted", None),
-            Who::Accounts => ("internal", None),
-            Who::Guests => ("guests", None),
-            Who::Learners(_) => ("learners", None),
-            Who::Instructors(_) => ("instructors", None),
+            Principal::Everyone => ("public", None),
+            Principal::AnyoneWithAddress => ("unlisted", None),
+            Principal::Accounts => ("internal", None),
+            Principal::Guests(_) => ("guests", None),
+            Principal::Learners(_) => ("learners", None),
+            Principal::Instructors(_) => ("instructors", None),
+            Principal::Sender(_) | Principal::AudienceOf(_) => continue,
             _ if found.len() > names_max => continue,
-            Who::Group(group) => ("group", Some(group.to_owned())),
-            Who::Owner(id) | Who::Person(id) if caller.user_id() == Some(id) => continue,
-            Who::Owner(id) | Who::Person(id) => match app.accounts.user(id).await? {
-                Some(user) if matches!(who, Who::Owner(_)) => ("owner", Some(user.display_name)),
-                Some(user) if counts(user.role) => ("person", Some(user.name)),
-                _ => continue,
-            },
+            Principal::Group(group) | Principal::EditorGroup(group) => ("group", Some(group.to_owned())),
+            Principal::Owner(id) | Principal::Person(id) | Principal::Editor(id) if caller.user_id() == Some(id) => {
+                continue;
+            }
+            Principal::Owner(id) | Principal::Person(id) | Principal::Editor(id) => {
+                match app.accounts.user(id).await? {
+                    Some(user) if matches!(who, Principal::Owner(_)) => ("owner", Some(user.display_name)),
+                    Some(user) if counts(user.role) => ("person", Some(user.name)),
+                    _ => continue,
+                }
+            }
         };
         let (kind, name) = if name.is_some() && found.len() >= names_max { ("others", None) } else { (kind, name) };
         found.push(Viewers { kind: kind.to_owned(), name });

@@ -4,12 +4,15 @@ use axum::extract::FromRequestParts;
 use http::request::Parts;
 use triton_accounts::{
     Action, Identity,
-    grant::{self, Reason},
+    grant::{self, Grant, Reason},
     may, may_download, watching_ends_at,
 };
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
-use triton_metadata::records::{CollectionRecord, LinkRecord, VideoRecord, api_view};
+use triton_metadata::{
+    audience,
+    records::{CollectionRecord, LinkRecord, VideoRecord, api_view, title_of_file},
+};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
 use crate::{app::App, library::playback::download_file::DownloadFile};
@@ -26,7 +29,8 @@ pub(super) async fn is_permitted(
         return Ok(true);
     }
     let Some(GrantInPath(grant)) = grant else { return Ok(false) };
-    Ok(match app.accounts.grants().await?.verify(&grant, video.id, clock::now()) {
+    let grant = app.accounts.grants().await?.verify(&grant, video.id, clock::now());
+    Ok(match grant.map(|grant| grant.reason) {
         Some(Reason::Download { person: UserId::LOCAL, epoch }) => epoch == video.access.epoch,
         Some(Reason::Download { person, epoch }) if epoch == video.access.epoch => {
             app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, home))
@@ -42,9 +46,9 @@ pub(super) fn link_downloads(link: &LinkRecord, video: &VideoRecord) -> bool {
 }
 
 fn has_download_link(id: LinkId, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    let home = home.filter(|home| !home.has_ended(clock::now()));
+    let is_admitted = audience::admits_guests(video, home.into(), id);
     let mut links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
-    links.any(|link| link.id == id && link.is_live(clock::now()) && link_downloads(link, video))
+    is_admitted && links.any(|link| link.id == id && link_downloads(link, video))
 }
 
 /// The address at which the caller can download the original without a cookie or a token; `None` if they may not.
@@ -64,7 +68,8 @@ pub(super) async fn address(
     let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch: video.access.epoch };
     // The grant also plays the video.
     let ends_at = watching_ends_at(caller, video, home.into());
-    let grant = app.accounts.grants().await?.issue(video.id, reason, clock::now(), ends_at);
+    let grant =
+        app.accounts.grants().await?.issue(video.id, app.accounts.grant_for(caller, reason), clock::now(), ends_at);
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
 }
 
@@ -89,13 +94,20 @@ fn subject(id: CollectionId) -> VideoId {
 pub(crate) struct Downloader {
     pub(crate) caller: Identity,
     pub(crate) collection: Option<CollectionRecord>,
-    link: Option<LinkId>,
+    pub(crate) link: Option<LinkId>,
+    /// The person for whose export the videos are.
+    exported: Option<Identity>,
 }
 
 impl Downloader {
     /// Somebody who downloads a selection.
     pub(crate) fn of(caller: Identity) -> Self {
-        Self { caller, collection: None, link: None }
+        Self { caller, collection: None, link: None, exported: None }
+    }
+
+    /// Somebody who downloads the videos that a person has made, for the export of that person's data.
+    pub(crate) fn of_export(caller: Identity, person: Identity) -> Self {
+        Self { exported: Some(person), ..Self::of(caller) }
     }
 
     /// The video, if they may download it now. A download can take hours, so this also checks their session again. Only
@@ -115,6 +127,15 @@ impl Downloader {
         }
         let knows_sender = may(&caller, Action::Manage, &video, home.as_ref());
         let mut video = video;
+        if let Some((person, hand_in)) = self.exported.as_ref().zip(video.hand_in.clone()) {
+            if video.watching_sender().is_none() {
+                return Ok(None);
+            }
+            // The recipient can put remarks into the title.
+            if !may(person, Action::Watch, &video, home.as_ref()) {
+                video.title = hand_in.title.unwrap_or_else(|| title_of_file(&video.original.file_name).into_string());
+            }
+        }
         video.hand_in.take_if(|_| !knows_sender);
         Ok(Some(video))
     }
@@ -126,17 +147,29 @@ impl FromRequestParts<App> for Downloader {
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         let Some(GrantInPath(grant)) = parts.extensions.get().cloned() else {
             let authorized = AuthorizedCollection::<Watch>::from_request_parts(parts, app).await?;
-            return Ok(Self { caller: authorized.caller, collection: Some(authorized.collection), link: None });
+            return Ok(Self {
+                caller: authorized.caller,
+                collection: Some(authorized.collection),
+                link: None,
+                exported: None,
+            });
         };
         let (caller, id) = (Identity::from_request_parts(parts, app).await?, path_id(parts).await?);
         let now = clock::now();
-        let Some(Reason::Link(link)) = app.accounts.grants().await?.verify(&grant, subject(id), now) else {
+        let Some(Grant { reason: Reason::Link(link), .. }) =
+            app.accounts.grants().await?.verify(&grant, subject(id), now)
+        else {
             return Err(no_collection(id));
         };
         let has_link = |found: &CollectionRecord| {
             !found.has_ended(now) && found.links.iter().any(|other| other.id == link && other.is_live(now))
         };
         let collection = app.store.collection(id).await?.map(|found| found.value).filter(has_link);
-        Ok(Self { caller, collection: Some(collection.ok_or_else(|| no_collection(id))?), link: Some(link) })
+        Ok(Self {
+            caller,
+            collection: Some(collection.ok_or_else(|| no_collection(id))?),
+            link: Some(link),
+            exported: None,
+        })
     }
 }

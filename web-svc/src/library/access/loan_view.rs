@@ -1,12 +1,12 @@
 //! Tells a caller through which collection they watch a video, and who records that. Viewers learn only of their own.
 
-use triton_accounts::{Action, Identity, finds, may, may_borrowed, may_collection};
+use triton_accounts::{Action, Identity, finds, may, may_borrowed, may_collection, may_know_id};
 use triton_api::{
     CollectionId,
     rest::{
         loan::{AttendanceNote, Loan},
         statistics::route::ATTEND,
-        video::{Video, Visibility},
+        video::Video,
     },
 };
 use triton_metadata::{
@@ -32,8 +32,7 @@ pub(super) async fn complete(
     }
     if video.can_manage {
         for borrower in &collections.borrowers {
-            let is_secret = borrower.visibility == Visibility::Unlisted && !finds(caller, borrower);
-            let collection = if is_secret { handle_of(borrower.id) } else { borrower.id };
+            let collection = shown_id(caller, borrower);
             video.loans.extend(loan(app, record, borrower, true).await?.map(|loan| Loan { collection, ..loan }));
         }
     }
@@ -66,6 +65,11 @@ pub(crate) fn recording_collection<'a>(
         named_borrower(caller, record, collections, named)
     };
     found.filter(|collection| collection.attendance_since.is_some())
+}
+
+/// The id of a collection, or its handle if it is unlisted and the caller does not manage it.
+pub(crate) fn shown_id(caller: &Identity, collection: &CollectionRecord) -> CollectionId {
+    if may_know_id(caller, collection) { collection.id } else { handle_of(collection.id) }
 }
 
 /// Stands for an unlisted collection, whose id would open all its videos. It is only good for ending a loan.

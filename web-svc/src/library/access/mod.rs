@@ -34,7 +34,6 @@ pub(crate) use self::{
     video_view::{link_maker, media_prefix, view, view_through, view_with_link},
     watching::Watching,
 };
-pub(crate) use crate::ingest::uploads::own_upload::{OwnUpload, hand_in_token};
 use crate::{app::App, library::videos::not_found};
 
 /// The longest wait for the record of a video that another web service has just created.

@@ -8,7 +8,7 @@ use axum::{
 };
 use http::{Uri, request::Parts, uri::PathAndQuery};
 use tower::{Layer as _, util::MapRequestLayer};
-use triton_accounts::grant::{self, Grants, Reason};
+use triton_accounts::grant::{self, Grant, Reason};
 use triton_api::{BlobKey, Generation, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
@@ -85,18 +85,17 @@ impl Playable {
     /// Checks a request without waiting. `None` if the answer is not in memory, or is no.
     pub(crate) fn from_memory(app: &App, id: VideoId, grant: Option<&str>) -> Option<Self> {
         let state = app.store.cached_media_state(id)?;
-        let grant = match grant {
-            Some(grant) => Some((grant, app.accounts.cached_grants()?)),
-            None => None,
-        };
-        Self::decide(id, state, grant)
+        let grant = grant.and_then(|grant| app.accounts.cached_grants()?.verify(grant, id, clock::now()));
+        let counts =
+            |grant: &Grant| grant.holder.is_none_or(|holder| holder.counts(app.store.cached_access_epoch(holder.id)));
+        Self::decide(id, state, grant.filter(counts).map(|grant| grant.reason))
     }
 
     /// Decides if a request may play a video. Nothing else creates a `Playable`, so no path to the media can have other
     /// rules.
-    fn decide(id: VideoId, state: MediaState, grant: Option<(&str, &Grants)>) -> Option<Self> {
+    fn decide(id: VideoId, state: MediaState, reason: Option<Reason>) -> Option<Self> {
         let is_open = state.audience() != MediaAudience::GrantOnly;
-        let may_play = is_open || grant.is_some_and(|(grant, grants)| is_granted(id, &state, grant, grants));
+        let may_play = is_open || reason.is_some_and(|reason| reason.holds(&state));
         may_play.then_some(Self { id, state })
     }
 }
@@ -107,33 +106,29 @@ impl FromRequestParts<Arc<App>> for Playable {
     async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, ApiError> {
         let id = path_id(parts).await?;
         let mut state = app.store.media_state(id).await?;
-        let grant = match parts.extensions.get() {
-            Some(GrantInPath(grant)) => Some((grant.as_str(), app.accounts.grants().await?)),
-            None => None,
-        };
-        if grant.is_none() && state.publication == Publication::Unknown && !app.membership.is_alone() {
+        if let Some(GrantInPath(grant)) = parts.extensions.get() {
+            return Self::decide(id, state, reason_in(app, id, grant).await?).ok_or_else(|| not_found(id));
+        }
+        if state.publication == Publication::Unknown && !app.membership.is_alone() {
             wait_for_record(app, RecordKey::video(id)).await?;
             state = app.store.media_state(id).await?;
         }
-        Self::decide(id, state, grant).ok_or_else(|| not_found(id))
+        Self::decide(id, state, None).ok_or_else(|| not_found(id))
     }
 }
 
-fn is_granted(id: VideoId, state: &MediaState, grant: &str, grants: &Grants) -> bool {
-    let Some(reason) = grants.verify(grant, id, clock::now()) else { return false };
-    match (state.publication, reason) {
-        (Publication::Deleted, _) => false,
-        // Another web service has just issued the grant, and the video's record has not arrived here yet.
-        (Publication::Unknown, _) => true,
-        (_, Reason::Epoch(epoch)) => epoch == state.access_epoch,
-        (_, Reason::Home { epoch, home_epoch }) => epoch == state.access_epoch && Some(home_epoch) == state.home_epoch,
-        // The right to download may have come from the home, whose epoch this grant does not know.
-        (_, Reason::Download { epoch, .. }) => epoch == state.access_epoch && state.collection.is_none(),
-        (_, Reason::Loan { epoch, loan_epoch, borrower_epoch }) => {
-            epoch == state.access_epoch && state.has_loan(loan_epoch, borrower_epoch)
-        }
-        (_, Reason::Link(link)) => state.admits_link(link),
+/// The reason in a valid grant whose holder still counts.
+async fn reason_in(app: &App, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
+    let Some(Grant { reason, holder }) = app.accounts.grants().await?.verify(grant, id, clock::now()) else {
+        return Ok(None);
+    };
+    let Some(holder) = holder else { return Ok(Some(reason)) };
+    let mut epoch = app.store.access_epoch(holder.id).await?;
+    if epoch.is_none() && holder.id.is_new() && !app.membership.is_alone() {
+        wait_for_record(app, RecordKey::user(holder.id)).await?;
+        epoch = app.store.access_epoch(holder.id).await?;
     }
+    Ok(holder.counts(epoch).then_some(reason))
 }
 
 /// Removes the grant from the path of each request before the router sees it. So every media route exists only once.

@@ -3,7 +3,7 @@
 use triton_accounts::{
     Action, Identity, Watchable, finds,
     grant::{self, Reason},
-    may, may_borrowed, may_collection, watching_ends_at,
+    may, may_collection, reason_to_play,
 };
 use triton_api::{
     CollectionId, clock,
@@ -11,12 +11,13 @@ use triton_api::{
         collection::VideoHome,
         file_notice::{FileNotice, kind},
         hand_in::HandedIn,
-        video::Video,
+        video::{Video, VideoState},
     },
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{EndReason, LinkRecord, People, VideoCollections, VideoRecord, Within, api_view},
+    audience::of_video,
+    records::{LinkRecord, People, VideoCollections, VideoRecord, api_view},
     store::StoreError,
 };
 
@@ -44,17 +45,9 @@ pub(crate) async fn view_through(
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
         (video.cuts, video.files) = (record.cuts_view(true), Some(api_view::files(record)));
-        video.notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
-        let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \
-                       preview image. Then release it.";
-        let notice = || FileNotice { kind: kind::RECOVERED.to_owned(), message: message.to_owned() };
-        video.notices.extend(record.needs_review.then(notice));
+        video.notices = notices(record, collections);
         if let Some(broadcast) = &record.broadcast {
             video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);
-            let reason = broadcast.end.map(|(reason, _)| reason).filter(|reason| reason.is_unwanted());
-            let notice =
-                |reason: EndReason| FileNotice { kind: kind::STOPPED.to_owned(), message: reason.message().to_owned() };
-            video.notices.extend(reason.map(notice));
         }
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
         if let Some(transcription) = &mut video.transcription {
@@ -88,6 +81,32 @@ pub(crate) async fn view_through(
     Ok(video)
 }
 
+/// The facts that the managers of a video should know.
+fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNotice> {
+    let mut notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
+    let mut add =
+        |kind: &str, message: &str| notices.push(FileNotice { kind: kind.to_owned(), message: message.to_owned() });
+    if record.needs_review {
+        let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \
+                       preview image. Then release it.";
+        add(kind::RECOVERED, message);
+    }
+    if record.only_viewers().is_some() && record.state == VideoState::Failed {
+        let message = "People who have got access since you edited this video cannot watch it. Try the edit again, or discard \
+                       it to show them the former version.";
+        add(kind::FAILED_EDIT, message);
+    } else if of_video(record, collections.into()).any(|one| one.waits() && one.is_in_time(clock::now())) {
+        let message =
+            "People who have got access since you edited this video can watch it when the new version is ready.";
+        add(kind::WAITING, message);
+    }
+    let end = record.broadcast.as_ref().and_then(|broadcast| broadcast.end);
+    if let Some((reason, _)) = end.filter(|(reason, _)| reason.is_unwanted()) {
+        add(kind::STOPPED, reason.message());
+    }
+    notices
+}
+
 /// Converts a video to its API type for somebody who has opened a link of the video or of one of its collections.
 pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = clock::now();
@@ -113,25 +132,10 @@ pub(crate) async fn media_prefix(
     collections: &VideoCollections,
     through: Option<CollectionId>,
 ) -> Result<String, ApiError> {
-    let (epoch, home) = (record.access.epoch, collections.home.as_ref());
-    let (reason, within) = match home {
-        _ if may(&Identity::ANYBODY, Action::Watch, record, home) => return Ok(String::new()),
-        _ if may(caller, Action::Watch, record, None) => (Reason::Epoch(epoch), Within::default()),
-        Some(home) if may(caller, Action::Watch, record, Some(home)) => {
-            (Reason::Home { epoch, home_epoch: home.access.epoch }, Some(home).into())
-        }
-        _ => {
-            let admitting = collections.borrowers.iter().filter(|borrower| may_borrowed(caller, record, borrower));
-            let borrower = admitting.max_by_key(|borrower| Some(borrower.id) == through);
-            let Some((borrower, loan)) = borrower.and_then(|borrower| Some((borrower, record.loan_to(borrower.id)?)))
-            else {
-                return Ok(String::new());
-            };
-            let reason = Reason::Loan { epoch, loan_epoch: loan.epoch, borrower_epoch: borrower.access.epoch };
-            (reason, Within::loan_to(borrower))
-        }
+    let Some((reason, ends_at)) = reason_to_play(caller, record, collections, through) else {
+        return Ok(String::new());
     };
-    let ends_at = watching_ends_at(caller, record, within);
-    let grant = app.accounts.grants().await?.issue(record.id, reason, clock::now(), ends_at);
+    let grant =
+        app.accounts.grants().await?.issue(record.id, app.accounts.grant_for(caller, reason), clock::now(), ends_at);
     Ok(format!("{}{grant}", grant::PREFIX))
 }

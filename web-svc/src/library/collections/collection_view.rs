@@ -11,7 +11,8 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CollectionRecord, CourseRecord, LinkRecord, People, VideoCollections, VideoRecord},
+    audience::{Principal, admits_guests, of_video},
+    records::{CollectionRecord, CourseRecord, LinkRecord, People, VideoCollections, VideoRecord, Within},
     store::ListedVideo,
 };
 
@@ -158,14 +159,14 @@ impl Visit<'_> {
         let Self { app, caller, collection, link } = *self;
         let Some(record) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
         let (is_at_home, loan) = (record.collection == Some(collection.id), record.loan_to(collection.id));
-        if let Some(link) = link.filter(|_| !record.is_withheld()) {
+        let within = if is_at_home { Some(collection).into() } else { Within::loan_to(collection) };
+        if let Some(link) = link.filter(|link| admits_guests(&record, within, link.id)) {
+            let video = view_with_link(app, &record, link).await?;
             if is_at_home {
-                return Ok(Some(Video { collection: record.collection, ..view_with_link(app, &record, link).await? }));
+                return Ok(Some(Video { collection: record.collection, ..video }));
             }
-            if loan.is_some_and(|loan| loan.availability(collection).contains(clock::now())) {
-                let loan = loan_view::loan(app, &record, collection, false).await?;
-                return Ok(Some(Video { loan, download: None, ..view_with_link(app, &record, link).await? }));
-            }
+            let loan = loan_view::loan(app, &record, collection, false).await?;
+            return Ok(Some(Video { loan, download: None, ..video }));
         }
         let collections = if is_at_home && record.loans.is_empty() {
             VideoCollections { home: Some(collection.clone()), borrowers: Vec::new() }
@@ -201,17 +202,18 @@ pub(super) fn reaches_audience(
     collection: &CollectionRecord,
 ) -> bool {
     let now = clock::now();
-    let others = collections.home.iter().chain(&collections.borrowers).filter(|other| !other.has_ended(now));
-    let sources = others.map(|other| (other.visibility, &other.access)).chain([(video.visibility, &video.access)]);
+    let is_unlisted = |id| {
+        let mut all = collections.home.iter().chain(&collections.borrowers);
+        all.any(|other| other.id == id && other.visibility == Visibility::Unlisted)
+    };
     let (mut widest, mut people) = (Visibility::Private, People::default());
-    for (visibility, access) in sources {
-        match visibility {
-            Visibility::Public => widest = visibility,
-            Visibility::Internal if widest == Visibility::Private => widest = visibility,
-            Visibility::Private => {
-                people.users.extend(access.users.iter().chain(&access.owner));
-                people.groups.extend_from_slice(&access.groups);
-            }
+    for admission in of_video(video, collections.into()).filter(|one| one.share_times.contains(now)) {
+        match admission.who {
+            _ if admission.via.collection().is_some_and(is_unlisted) => {}
+            Principal::Everyone => widest = Visibility::Public,
+            Principal::Accounts if widest == Visibility::Private => widest = Visibility::Internal,
+            Principal::Person(id) | Principal::Owner(id) => people.users.push(id),
+            Principal::Group(name) => people.groups.push(name.to_owned()),
             _ => {}
         }
     }

@@ -2,11 +2,11 @@
 
 use triton_accounts::{Action, Identity, may};
 use triton_api::{
-    CollectionId, Language, VideoId,
+    CollectionId, Language, VideoId, clock,
     rest::{collection::CollectionPatch, feature::Feature, loan::NamedVideo},
 };
 use triton_http::ApiError;
-use triton_metadata::{records::CollectionRecord, store::EntryListing};
+use triton_metadata::{audience, records::CollectionRecord, store::EntryListing};
 
 use super::{collection_view::reaches_audience, create, delete, entries, loans, noted};
 use crate::app::App;
@@ -25,9 +25,11 @@ pub(crate) async fn copy(
         let video = app.store.video(listed.id).await?.map(|video| video.value);
         let Some(video) = video.filter(|video| video.hand_in.is_none()) else { continue };
         let collections = app.store.collections_of(&video).await?;
-        // A shortcut that the first class never saw, such as the solutions, must not reach the second one.
-        let was_shown =
-            listed.is_lent || video.collection == Some(original.id) || reaches_audience(&video, &collections, original);
+        // A video that the first class could not watch yet, such as the solutions, must not reach the second one.
+        let was_shown = match audience::of_viewers(&video, original.id) {
+            Some(admission) => admission.share_times.has_begun(clock::now()),
+            None => reaches_audience(&video, &collections, original),
+        };
         let is_managed = may(caller, Action::Manage, &video, &collections);
         if was_shown && is_managed && loans::check_lendable(&video, CollectionId::generate()).is_ok() {
             lent.push(video.id);

@@ -115,9 +115,6 @@ pub(crate) async fn schedule(
     let from = from.map(|time| checked_time("available_from", time)).transpose()?;
     let set = |video: &mut VideoRecord| {
         let loan = video.loans.iter_mut().find(|loan| loan.collection == collection).ok_or_else(not_lent)?;
-        if from > loan.available_from {
-            loan.epoch = loan.epoch.wrapping_add(1);
-        }
         loan.available_from = from;
         Ok(())
     };
@@ -186,60 +183,38 @@ pub(crate) async fn prepare_widening(app: &App, caller: &Identity, collection: C
     )))
 }
 
-/// The loans of a leaving person, which outlast their rights for now. While videos and collections change hands, neither
-/// they nor their heir has the right to lend. The mark is stored, so a repeated request finds the same loans.
-pub(crate) struct LoansInTransit(Vec<AlikeLoans>);
-
-impl LoansInTransit {
-    pub(crate) async fn take(app: &App, leaver: UserId) -> Result<Self, ApiError> {
-        app.accounts.end_unentitled_loans(LoanScope::By(leaver)).await?;
-        let all = app.store.loans(LoanScope::By(leaver)).await?;
-        for loans in &all {
-            edit_alike(app, loans, |loan| loan.is_in_transit = true).await?;
+/// Gives each loan of a leaving person to the first of these `heirs` who has the right, or else to the owner of its video or
+/// collection. It goes to the administrator if none of them has the right.
+pub(crate) async fn pass_on(app: &App, admin: &Identity, leaver: UserId, heirs: &[UserId]) -> Result<(), ApiError> {
+    for loans in app.store.loans(LoanScope::By(leaver)).await? {
+        let of_video = app.accounts.sample_of(&loans).await?.and_then(|video| video.access.owner);
+        let of_borrower = app.store.collection(loans.collection).await?.and_then(|one| one.value.access.owner);
+        let owners = [of_video, of_borrower].into_iter().flatten().filter(|owner| *owner != leaver);
+        let candidates: Vec<UserId> = heirs.iter().copied().chain(owners).collect();
+        let person = first_lender(app, &candidates, &loans).await?.or(admin.user_id());
+        if person == Some(leaver) {
+            continue;
         }
-        Ok(Self(all))
+        let pass = |video: &mut VideoRecord| {
+            let is_meant = |loan: &&mut LoanRecord| (loan.collection, loan.lender) == (loans.collection, loans.lender);
+            video.loans.iter_mut().filter(is_meant).for_each(|loan| loan.lender = person);
+            Ok(())
+        };
+        app.accounts.edit_loans(&loans.videos, pass).await?;
+        app.accounts.note(admin, vec![NotedChange { person, ..noted("loans-handed-over", loans.collection) }]).await;
     }
-
-    /// Lets the loans depend on their lender again.
-    pub(crate) async fn give_back(self, app: &App) -> Result<(), ApiError> {
-        for loans in &self.0 {
-            edit_alike(app, loans, |loan| loan.is_in_transit = false).await?;
-        }
-        Ok(())
-    }
-
-    /// Gives each loan to the heir, or else to the owner of its video or collection. It goes to the administrator if
-    /// none of them has the right.
-    pub(crate) async fn deliver(self, app: &App, admin: &Identity, heir: Option<UserId>) -> Result<(), ApiError> {
-        for loans in self.0 {
-            let of_video = app.accounts.sample_of(&loans).await?.and_then(|video| video.access.owner);
-            let of_borrower = app.store.collection(loans.collection).await?.and_then(|one| one.value.access.owner);
-            let mut person = admin.user_id();
-            for candidate in [heir, of_video, of_borrower] {
-                let Some(id) = candidate.filter(|_| candidate != loans.lender) else { continue };
-                if let Some(identity) = app.accounts.identity_of(id).await?
-                    && app.accounts.could_lend(&identity, &loans).await?
-                {
-                    person = candidate;
-                    break;
-                }
-            }
-            edit_alike(app, &loans, |loan| (loan.lender, loan.is_in_transit) = (person, false)).await?;
-            app.accounts
-                .note(admin, vec![NotedChange { person, ..noted("loans-handed-over", loans.collection) }])
-                .await;
-        }
-        Ok(())
-    }
+    Ok(())
 }
 
-async fn edit_alike(app: &App, loans: &AlikeLoans, edit: impl Fn(&mut LoanRecord) + Sync) -> Result<(), ApiError> {
-    let is_meant = |loan: &&mut LoanRecord| (loan.collection, loan.lender) == (loans.collection, loans.lender);
-    let set = |video: &mut VideoRecord| {
-        video.loans.iter_mut().filter(is_meant).for_each(&edit);
-        Ok(())
-    };
-    app.accounts.edit_loans(&loans.videos, set).await.map(drop)
+async fn first_lender(app: &App, candidates: &[UserId], loans: &AlikeLoans) -> Result<Option<UserId>, StoreError> {
+    for id in candidates {
+        if let Some(identity) = app.accounts.identity_of(*id).await?
+            && app.accounts.could_lend(&identity, loans).await?
+        {
+            return Ok(Some(*id));
+        }
+    }
+    Ok(None)
 }
 
 fn noted_loan(event: &'static str, video: VideoId, collection: CollectionId) -> NotedChange {

@@ -33,9 +33,8 @@ use crate::{
         access::{no_collection, require_on_collection},
         links::collection_link_key,
         streams,
-        videos::details::{checked_time, ends_earlier},
+        videos::details::checked_time,
     },
-    teaching::statistics::attendance,
 };
 
 pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
@@ -80,9 +79,6 @@ pub(crate) async fn edit(
     if patch.editors.is_some() || patch.owner.is_some() {
         app.accounts.end_unentitled_links_in(id).await?;
     }
-    if patch.takes_attendance == Some(false) {
-        attendance::forget(app, id).await?;
-    }
     Ok(collection)
 }
 
@@ -105,7 +101,7 @@ fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
     reaches_further((after.visibility, &People::of(&after.access)), (before.visibility, &People::of(&before.access)))
         || !after.editors.are_among(&former_editors)
         || after.access.owner.is_some_and(is_new)
-        || ends_earlier(after.available_until, before.available_until)
+        || before.availability().ends_before(after.availability())
 }
 
 /// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
@@ -123,8 +119,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
     .await?;
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
     app.accounts.end_unentitled_links_in(id).await?;
-    streams::leave_collection(app, id).await?;
-    attendance::forget(app, id).await
+    streams::leave_collection(app, id).await
 }
 
 /// The changed collection, and the changes that administrators can look up.
@@ -157,7 +152,7 @@ async fn patched(
         Some(false) => after.attendance_since = None,
         Some(true) | None => {}
     }
-    let mut changes = Vec::from_iter(attendance::noted_switch(before, &after));
+    let mut changes = Vec::from_iter(noted_attendance(before, &after));
     changes.extend(deletion_day::set(app, caller, before, &mut after, patch)?);
     changes.extend(noted_ends(app, before, &after)?);
     if after.allow_comments != before.allow_comments {
@@ -177,20 +172,15 @@ async fn patched(
         require_on_collection(caller, Action::Own, before)?;
         changes.push(noted("collection-editors-changed", after.id));
     }
-    let has_new_owner = after.access.owner != before.access.owner;
-    if has_new_owner {
+    if after.access.owner != before.access.owner {
         let detail = patch.owner.as_ref().map(AuditDetail::new);
         changes.push(NotedChange { person: after.access.owner, detail, ..noted("owner-changed", after.id) });
     }
-    let is_narrower = people::is_narrowed((before.visibility, &former_audience), (after.visibility, &audience));
-    if is_narrower
-        || ends_earlier(before.available_until, after.available_until)
-        || has_new_owner
-        || !former_editors.are_among(&after.editors)
-    {
-        after.access.epoch += 1;
-    }
     (after.access.users, after.access.groups) = (audience.users, audience.groups);
+    // A removed person has no grant to lose.
+    let mut compared = CollectionRecord { editors: former_editors, ..before.clone() };
+    compared.access.users = former_audience.users;
+    after.end_lost_grants(&compared);
     Ok((after, changes))
 }
 
@@ -231,4 +221,10 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
 
 pub(crate) fn noted(event: &'static str, id: CollectionId) -> NotedChange {
     NotedChange { collection: Some(id), ..NotedChange::of_access(event) }
+}
+
+/// The entry for the list of changes, if an edit turns the attendance on or off.
+fn noted_attendance(before: &CollectionRecord, after: &CollectionRecord) -> Option<NotedChange> {
+    let event = if after.attendance_since.is_some() { "attendance-started" } else { "attendance-stopped" };
+    (before.attendance_since != after.attendance_since).then(|| noted(event, after.id))
 }

@@ -3,10 +3,7 @@
 use triton_accounts::Identity;
 use triton_api::{
     ProblemType, UserId,
-    rest::{
-        account::Role,
-        video::{SharedWith, Visibility},
-    },
+    rest::{account::Role, video::SharedWith},
 };
 use triton_http::ApiError;
 use triton_metadata::{
@@ -78,15 +75,4 @@ pub(crate) async fn owner_name(
 ) -> Result<Option<String>, StoreError> {
     let Some(owner) = access.owner.filter(|_| !matches!(caller, Identity::Anonymous { .. })) else { return Ok(None) };
     Ok(app.accounts.user(owner).await?.map(|owner| owner.display_name))
-}
-
-/// Returns true if a change of an audience may exclude somebody, and so has to end earlier grants.
-pub(crate) fn is_narrowed(before: (Visibility, &People), after: (Visibility, &People)) -> bool {
-    let openness = |visibility| match visibility {
-        Visibility::Public => 3,
-        Visibility::Unlisted => 2,
-        Visibility::Internal => 1,
-        Visibility::Private | Visibility::Unknown => 0,
-    };
-    openness(after.0) < openness(before.0) || !before.1.are_among(after.1)
 }

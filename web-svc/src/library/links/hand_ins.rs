@@ -91,7 +91,9 @@ pub(crate) async fn sent_by(app: &App, caller: &Identity, links: &[LinkRecord]) 
                 && let Some(video) = app.store.video(id).await?.map(|video| video.value)
                 && is_visible(caller, &video, None)
             {
-                let (file_name, created_at) = (video.original.file_name.clone(), video.created_at);
+                let sent_name = video.hand_in.as_ref().and_then(|hand_in| hand_in.file_name.clone());
+                let file_name = sent_name.unwrap_or_else(|| video.original.file_name.clone());
+                let created_at = video.created_at;
                 own.push(OwnHandIn { id, file_name, assignment: link.name.clone(), created_at });
             }
         }
@@ -130,20 +132,6 @@ pub(crate) async fn missing(
 }
 
 impl OpenLink {
-    /// The size of the largest file that fits into the link's quota, and into that of the collection's owner.
-    pub(crate) async fn bytes_left(&self, app: &App) -> Result<u64, StoreError> {
-        let of_link =
-            self.link.quota_bytes.unwrap_or_default().saturating_sub(app.store.handed_in_bytes(self.link.id).await?);
-        let of_owner = match self.collection.access.owner {
-            Some(owner) => {
-                let live_bytes = crate::ingest::live::arriving_bytes_of(app, owner, None).await?;
-                app.accounts.quota_left_for_upload(owner, None).await?.map(|left| left.saturating_sub(live_bytes))
-            }
-            None => None,
-        };
-        Ok(of_link.min(of_owner.unwrap_or(u64::MAX)).min(app.upload_bytes_max))
-    }
-
     /// Makes a change conflict with every other upload that the link begins from now on. So two web services never give
     /// away the same bytes of its quota.
     pub(crate) async fn with_reservation<E: CommitError>(&self, app: &App, change: Change) -> Result<Change, E> {

@@ -21,8 +21,9 @@ use triton_api::{
 };
 use triton_http::{ApiError, ClientAddress};
 use triton_metadata::{
+    audience,
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, StreamLinkTarget, VideoRecord},
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, StreamLinkTarget, VideoRecord, Within},
     store::{StoreError, Stored},
 };
 
@@ -231,7 +232,7 @@ pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, L
 
 /// Returns true if a link of the video, which has not ended, plays it now.
 async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
-    if video.deleted_at.is_some() || video.is_withheld() {
+    if video.deleted_at.is_some() || !audience::admits_guests(video, Within::default(), link.id) {
         return Ok(false);
     }
     if video.collection.is_none() {

@@ -23,8 +23,8 @@ use self::{
 };
 use crate::{
     app::App,
+    base::events::attempt::{Attempt, Outcome},
     library::site,
-    messages::outbox::{Attempt, Outcome},
 };
 
 /// The time limit for one mail, from connecting to the server's acceptance.

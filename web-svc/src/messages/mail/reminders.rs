@@ -10,9 +10,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
+    audience,
     journal::{Change, Expect, JournalError, RecordKey, decide},
     records::{CollectionRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient},
-    store::Stored,
+    store::{StoreError, Stored},
 };
 
 use crate::{
@@ -38,7 +39,7 @@ pub(crate) async fn remind(
     if collection.attendance_since.is_none() {
         return Err(ApiError::new(ProblemType::Conflict, "This collection does not record who has watched."));
     }
-    if videos.is_empty() || collection.is_archived || collection.has_ended(clock::now()) {
+    if collection.is_archived || collection.has_ended(clock::now()) || !plays_any(app, collection.id, videos).await? {
         return Err(ApiError::new(ProblemType::Conflict, "This collection has nothing that its audience can watch."));
     }
     app.membership.require(Feature::Outbox)?;
@@ -63,6 +64,18 @@ pub(crate) async fn remind(
         app.accounts.note(caller, vec![noted("reminder-sent", collection.id)]).await;
     }
     Ok(Reminded { people: people.len(), mails })
+}
+
+/// Returns true if the audience of the collection can watch one of the videos now.
+async fn plays_any(app: &App, collection: CollectionId, videos: &[VideoId]) -> Result<bool, StoreError> {
+    for id in videos {
+        let Some(Stored { value: video, .. }) = app.store.video(*id).await? else { continue };
+        let is_admitted = audience::of_viewers(&video, collection).is_some_and(|one| one.holds_at(clock::now()));
+        if is_admitted && video.published.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 fn gets_mail(app: &App, user: &UserRecord) -> bool {

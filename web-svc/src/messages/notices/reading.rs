@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
-use triton_accounts::{Action, Identity, may, may_borrowed, may_collection};
+use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_collection};
 use triton_api::{
     CollectionId, CommentId, UserId, VideoId, clock,
     rest::{
@@ -13,16 +13,13 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
+    audience,
     records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord},
     store::{NoticeMark, NoticeReader, NoticeWindow},
 };
 
 use super::{texts, warnings};
-use crate::{
-    app::App,
-    library::collections::{deletion_day, entries},
-    teaching::comments,
-};
+use crate::{app::App, library::collections::entries, teaching::comments};
 
 /// The number of videos and comments that one list looks at.
 const SUBJECTS_MAX: u32 = 500;
@@ -54,7 +51,10 @@ pub(crate) async fn within(
     let (saved, user) = (entries::saved_by(app, id).await?, app.accounts.user(id).await?);
     let groups = user.as_ref().map(|user| user.groups.as_slice()).unwrap_or_default();
     let courses = user.as_ref().map(|user| user.courses.as_slice()).unwrap_or_default();
-    let reader = NoticeReader { id, groups, courses, pinned: &saved.pinned, is_admin: caller.is_admin() };
+    let names = [groups, &app.accounts.former_names(groups).await?].concat();
+    let viewer = &list_viewer(caller, false);
+    let reader =
+        NoticeReader { id, groups: &names, courses, pinned: &saved.pinned, is_admin: caller.is_admin(), viewer };
     let floor = user.as_ref().map_or(window.floor, |user| user.created_at.max(window.floor));
     let found = app.store.notices_for(reader, &NoticeWindow { floor, ..window.clone() }, SUBJECTS_MAX).await?;
     let mut list =
@@ -203,7 +203,10 @@ impl List<'_> {
                 video.state == VideoState::Failed && may(self.caller, Action::Watch, video, home.as_ref())
             }
             (NoticeKind::NewVideo | NoticeKind::Broadcast, Some(collection)) => {
-                let admits = may_borrowed(self.caller, video, collection) || (is_at_home && !video.is_withheld());
+                let is_shown = audience::of_viewers(video, collection.id).is_some_and(|one| one.holds_at(clock::now()));
+                let is_admitted_at_home =
+                    is_at_home && is_shown && may(self.caller, Action::Watch, video, Some(collection));
+                let admits = is_admitted_at_home || may_borrowed(self.caller, video, collection);
                 admits && !collection.is_archived
             }
             (NoticeKind::Shared | NoticeKind::Broadcast, None) => {
@@ -225,7 +228,7 @@ impl List<'_> {
             }
             NoticeKind::Due => is_ahead(collection.due_at) && !collection.is_archived && !manages,
             NoticeKind::Reminder => !collection.is_archived,
-            NoticeKind::Deletion => is_ahead(deletion_day::time_of(collection)) && manages,
+            NoticeKind::Deletion => is_ahead(collection.deletion_time()) && manages,
             _ => false,
         }
     }

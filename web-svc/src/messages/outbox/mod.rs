@@ -4,6 +4,7 @@
 //! record after the receiver has accepted the message: a crash in between repeats it with the same id. Each receiver has its own
 //! task, so a dead one delays no other.
 
+mod fan_out;
 pub(crate) mod restored;
 
 use std::{collections::HashMap, time::Duration};
@@ -21,7 +22,7 @@ use triton_metadata::{
 
 use crate::{
     app::App,
-    base::events,
+    base::events::attempt::{Attempt, Outcome},
     messages::{mail, webhooks},
     teaching::lti::scores,
 };
@@ -37,28 +38,6 @@ const QUEUE_PAUSE: Duration = Duration::from_secs(2);
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a stopping leader waits for running deliveries. The next one would repeat them.
 const STOP_GRACE: Duration = Duration::from_secs(2);
-
-/// The result of one attempt.
-pub(crate) struct Attempt {
-    pub(crate) outcome: Outcome,
-    /// Committed together with the outcome. It must have no conditions.
-    pub(crate) change: Change,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Outcome {
-    Delivered,
-    /// The receiver has refused it for good, or it is no longer wanted.
-    Dropped,
-    /// It is tried again.
-    Failed,
-}
-
-impl From<Outcome> for Attempt {
-    fn from(outcome: Outcome) -> Self {
-        Self { outcome, change: Change::new() }
-    }
-}
 
 /// Starts a task for each receiver with due messages. Only the leader runs this.
 pub(crate) struct Courier {
@@ -124,7 +103,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
     };
     let attempt = match receiver {
         _ if message.expires_at <= clock::now() => Ok(Outcome::Failed.into()),
-        OutboxRecord::EVENTS => events::pass_on(app, &message).await,
+        OutboxRecord::EVENTS => fan_out::pass_on(app, &message).await,
         OutboxRecord::MAIL => Box::pin(mail::deliver(app, &message)).await,
         _ if receiver.starts_with(scores::RECEIVER_PREFIX) => Box::pin(scores::deliver(app, &message)).await,
         _ => Box::pin(webhooks::deliver(app, &message)).await,
@@ -162,7 +141,7 @@ fn pause_after(earlier_failures: u32) -> Duration {
     FIRST_PAUSE.saturating_mul(3_u32.saturating_pow(earlier_failures)).min(PAUSE_MAX)
 }
 
-pub(crate) fn count(receiver: &str, outcome: Outcome) {
+fn count(receiver: &str, outcome: Outcome) {
     let kind = match receiver {
         OutboxRecord::EVENTS => return,
         OutboxRecord::MAIL => "mail",

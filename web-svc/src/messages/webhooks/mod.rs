@@ -1,14 +1,11 @@
 //! Webhooks: the receivers of events, and their last deliveries. The outbox decides when an event is sent.
 //!
-//! One record has all webhooks, so an event costs one read. The deliveries of each have a record that backups leave out.
+//! The deliveries of each webhook have a record that backups leave out.
 
 pub(crate) mod address_rule;
 pub(crate) mod routes;
 pub(crate) mod sender;
 
-use std::fmt;
-
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use serde_json::json;
 use triton_api::{
@@ -28,69 +25,17 @@ use url::Url;
 
 use crate::{
     app::App,
-    messages::outbox::{Attempt, Outcome},
+    base::events::{
+        attempt::{Attempt, Outcome},
+        subscriptions::{Subscription, WebhooksRecord, all},
+    },
 };
-
-/// The record of all webhooks.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub(crate) struct WebhooksRecord {
-    /// The version of this shape.
-    v: u32,
-    webhooks: Vec<Subscription>,
-    #[serde(flatten)]
-    rest: UnknownFields,
-}
-
-#[derive(Clone, Serialize, Deserialize)]
-struct Subscription {
-    id: WebhookId,
-    url: Url,
-    events: Vec<String>,
-    secret: String,
-    created_at: Timestamp,
-    paused: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pause_reason: Option<String>,
-    #[serde(flatten)]
-    rest: UnknownFields,
-}
 
 /// The last attempts of one webhook, the newest first.
 #[derive(Debug, Serialize, Deserialize)]
 struct DeliveriesRecord {
     v: u32,
     deliveries: Vec<Delivery>,
-}
-
-impl WebhooksRecord {
-    /// Pauses all webhooks. A restored installation may be a trial copy, whose events would mislead the real receivers.
-    pub(crate) fn pause_restored(&mut self) {
-        for webhook in self.webhooks.iter_mut().filter(|webhook| !webhook.paused) {
-            (webhook.paused, webhook.pause_reason) = (true, Some("restored".to_owned()));
-        }
-    }
-
-    pub(crate) fn is_within_limits(&self) -> bool {
-        self.webhooks.len() <= WEBHOOKS_MAX
-    }
-}
-
-/// Leaves out the secret, and the address, whose path may be one.
-impl fmt::Debug for Subscription {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Subscription").field("id", &self.id).finish_non_exhaustive()
-    }
-}
-
-/// The webhooks that want events of this type now.
-pub(crate) async fn subscribers(app: &App, event: &str) -> Result<Vec<WebhookId>, StoreError> {
-    let all = match all(&app.store).await {
-        // A record of a newer version must not stop every upload.
-        Err(StoreError::Decode { .. }) => Vec::new(),
-        all => all?,
-    };
-    let wants = |webhook: &&Subscription| !webhook.paused && webhook.events.iter().any(|wanted| wanted == event);
-    Ok(all.iter().filter(wants).map(|webhook| webhook.id).collect())
 }
 
 /// Makes one attempt to deliver a message of the outbox.
@@ -205,11 +150,6 @@ async fn without_former_deliveries(app: &App, record: &WebhooksRecord, change: C
     let is_former = |key: &RecordKey| record.webhooks.iter().all(|webhook| RecordKey::deliveries(webhook.id) != *key);
     let former = keys.into_iter().map(|(key, _)| key).filter(is_former);
     Ok(former.fold(change, |change, key| change.delete(key, Expect::Anything)))
-}
-
-async fn all(store: &Store) -> Result<Vec<Subscription>, StoreError> {
-    let stored = store.get::<WebhooksRecord>(&RecordKey::webhooks()).await?;
-    Ok(stored.map(|stored| stored.value.webhooks).unwrap_or_default())
 }
 
 async fn find(app: &App, id: WebhookId) -> Result<Subscription, ApiError> {

@@ -23,8 +23,8 @@ use triton_metadata::{
 
 use crate::{
     app::App,
+    base::events::subscriptions::WebhooksRecord,
     library::{collections::deletion_day, videos::lifecycle},
-    messages::webhooks::WebhooksRecord,
     operation::transfer::{batch::Batch, error::ImportError, import, spool::Spool},
 };
 

@@ -10,7 +10,7 @@ use triton_api::{
 };
 use triton_cluster::Cluster;
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, store::StoreError};
+use triton_metadata::{journal::RecordKey, records::WorkKind, store::StoreError};
 
 use super::{
     health_recorder::SpaceHistory,
@@ -34,6 +34,10 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
     let names: Option<MachineNames> = read(app, RecordKey::machine_names()).await?;
     let history: Option<SpaceHistory> = read(app, RecordKey::space_history()).await?;
     let lost: Option<LostOriginals> = read(app, RecordKey::lost_originals()).await?;
+    let mut unfinished = Vec::new();
+    for kind in [WorkKind::Restore, WorkKind::Import, WorkKind::YearEnd, WorkKind::Handover] {
+        unfinished.extend(app.store.unfinished(kind).await?.map(|mark| (kind, mark.began_at)));
+    }
     Ok(Facts {
         now: clock::now(),
         hosts: hosts::of(&survey.nodes).await,
@@ -46,6 +50,7 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
         history: history.unwrap_or_default().samples,
         last_backup: read(app, RecordKey::last_backup()).await?,
         lost_originals: lost.map_or(0, |lost| lost.videos),
+        unfinished,
     })
 }
 

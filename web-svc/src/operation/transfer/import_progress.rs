@@ -1,19 +1,21 @@
 //! The progress of an import, as a record that each of its changes updates. An interrupted import continues from there,
 //! even if its records were changed since. The record also prevents two imports at once.
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::UnknownFields;
-
+use triton_api::{UnknownFields, clock};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
     store::{Store, StoreError},
 };
 
-/// The record of a running import.
+/// The mark of a running import.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct ImportRecord {
     /// The version of this shape.
     v: u32,
+    /// The time of the last change.
+    began_at: Option<Timestamp>,
     /// The hash of the file.
     blake3: String,
     /// The number of records that are imported, from the beginning of the file.
@@ -36,7 +38,13 @@ impl Progress {
         let stored = store.get::<ImportRecord>(&RecordKey::metadata_import()).await?;
         let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
         let same = stored.map(|stored| stored.value).filter(|record| record.blake3 == blake3);
-        let new = || ImportRecord { v: 1, blake3: blake3.to_owned(), records_done: 0, rest: UnknownFields::new() };
+        let new = || ImportRecord {
+            v: 1,
+            began_at: None,
+            blake3: blake3.to_owned(),
+            records_done: 0,
+            rest: UnknownFields::new(),
+        };
         Ok(Self { record: same.unwrap_or_else(new), expect })
     }
 
@@ -48,6 +56,7 @@ impl Progress {
     /// Adds the new position of the import to a change.
     pub(super) fn add_position(&mut self, change: Change, records_done: u64) -> Result<Change, JournalError> {
         self.record.records_done = records_done;
+        self.record.began_at = Some(clock::now());
         change.put(RecordKey::metadata_import(), self.expect, &self.record)
     }
 

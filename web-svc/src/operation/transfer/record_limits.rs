@@ -29,8 +29,8 @@ use triton_metadata::{
 };
 
 use crate::{
+    base::events::subscriptions::WebhooksRecord,
     library::collections::deletion_day,
-    messages::webhooks::WebhooksRecord,
     teaching::statistics::{Counters, attendance::AttendanceRecord},
 };
 

@@ -17,7 +17,6 @@ use triton_metadata::{
     store::{Changed, LoanScope, Store, StoreError, Stored, wait_for_change},
 };
 
-use super::is_receiving_records;
 use crate::{
     app::App,
     ingest::uploads::{AbandonedUploads, tus},
@@ -94,7 +93,11 @@ impl BackgroundWork for Janitor {
 }
 
 async fn end_lapsed_loans(app: &App) -> Result<(), ApiError> {
-    if is_receiving_records(app).await? { Ok(()) } else { app.accounts.end_unentitled_loans(LoanScope::All).await }
+    if app.store.is_receiving_records().await? {
+        Ok(())
+    } else {
+        app.accounts.end_unentitled_loans(LoanScope::All).await
+    }
 }
 
 async fn round(

@@ -17,7 +17,7 @@ use triton_cluster::in_s3::{
 };
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect, Journal, RecordKey},
-    records::{BlobSet, Event, FoundVideos, RestoreRecord, TrashRecord, VideoRecord},
+    records::{BlobSet, Event, FoundVideos, TrashRecord, VideoRecord, WorkKind},
     store::Store,
 };
 use uuid::Uuid;
@@ -42,8 +42,7 @@ impl Records<'_> {
     /// Current records only gain videos, because other processes may be using them. Those of a copy are corrected, too.
     pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
         let is_outdated = report.origin != Origin::Current;
-        let restore = self.store.get::<RestoreRecord>(&RecordKey::restore()).await?;
-        if !is_outdated && restore.is_some_and(|restore| restore.value.is_running(clock::now())) {
+        if !is_outdated && self.store.unfinished(WorkKind::Restore).await?.is_some() {
             return Err(RecoverError::Restoring);
         }
         self.mend_storage(inventory.place, &mut report).await?;
@@ -143,6 +142,8 @@ impl Records<'_> {
             video.access.epoch = video.access.epoch.saturating_add(LOST_EPOCHS_MAX);
             report.withheld.push((id, video.title.clone()));
         }
+        let recovered = video.clone();
+        video.follow_edit(&recovered, (&self.store.collections_of(&recovered).await?).into());
         report.in_trash += u64::from(video.deleted_at.is_some());
         if video != *before {
             self.forget_generations(id, &video.blobs()).await?;

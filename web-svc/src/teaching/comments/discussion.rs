@@ -1,7 +1,7 @@
 //! Decides in which discussions of a video a caller takes part, and which comments they read there.
 
 use serde::de::IgnoredAny;
-use triton_accounts::{Action, Identity, finds, may, may_borrowed, may_collection};
+use triton_accounts::{Action, Identity, finds, is_sender, may, may_collection, may_discuss};
 use triton_api::{
     CollectionId, CommentId, UserId,
     rest::{account::Scope, comment::Discussion as DiscussionView, video::Visibility},
@@ -147,11 +147,7 @@ impl<'a> Visit<'a> {
     /// The discussion of the home, of a borrower, or of a collection with a shortcut.
     fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
         let (caller, video) = (self.caller, self.video);
-        let is_in_audience = if video.loan_to(collection.id).is_some() {
-            may_borrowed(caller, video, collection)
-        } else {
-            may_collection(caller, Action::Watch, collection) && (!video.is_withheld() || self.manages_video())
-        };
+        let is_in_audience = may_discuss(caller, video, self.collections.home.as_ref(), Some(collection));
         let is_sender = video.collection == Some(collection.id) && self.is_sender();
         let access = access(may_collection(caller, Action::Manage, collection), is_in_audience, is_sender)?;
         Some(Discussion {
@@ -164,13 +160,7 @@ impl<'a> Visit<'a> {
     }
 
     fn own(&self) -> Option<Discussion> {
-        let is_in_audience = if self.is_sender() {
-            let mut without_sender = self.video.clone();
-            without_sender.hand_in.iter_mut().for_each(|hand_in| hand_in.sender = None);
-            may(self.caller, Action::Watch, &without_sender, None)
-        } else {
-            may(self.caller, Action::Watch, self.video, None)
-        };
+        let is_in_audience = may_discuss(self.caller, self.video, None, None);
         Some(Discussion {
             id: DiscussionId { video_id: self.video.id, collection_id: None },
             collection: None,
@@ -185,8 +175,7 @@ impl<'a> Visit<'a> {
     }
 
     fn is_sender(&self) -> bool {
-        let launched = if let Identity::Person(person) = self.caller { person.learning.only } else { None };
-        self.video.watching_sender() == Some(self.person) && (launched.is_none() || launched == self.video.collection)
+        is_sender(self.caller, self.video)
     }
 }
 

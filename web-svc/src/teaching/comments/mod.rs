@@ -12,12 +12,18 @@ pub(crate) mod sweep;
 mod writing;
 
 use triton_accounts::{Identity, is_visible};
-use triton_api::{CollectionId, CommentId};
+use triton_api::{CollectionId, CommentId, VideoId};
 use triton_http::ApiError;
-use triton_metadata::records::VideoRecord;
+use triton_metadata::{
+    records::{CommentRecord, VideoRecord},
+    store::StoreError,
+};
 
-use self::discussion::Visit;
 pub(crate) use self::rates::CommentRates;
+use self::{
+    discussion::{Found, Visit},
+    writing::REPLIES_MAX,
+};
 use crate::app::App;
 
 /// The text of a comment, if the caller may read it now. A `collection` must be that of its discussion.
@@ -28,9 +34,32 @@ pub(crate) async fn readable_text(
     collection: Option<CollectionId>,
     comment: CommentId,
 ) -> Result<Option<String>, ApiError> {
-    let collections = app.store.collections_of(video).await?;
-    let visit = Visit::new(app, caller, video, &collections).ok().filter(|_| is_visible(caller, video, &collections));
-    let Some(visit) = visit else { return Ok(None) };
-    let record = visit.find(comment).await?.map(|found| found.comment.value);
+    let record = find_readable(app, caller, video, comment).await?.map(|found| found.comment.value);
     Ok(record.filter(|record| collection.is_none() || collection == record.collection_id).map(|record| record.text))
+}
+
+/// A thread with its replies, the oldest first. It is empty unless the caller may read it now.
+pub(crate) async fn readable_thread(
+    app: &App,
+    caller: &Identity,
+    video: VideoId,
+    thread: CommentId,
+) -> Result<Vec<CommentRecord>, StoreError> {
+    let Some(video) = app.store.video(video).await? else { return Ok(Vec::new()) };
+    let Some(found) = find_readable(app, caller, &video.value, thread).await? else { return Ok(Vec::new()) };
+    let replies = app.store.replies(found.discussion.id, &[thread], REPLIES_MAX).await?;
+    Ok([found.thread].into_iter().chain(replies).map(|comment| comment.record).collect())
+}
+
+async fn find_readable(
+    app: &App,
+    caller: &Identity,
+    video: &VideoRecord,
+    comment: CommentId,
+) -> Result<Option<Found>, StoreError> {
+    let collections = app.store.collections_of(video).await?;
+    match Visit::new(app, caller, video, &collections) {
+        Ok(visit) if is_visible(caller, video, &collections) => visit.find(comment).await,
+        _ => Ok(None),
+    }
 }

@@ -134,7 +134,7 @@ pub(super) async fn open_questions(
     query: &QuestionQuery,
 ) -> Result<Page<OpenQuestion>, ApiError> {
     let person = reader_id(caller)?;
-    // Administrators manage every discussion, but only those of their own courses wait for them.
+    // Administrators manage every discussion, but only their own and those without a manager wait for them.
     let viewer = list_viewer(caller, caller.user_id().is_none());
     let mut managed = HashMap::<DiscussionId, (VideoRecord, DiscussionView)>::new();
     for id in app.store.discussions_with_questions(&viewer, query.collection, DISCUSSIONS_MAX).await? {

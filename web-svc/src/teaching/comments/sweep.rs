@@ -15,7 +15,7 @@ use triton_metadata::{
     store::Changed,
 };
 
-use crate::{app::App, operation::upkeep::is_receiving_records};
+use crate::app::App;
 
 /// The pause before a round, so that one covers many deletions.
 const PAUSE: Duration = Duration::from_secs(30);
@@ -70,13 +70,13 @@ impl CommentSweep {
 
 /// Returns true if another round is needed, for example for the replies to the threads that this one has deleted.
 async fn round(app: &App) -> Result<bool, ApiError> {
-    if is_receiving_records(app).await? {
+    if app.store.is_receiving_records().await? {
         return Ok(true);
     }
     let (discussions, comments) =
         (app.store.lost_discussions().await?, app.store.lost_comments(COMMENTS_PER_ROUND).await?);
     // An import may have begun during the search.
-    if is_receiving_records(app).await? {
+    if app.store.is_receiving_records().await? {
         return Ok(true);
     }
     delete(app, &comments).await?;
@@ -86,10 +86,12 @@ async fn round(app: &App) -> Result<bool, ApiError> {
     Ok(!comments.is_empty())
 }
 
-/// Deletes the discussions of a collection that stays.
+/// Deletes the comments of a collection that stays. Its closed discussions stay closed.
 pub(crate) async fn forget(app: &App, collection: CollectionId) -> Result<(), ApiError> {
     for discussion in app.store.discussions_of(collection).await? {
-        delete(app, &app.store.discussion_records(discussion).await?).await?;
+        let mut keys = app.store.discussion_records(discussion).await?;
+        keys.retain(|key| *key != discussion.closing_key());
+        delete(app, &keys).await?;
     }
     Ok(())
 }

@@ -25,7 +25,7 @@ use super::{
 use crate::base::events::{self, Event};
 
 /// A thread with all its replies fits into one change.
-const REPLIES_MAX: u32 = 100;
+pub(super) const REPLIES_MAX: u32 = 100;
 const DISCUSSION_COMMENTS_MAX: u32 = 20_000;
 /// The number of comments that one person writes in a discussion that they do not manage.
 const OWN_COMMENTS_MAX: u32 = 500;
@@ -84,7 +84,7 @@ fn notices_of_thread(visit: &Visit<'_>, thread: &CommentRecord) -> Vec<NoticeEnt
     if thread.by_manager {
         vec![NoticeEntry::new(NoticeKind::Feedback, thread.sender.map(Recipient::Person))]
     } else {
-        vec![NoticeEntry::new(NoticeKind::Question, [managers(visit, thread)])]
+        vec![NoticeEntry::new(NoticeKind::Question, managers(visit, thread))]
     }
 }
 
@@ -120,7 +120,10 @@ async fn continue_thread(
     people.dedup();
     let follows_up = thread.author == visit.person && !discussion.is_managed();
     let recipients = people.into_iter().filter(|person| *person != visit.person).map(Recipient::Person);
-    let notice = NoticeEntry::new(NoticeKind::Reply, recipients.chain(follows_up.then(|| managers(visit, &thread))));
+    let notice = NoticeEntry::new(
+        NoticeKind::Reply,
+        recipients.chain(managers(visit, &thread).into_iter().filter(|_| follows_up)),
+    );
     let answered = !thread.by_manager && !follows_up && (thread.answered || discussion.is_managed());
     // Most replies leave the thread as it is, so that a whole class can reply at once without conflicts.
     let change = if std::mem::replace(&mut thread.answered, answered) == answered {
@@ -131,9 +134,8 @@ async fn continue_thread(
     Ok((thread, change, vec![notice]))
 }
 
-fn managers(visit: &Visit<'_>, thread: &CommentRecord) -> Recipient<'static> {
-    let owner = visit.video.access.owner.map_or(Recipient::Administrators, Recipient::Person);
-    thread.collection_id.map_or(owner, Recipient::Managers)
+fn managers(visit: &Visit<'_>, thread: &CommentRecord) -> Vec<Recipient<'static>> {
+    thread.collection_id.map_or_else(|| Recipient::owner_of(visit.video).into(), |id| vec![Recipient::Managers(id)])
 }
 
 /// Adds the notices and the event of a new comment to its change.

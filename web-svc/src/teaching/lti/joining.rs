@@ -4,14 +4,11 @@
 
 use triton_accounts::{Identity, NotedChange, records::UserRecord};
 use triton_api::{
-    UserId, VideoId,
+    UserId,
     rest::{account::Role, activity::ActivityKind, people::Handover},
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    store::Stored,
-};
+use triton_metadata::journal::{Change, Expect, RecordKey, decide};
 
 use super::scores;
 use crate::{
@@ -36,9 +33,7 @@ pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_
     for key in app.store.attendance_of(other.id).await? {
         decide(&*app.journal, || move_attendance(app, &key, own.id)).await?;
     }
-    for id in app.store.videos_made_by(other.id).await? {
-        decide(&*app.journal, || move_hand_in(app, id, other.id, own.id)).await?;
-    }
+    app.accounts.move_person_fields(other.id, own.id).await?;
     let mut owed = Vec::new();
     for (key, moved) in app.store.list::<GradeRecord>(&RecordKey::grades_prefix(other.id), u32::MAX).await? {
         owed.extend(decide(&*app.journal, || move_grade(app, &key, &moved.value, own.id)).await?);
@@ -49,7 +44,7 @@ pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_
     for grade in owed {
         app.journal.commit(scores::message(own.id, &grade).add_to(Change::new())?).await?;
     }
-    Ok(())
+    app.accounts.delete_joined(other.id).await
 }
 
 pub(crate) async fn note(app: &App, caller: &Identity, event: &'static str, person: UserId) {
@@ -82,13 +77,6 @@ async fn move_attendance(app: &App, key: &RecordKey, to: UserId) -> Result<((), 
     sum.add(&moved.value);
     let change = Change::new().put(target, Expect::unchanged(own.as_ref()), &sum)?;
     Ok(((), Some(change.delete(key.clone(), Expect::At(moved.revision)))))
-}
-
-async fn move_hand_in(app: &App, id: VideoId, from: UserId, to: UserId) -> Result<((), Option<Change>), ApiError> {
-    let Some(Stored { value: mut video, revision }) = app.store.video(id).await? else { return Ok(((), None)) };
-    let Some(hand_in) = video.hand_in.as_mut().filter(|one| one.sender == Some(from)) else { return Ok(((), None)) };
-    hand_in.sender = Some(to);
-    Ok(((), Some(Change::new().put(RecordKey::video(id), Expect::At(revision), &video)?)))
 }
 
 /// Returns the sum of both accounts' grades, if the platform lacks it.

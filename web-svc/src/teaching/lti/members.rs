@@ -28,7 +28,7 @@ use super::{
     platforms, refusals,
     requests::{Answer, RequestError, request, send_with_token},
 };
-use crate::{app::App, library::collections::noted, operation::upkeep::is_receiving_records};
+use crate::{app::App, library::collections::noted};
 
 pub(super) const SCOPE: &str = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly";
 const MEDIA_TYPE: &str = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json";
@@ -63,8 +63,11 @@ impl BackgroundWork for MemberRounds {
 
     async fn work(&mut self, stop: &CancellationToken) {
         let round = async {
-            let platforms =
-                if is_receiving_records(&self.0).await? { Vec::new() } else { self.0.accounts.platforms().await? };
+            let platforms = if self.0.store.is_receiving_records().await? {
+                Vec::new()
+            } else {
+                self.0.accounts.platforms().await?
+            };
             join_all(platforms.iter().map(|platform| check_due(&self.0, platform)))
                 .await
                 .into_iter()

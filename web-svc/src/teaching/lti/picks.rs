@@ -13,6 +13,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
+    audience,
     records::{CollectionRecord, VideoRecord},
     store::StoreError,
 };
@@ -102,8 +103,8 @@ pub(crate) async fn unconfirmed(
         others = [app.store.videos_lent_to(original).await?, app.store.videos_at_home_in(original).await?].concat();
     }
     let was_shown = |video: &VideoRecord| {
-        let start = original.and_then(|original| video.loan_to(original)?.available_from);
-        video.hand_in.is_none() && !video.is_withheld() && start.is_none_or(|start| start <= clock::now())
+        let admission = original.and_then(|original| audience::of_viewers(video, original));
+        video.hand_in.is_none() && admission.is_some_and(|one| one.holds_at(clock::now()))
     };
     let mut found = Vec::new();
     for id in std::iter::once(named).chain(others.into_iter().filter(|id| *id != named)) {

@@ -85,7 +85,7 @@ pub(crate) async fn remove(app: &App, caller: &Identity, id: PlatformId) -> Resu
 
 async fn end_courses(app: &App, id: PlatformId) -> Result<(), ApiError> {
     for (_, course) in app.store.list::<CourseRecord>(&RecordKey::courses_prefix(id), u32::MAX).await? {
-        app.accounts.narrow_course(course.value.collection, true).await?;
+        app.accounts.end_course(course.value.collection).await?;
     }
     Ok(())
 }

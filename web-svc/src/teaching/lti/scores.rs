@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     app::App,
-    messages::outbox::{Attempt, Outcome},
+    base::events::attempt::{Attempt, Outcome},
     teaching::statistics::grades::GradeRecord,
 };
 

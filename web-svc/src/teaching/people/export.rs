@@ -1,22 +1,31 @@
 //! Collects the data of a person, as [`RecordKind::personal_data`] declares it.
+//!
+//! The export has what the person wrote. Everything else appears only as the API shows it to them, whoever asks for the export.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, str::FromStr, sync::Arc};
 
 use jiff::Timestamp;
 use serde_json::{Map, Value, json};
 use triton_accounts::{Action, Identity, Person, may_collection, records::UserRecord};
 use triton_api::{
-    CollectionId, RecordKind, UserId, VideoId,
+    CollectionId, RecordKind, UserId,
     personal_data::{Extract, PersonalData},
     rest::account::Scope,
 };
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, store::StoreError};
+use triton_metadata::{
+    journal::RecordKey,
+    records::CollectionRecord,
+    store::{StoreError, Stored},
+};
 
 use crate::{
     app::App,
-    library::{access::visible_video, videos::watch_positions},
-    teaching::statistics::attendance,
+    library::{
+        access::{loan_view::shown_id, visible_video},
+        videos::watch_positions,
+    },
+    teaching::{comments, statistics::attendance},
 };
 
 /// The number of records that are in memory at once.
@@ -31,8 +40,7 @@ pub(crate) async fn documents(
     with_history: bool,
 ) -> Result<Vec<(String, Vec<u8>)>, ApiError> {
     let id = user.id;
-    let person = Identity::Person(Arc::new(Person::new(user, Scope::ALL.to_vec(), RecordKey::user(id))));
-    let mut export = Export { app, id, person, files: BTreeMap::new() };
+    let mut export = Export { app, id, person: identity_of(user), files: BTreeMap::new() };
     let mut wants_history = with_history;
     for &kind in RecordKind::KNOWN {
         match kind.personal_data() {
@@ -49,10 +57,15 @@ pub(crate) async fn documents(
     Ok(export.files.into_iter().map(finish).collect())
 }
 
+/// A disabled person has no session, but still gets their data.
+pub(crate) fn identity_of(user: UserRecord) -> Identity {
+    let credential = RecordKey::user(user.id);
+    Identity::Person(Arc::new(Person::new(user, Scope::ALL.to_vec(), credential)))
+}
+
 struct Export<'a> {
     app: &'a App,
     id: UserId,
-    /// Decides which titles the export has, also if an administrator asks for it.
     person: Identity,
     /// The items of each file, as text.
     files: BTreeMap<&'static str, String>,
@@ -62,10 +75,15 @@ impl Export<'_> {
     async fn add_records(&mut self, kind: RecordKind, extracts: &[Extract]) -> Result<(), StoreError> {
         let (person, mut after) = (self.id.to_string(), None);
         loop {
-            let records = self.app.store.records_naming(kind, self.id, after.as_ref(), RECORDS_PER_READ).await?;
-            for (key, record) in &records {
+            let mut records = self.app.store.records_naming(kind, self.id, after.as_ref(), RECORDS_PER_READ).await?;
+            for (key, record) in &mut records {
+                complete_hand_in(record);
                 for extract in extracts {
-                    for item in items(extract, key, record, &person) {
+                    let mut found = items(extract, key, record, &person);
+                    if extract.is_foreign_thread && !found.is_empty() {
+                        found = self.thread(extract, key, record).await?;
+                    }
+                    for item in found {
                         self.add(extract.file, item).await?;
                     }
                 }
@@ -73,6 +91,16 @@ impl Export<'_> {
             let Some((last, _)) = records.into_iter().next_back() else { return Ok(()) };
             after = Some(last);
         }
+    }
+
+    /// The comments of others in the thread that this record begins.
+    async fn thread(&self, extract: &Extract, key: &RecordKey, first: &Value) -> Result<Vec<Item>, StoreError> {
+        let id = key.as_str().rsplit('/').next().and_then(|id| id.parse().ok());
+        let video = first["video_id"].as_str().and_then(|id| id.parse().ok());
+        let Some((id, video)) = id.zip(video) else { return Ok(Vec::new()) };
+        let thread = unless_newer(comments::readable_thread(self.app, &self.person, video, id).await)?;
+        let of_others = thread.iter().filter(|comment| comment.author != self.id);
+        Ok(of_others.map(|comment| item(extract, key, &json!(comment))).collect())
     }
 
     async fn add_history(&mut self) -> Result<(), StoreError> {
@@ -89,11 +117,16 @@ impl Export<'_> {
     }
 
     async fn add(&mut self, file: &'static str, mut item: Item) -> Result<(), StoreError> {
-        if !item.contains_key("title")
-            && let Some(title) = self.title_for(&item).await?
-        {
-            item.insert("title".to_owned(), title.into());
-        }
+        let collection = match id_in(&item, "collection_id") {
+            Some(id) => self.show_collection(id, &mut item).await?,
+            None => None,
+        };
+        let title = match id_in(&item, "video_id") {
+            _ if item.contains_key("title") => None,
+            Some(id) => unless_newer(visible_video(self.app, &self.person, id).await)?.map(|video| video.title),
+            None => collection.map(|collection| collection.title),
+        };
+        item.extend(title.map(|title| ("title".to_owned(), title.into())));
         let text = self.files.entry(file).or_default();
         if !text.is_empty() {
             text.push_str(",\n");
@@ -103,23 +136,36 @@ impl Export<'_> {
         Ok(())
     }
 
-    /// The title of the video or the collection that an item is about, if the person may see it.
-    async fn title_for(&self, item: &Item) -> Result<Option<String>, StoreError> {
-        let text = |field: &str| item.get(field).and_then(Value::as_str);
-        let title = if let Some(id) = text("video_id").and_then(|id| id.parse::<VideoId>().ok()) {
-            visible_video(self.app, &self.person, id).await.map(|video| video.map(|video| video.title))
-        } else if let Some(id) = text("collection_id").and_then(|id| id.parse::<CollectionId>().ok()) {
-            self.app.store.collection(id).await.map(|found| {
-                found.filter(|one| may_collection(&self.person, Action::Watch, &one.value)).map(|one| one.value.title)
-            })
-        } else {
-            Ok(None)
+    /// Hides the id of a collection where the API does. Returns the collection if the person may see it.
+    async fn show_collection(&self, id: CollectionId, item: &mut Item) -> Result<Option<CollectionRecord>, StoreError> {
+        let Some(Stored { value: collection, .. }) = unless_newer(self.app.store.collection(id).await)? else {
+            return Ok(None);
         };
-        match title {
-            // A newer version has written the record.
-            Err(StoreError::Decode { .. }) => Ok(None),
-            title => title,
-        }
+        let shown = shown_id(&self.person, &collection);
+        item.insert("collection_id".to_owned(), json!(shown));
+        Ok((shown == id && may_collection(&self.person, Action::Watch, &collection)).then_some(collection))
+    }
+}
+
+fn id_in<T: FromStr>(item: &Item, field: &str) -> Option<T> {
+    item.get(field)?.as_str()?.parse().ok()
+}
+
+/// Finds nothing in a record that a newer version has written.
+fn unless_newer<T: Default>(result: Result<T, StoreError>) -> Result<T, StoreError> {
+    match result {
+        Err(StoreError::Decode { .. }) => Ok(T::default()),
+        result => result,
+    }
+}
+
+/// Earlier releases did not store the name of the sender's file in a hand-in. The video has it until its file is replaced.
+fn complete_hand_in(record: &mut Value) {
+    let file_name = at(record, "original/file_name").filter(|_| at(record, "original/upload").is_none()).cloned();
+    if let Some(Value::Object(hand_in)) = record.get_mut("hand_in")
+        && let Some(file_name) = file_name
+    {
+        hand_in.entry("file_name").or_insert(file_name);
     }
 }
 
@@ -137,11 +183,12 @@ fn items(extract: &Extract, key: &RecordKey, record: &Value, person: &str) -> Ve
         };
         is_named && extract.unless.and_then(|path| at(part, path)).is_none()
     };
-    let item = |part: &Value| {
-        let fields = extract.fields.iter().filter_map(|path| Some(readable(key.kind(), path, at(part, path)?)));
-        subject(key).into_iter().chain(fields).collect::<Item>()
-    };
-    parts.iter().filter(is_about_person).map(item).collect()
+    parts.iter().filter(is_about_person).map(|part| item(extract, key, part)).collect()
+}
+
+fn item(extract: &Extract, key: &RecordKey, part: &Value) -> Item {
+    let fields = extract.fields.iter().filter_map(|path| Some(readable(key.kind(), path, at(part, path)?)));
+    subject(key).into_iter().chain(fields).collect()
 }
 
 fn at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
@@ -172,6 +219,7 @@ fn readable(kind: RecordKind, path: &str, value: &Value) -> (String, Value) {
             let times: Item = videos.iter().map(|(video, second)| (video.clone(), time(second))).collect();
             ("finished_at".to_owned(), times.into())
         }
+        (RecordKind::Video, "hand_in/file_name", _) => ("original_file_name".to_owned(), value.clone()),
         (RecordKind::Saved, "shortcuts", _) => ("videos".to_owned(), value.clone()),
         _ => (path.replace('/', "_"), value.clone()),
     }

@@ -1,6 +1,6 @@
 //! Lists the things that depend on a person's account, and gives them to others before the person leaves.
 //!
-//! A handover takes many commits. Each step can be repeated, so another request finishes the work after a crash.
+//! A handover takes many commits. Each step can be repeated, so the leader finishes the work after a crash.
 
 use triton_accounts::{Identity, NotedChange, records::UserRecord};
 use triton_api::{
@@ -15,18 +15,18 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{LinkRecord, VideoRecord},
+    records::{LinkRecord, Task, VideoRecord},
     store::{LoanScope, StoreError, Stored},
 };
 
+use super::{removal, tasks};
 use crate::{
     app::App,
     library::{
-        collections::{self, loans::LoansInTransit, people},
+        collections::{self, loans, people},
         streams,
         videos::details::Edit,
     },
-    teaching::people::removal,
 };
 
 /// A person whose belongings an administrator manages.
@@ -36,6 +36,13 @@ pub(crate) struct Leaver<'a> {
     id: UserId,
     /// True if the heir has all rights of this account, and so keeps all its links.
     heir_is_same_person: bool,
+}
+
+/// The new owner, and the checked edit that gives them the videos.
+struct Heir<'a> {
+    id: UserId,
+    name: String,
+    videos: Edit<'a>,
 }
 
 /// The people who can keep the links of a video, a collection or a stream.
@@ -90,34 +97,49 @@ impl<'a> Leaver<'a> {
         Ok(Belongings { videos, collections, streams, loans, uploaded, handed_in, links, attendance })
     }
 
-    pub(crate) async fn hand_over(&self, Handover { owner, keep_links }: Handover) -> Result<(), ApiError> {
+    pub(crate) async fn hand_over(&self, handover: Handover) -> Result<(), ApiError> {
         let Self { app, caller, id, .. } = *self;
-        let Some(name) = owner else {
-            if keep_links {
-                self.pass_links(None).await?;
-                LoansInTransit::take(app, id).await?.deliver(app, caller, None).await?;
-            }
-            return Ok(());
+        let heir = match &handover.owner {
+            Some(name) => Some(self.heir(name).await?),
+            None if handover.keep_links => None,
+            None => return Ok(()),
         };
-        let heir = people::creator(app, &name).await?;
-        if self.keepers([Some(heir), None]).await?.other_owner.is_none() {
+        let work = async {
+            let moved = Box::pin(self.move_belongings(heir.as_ref(), handover.keep_links)).await;
+            // After a failure, only the loans whose video or collection has moved get another lender.
+            let heirs = moved.is_err().then_some(id).into_iter().chain(heir.as_ref().map(|heir| heir.id));
+            let passed = loans::pass_on(app, caller, id, &heirs.collect::<Vec<_>>()).await;
+            moved.and(passed)
+        };
+        tasks::marked(app, caller, Task::Handover { person: id, handover: handover.clone() }, Box::pin(work)).await
+    }
+
+    /// Checks that the person with this name can take everything.
+    async fn heir(&self, name: &str) -> Result<Heir<'a>, ApiError> {
+        let Self { app, caller, .. } = *self;
+        let id = people::creator(app, name).await?;
+        if self.keepers([Some(id), None]).await?.other_owner.is_none() {
             let detail = "The new owner must be another person, whose account is not disabled.";
             return Err(ApiError::new(ProblemType::Unprocessable, detail));
         }
-        let patch = VideoPatch { owner: Some(name.clone()), ..VideoPatch::default() };
-        let videos = Edit::check(app, caller, &app.store.videos_owned_by(id).await?, patch).await?;
-        // The loans and links go first, because a change of the owner ends those of the former one.
-        let loans = LoansInTransit::take(app, id).await?;
+        let patch = VideoPatch { owner: Some(name.to_owned()), ..VideoPatch::default() };
+        let videos = Edit::check(app, caller, &app.store.videos_owned_by(self.id).await?, patch).await?;
+        Ok(Heir { id, name: name.to_owned(), videos })
+    }
+
+    async fn move_belongings(&self, heir: Option<&Heir<'_>>, keep_links: bool) -> Result<(), ApiError> {
+        let Self { app, caller, id, .. } = *self;
+        // The links go first, because a change of the owner ends those of the former one.
         if keep_links {
-            self.pass_links(Some(heir)).await?;
+            self.pass_links(heir.map(|heir| heir.id)).await?;
         }
-        let patch = CollectionPatch { owner: Some(name), ..CollectionPatch::default() };
+        let Some(heir) = heir else { return Ok(()) };
+        let patch = CollectionPatch { owner: Some(heir.name.clone()), ..CollectionPatch::default() };
         for collection in app.store.collections_owned_by(id).await? {
             collections::edit(app, caller, collection, &patch).await?;
         }
-        streams::hand_over(app, caller, id, heir).await?;
-        videos.commit(|_| Ok(())).await?;
-        loans.deliver(app, caller, Some(heir)).await
+        streams::hand_over(app, caller, id, heir.id).await?;
+        heir.videos.commit(|_| Ok(())).await
     }
 
     async fn pass_links(&self, heir: Option<UserId>) -> Result<(), ApiError> {

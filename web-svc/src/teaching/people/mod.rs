@@ -1,7 +1,8 @@
-//! Hands out the data of a person, and removes a person together with their videos.
+//! People who leave or move on: handovers, the end of a year, and the export and removal of personal data.
 
-pub(crate) mod export;
+mod export;
 pub(crate) mod handover;
-pub(crate) mod removal;
+mod removal;
 pub(crate) mod routes;
-pub(crate) mod year_end;
+pub(crate) mod tasks;
+mod year_end;

@@ -1,6 +1,6 @@
 //! Removes a person, and on request puts their videos into the trash.
 //!
-//! The account is disabled first and deleted last. So the same request finishes an interrupted removal.
+//! The account is disabled first and deleted last. So the leader can finish an interrupted removal.
 
 use triton_accounts::{Identity, NotedChange};
 use triton_api::{
@@ -8,26 +8,30 @@ use triton_api::{
     rest::{activity::ActivityKind, people::Removal},
 };
 use triton_http::ApiError;
-use triton_metadata::{records::VideoRecord, store::StoreError};
+use triton_metadata::{
+    records::{Task, VideoRecord},
+    store::StoreError,
+};
 
+use super::tasks;
 use crate::{
     app::App,
     ingest::{
         live,
         uploads::tus::{self, TusError},
     },
-    library::{access::Permit, collections::loans::LoansInTransit, videos::lifecycle::deletion},
+    library::{access::Permit, videos::lifecycle::deletion},
 };
 
 pub(crate) async fn remove(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
     caller.require_admin()?;
-    // Disabling the account would end its loans, which then could spare no video. They end with the account.
-    let loans = if removal.trash_videos { Some(LoansInTransit::take(app, id).await?) } else { None };
-    let begun = app.accounts.begin_removal(caller, id).await;
-    if let Some(loans) = loans.filter(|_| begun.is_err()) {
-        loans.give_back(app).await?;
-    }
-    let user = begun?;
+    let work = Box::pin(disable_and_delete(app, caller, id, removal));
+    tasks::marked(app, caller, Task::Removal { person: id, removal }, work).await
+}
+
+/// The mark keeps the person's loans until the account is deleted, so that they can spare videos from the trash.
+async fn disable_and_delete(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
+    let user = app.accounts.begin_removal(caller, id).await?;
     if removal.trash_videos {
         let mut has_trashed = false;
         for video in app.store.videos_made_by(id).await? {

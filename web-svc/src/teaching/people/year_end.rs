@@ -14,13 +14,10 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::store::Stored;
+use triton_metadata::{records::Task, store::Stored};
 
-use crate::{
-    app::App,
-    library::collections,
-    teaching::people::{handover::Leaver, removal},
-};
+use super::{handover::Leaver, removal, tasks};
+use crate::{app::App, library::collections};
 
 /// The number of conflicts in a row after which a runner gives up. Concurrent runners get in each other's way.
 const CONFLICTS_MAX: u32 = 3;
@@ -28,14 +25,15 @@ const CONFLICTS_MAX: u32 = 3;
 /// Runs the remaining steps, also if the client disconnects.
 pub(crate) async fn finish(app: &App, caller: Identity) -> Result<YearRun, ApiError> {
     let own = app.clone();
-    app.tasks.spawn(async move { Box::pin(run(&own, &caller)).await }).await.map_err(ApiError::internal)?
+    let work = async move { tasks::marked(&own, &caller, Task::YearEnd, Box::pin(run(&own, &caller))).await };
+    app.tasks.spawn(work).await.map_err(ApiError::internal)?
 }
 
 async fn run(app: &App, caller: &Identity) -> Result<YearRun, ApiError> {
     let (mut run, mut conflicts) = (last(app).await?, 0);
     while let Some(step) = run.value.next_step() {
         if app.shutdown.is_cancelled() {
-            return Err(ApiError::new(ProblemType::Unavailable, "The service stops. Continue when it is back."));
+            return Err(ApiError::new(ProblemType::Unavailable, "The service stops. It continues when it is back."));
         }
         let result = Box::pin(run_step(app, caller, &run, step)).await;
         let now = last(app).await?;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
-use triton_accounts::{Identity, NotedChange};
+use triton_accounts::Identity;
 use triton_api::{
     CollectionId, ProblemType, RecordKind, UnknownFields, UserId, VideoId, clock,
     rest::statistics::{
@@ -16,16 +16,14 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
+    audience,
     journal::{Change, Expect, RecordKey},
     records::{CollectionRecord, VideoRecord},
     store::{Changed, StoreError, Stored},
 };
 
 use super::{Played, middle_ms, today};
-use crate::{
-    app::App,
-    library::collections::{expected, noted},
-};
+use crate::{app::App, library::collections::expected};
 
 /// The number of videos in one record.
 pub(crate) const VIDEOS_MAX: usize = 500;
@@ -246,14 +244,8 @@ pub(crate) async fn attendees(
 
 /// Returns true if the audience of a collection can watch the video, or could until its end.
 fn is_assigned(video: &VideoRecord, collection: CollectionId) -> bool {
-    let start = video.loan_to(collection).and_then(|loan| loan.available_from);
-    video.published.is_some() && video.has_started() && start.is_none_or(|start| start <= clock::now())
-}
-
-/// The entry for the list of changes, if an edit turns the recording on or off.
-pub(crate) fn noted_switch(before: &CollectionRecord, after: &CollectionRecord) -> Option<NotedChange> {
-    let event = if after.attendance_since.is_some() { "attendance-started" } else { "attendance-stopped" };
-    (before.attendance_since != after.attendance_since).then(|| noted(event, after.id))
+    let has_begun = audience::of_viewers(video, collection).is_some_and(|one| one.times().has_begun(clock::now()));
+    has_begun && video.published.is_some()
 }
 
 /// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.

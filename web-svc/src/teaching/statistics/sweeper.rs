@@ -17,7 +17,7 @@ use triton_metadata::{
 };
 
 use super::{Counters, attendance::AttendanceRecord, today};
-use crate::{app::App, operation::upkeep::is_receiving_records};
+use crate::app::App;
 
 /// The time from the election of a leader to its first round.
 const FIRST_PAUSE: Duration = Duration::from_secs(60);
@@ -72,7 +72,7 @@ impl Sweeper {
             let Some((last, _)) = records.last() else { return Ok(()) };
             // The exclamation mark is the lowest character in keys.
             first = format!("{}!", last.as_str().strip_prefix(&prefix).unwrap_or_default());
-            if is_receiving_records(&self.app).await.map_err(JournalError::Unavailable)? {
+            if self.app.store.is_receiving_records().await.map_err(JournalError::Unavailable)? {
                 return Ok(());
             }
             let Some(change) = self.change_of(records).await? else { continue };

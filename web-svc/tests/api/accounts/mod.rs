@@ -1,6 +1,7 @@
 //! People, groups, sessions and the settings of the site.
 
 mod activity_list;
+mod exported_views;
 mod first_administrator;
 mod group_leaders;
 mod groups;
@@ -13,4 +14,5 @@ mod second_factors;
 pub(crate) mod sessions;
 mod site_settings;
 mod typed_text;
+mod unfinished_work;
 mod year_end;

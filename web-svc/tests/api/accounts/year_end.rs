@@ -86,18 +86,23 @@ impl School {
         }
     }
 
-    /// Lets the catalog accept this number of commits, and refuse all later ones.
+    /// Lets the catalog accept this number of commits, and refuse all later ones. The marks of tasks do not count.
     async fn allow_commits(&self, commits: i64) {
         let catalog = format!("sqlite://{}", self.web.data_dir().join("catalog.db").display());
         let pool = sqlx::SqlitePool::connect(&catalog).await.unwrap();
         for statement in [
             "CREATE TABLE IF NOT EXISTS allowed (id INTEGER PRIMARY KEY, revision INTEGER)",
             "CREATE TRIGGER IF NOT EXISTS crash BEFORE INSERT ON records
-             WHEN NEW.revision > (SELECT revision FROM allowed) BEGIN SELECT RAISE(ABORT, 'crash'); END",
+             WHEN NEW.revision > (SELECT revision FROM allowed) AND NEW.key NOT LIKE 'cluster/task/%'
+             BEGIN SELECT RAISE(ABORT, 'crash'); END",
+            "CREATE TRIGGER IF NOT EXISTS marked AFTER INSERT ON records WHEN NEW.key LIKE 'cluster/task/%'
+             BEGIN UPDATE allowed SET revision = revision + 1; END",
+            "CREATE TRIGGER IF NOT EXISTS unmarked AFTER DELETE ON records WHEN OLD.key LIKE 'cluster/task/%'
+             BEGIN UPDATE allowed SET revision = revision + 1; END",
         ] {
             sqlx::query(statement).execute(&pool).await.unwrap();
         }
-        let allow = "REPLACE INTO allowed SELECT 1, max(revision) + ? FROM records";
+        let allow = "REPLACE INTO allowed SELECT 1, value + ? FROM meta WHERE name = 'revision'";
         sqlx::query(allow).bind(commits).execute(&pool).await.unwrap();
         pool.close().await;
     }

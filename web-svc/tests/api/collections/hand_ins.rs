@@ -26,6 +26,16 @@ pub(crate) async fn append(sender: &Caller, upload: &str, token: &str, file: &[u
     request.header("content-type", "application/offset+octet-stream").send().await.unwrap().status().as_u16()
 }
 
+/// Hands in the school's clip to its course, and returns the id of the video.
+pub(crate) async fn hand_in(school: &School, sender: &Caller) -> String {
+    let links = collection(&school.course, "/hand-in-links");
+    let link = token(&school.people.owner.send(Method::POST, &links, json!({}), 201).await);
+    let file = std::fs::read(&school.clip).unwrap();
+    let upload = begin(sender, &link, file.len()).await.unwrap();
+    assert_eq!(append(sender, &upload, &link, &file).await, 204);
+    upload.rsplit('/').next().unwrap().to_owned()
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn handed_in_video_waits_for_its_release() {
     let school = School::start(NO_ENCODING).await;

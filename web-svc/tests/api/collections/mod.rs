@@ -4,10 +4,12 @@ mod arranging;
 mod audiences;
 mod deletion_day;
 pub(crate) mod hand_ins;
+mod later_audiences;
 mod links;
 pub(crate) mod loans;
 mod many_videos;
 mod notices;
+mod pending_edits;
 mod podcasts;
 pub(crate) mod ways_to_watch;
 

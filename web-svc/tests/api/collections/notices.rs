@@ -17,13 +17,13 @@ use crate::{NO_ENCODING, READY_DEADLINE, support::callers::Caller};
 
 const NOTICES: &str = "/api/v1/notifications";
 
-async fn unread(who: &Caller) -> Vec<String> {
+pub(super) async fn unread(who: &Caller) -> Vec<String> {
     let list = who.json(&format!("{NOTICES}?unread=true")).await;
     let notices = list["items"].as_array().unwrap().iter().filter(|notice| notice["kind"] != "warning");
     notices.map(|notice| notice["text"].as_str().unwrap().to_owned()).collect()
 }
 
-async fn read(who: &Caller) {
+pub(super) async fn read(who: &Caller) {
     who.send(Method::POST, &format!("{NOTICES}/read"), json!({}), 204).await;
 }
 
@@ -131,4 +131,28 @@ async fn neither_a_comment_nor_its_notice_reveals_an_unlisted_collection() {
     let before = records().await;
     outsider.send(Method::DELETE, &format!("{comments}/{question}"), json!({}), 204).await;
     assert_eq!(records().await, before - 2);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn notices_follow_a_renamed_group_and_not_its_name() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, pupil, .. } = &school;
+    read(pupil).await;
+    let video = school.web.video().of(&people.owner).title("Poem").visibility("private").create().await;
+    school.edit(&video, json!({"shared_with": {"groups": ["7b"]}})).await;
+    people.admin.send(Method::PATCH, "/api/v1/groups?name=7b", json!({"name": "8b"}), 200).await;
+    school.edit_person(&people.viewer, json!({"groups": ["7b"]})).await;
+    assert_eq!(unread(pupil).await, ["owner shared “Poem” with you"]);
+    assert!(unread(&people.viewer).await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn administrators_are_warned_of_a_deletion_when_no_manager_is_left() {
+    let school = School::start(NO_ENCODING).await;
+    let day = (clock::now() + SignedDuration::from_hours(48)).strftime("%F").to_string();
+    school.edit_course(json!({"delete_on": day})).await;
+    school.edit_person(&school.people.owner, json!({"disabled": true})).await;
+    assert!(unread(&school.people.admin).await.is_empty());
+    school.edit_person(&school.editor, json!({"role": "viewer"})).await;
+    assert!(unread(&school.people.admin).await[0].starts_with("The videos of “Biology” go to the trash"));
 }

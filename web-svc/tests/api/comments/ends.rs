@@ -7,14 +7,17 @@ use triton_api::{CommentId, UserId, VideoId, clock};
 use triton_metadata::records::{CommentRecord, DiscussionId};
 use triton_testkit::{Work, eventually, fast_forward};
 
-use super::{allow, lesson, read, write};
+use super::{allow, lesson, notices, questions, read, write};
 use crate::{
-    SETTLE_DEADLINE,
+    NO_ENCODING, SETTLE_DEADLINE,
     api::{
         accounts::many_people::user_id,
         collections::{School, collection, loans, unzip},
     },
-    support::test_app::{TestApp, pass_hours},
+    support::{
+        callers::Caller,
+        test_app::{TestApp, pass_hours},
+    },
 };
 
 async fn records(web: &TestApp) -> usize {
@@ -75,4 +78,51 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     assert_eq!(owner.status(Method::DELETE, &format!("{video}?now=true")).await, 204);
     // A deletion also starts the sweep by itself.
     fast_forward(&[web], eventually(SETTLE_DEADLINE, async || records(web).await == 0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn closed_discussion_stays_closed_after_the_day_of_deletion() {
+    let (school, video) = lesson().await;
+    let School { web, people, pupil, course, .. } = &school;
+    loans::lend(&people.owner, video.rsplit('/').next().unwrap(), &loans::second_course(&school).await, 200).await;
+    write(pupil, &video, json!({"text": "first"}), 201).await;
+    let closed = json!({"closed": true, "collection": course});
+    people.owner.send(Method::PATCH, &format!("{video}/discussion"), closed, 200).await;
+
+    let day = TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(48)).date();
+    people.owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
+    pass_hours(3 * 24);
+    web.round(Work::DeletionDays).await;
+    assert!(read(pupil, &video, "").await.is_empty());
+    write(pupil, &video, json!({"text": "second"}), 409).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn question_falls_from_the_owner_to_the_editors_and_then_to_the_administrators() {
+    let (school, video) = lesson().await;
+    let School { people, editor, pupil, .. } = &school;
+    people.owner.send(Method::PATCH, &video, json!({"allow_comments": true, "visibility": "internal"}), 200).await;
+    write(pupil, &video, json!({"text": "Why?", "own": true}), 201).await;
+    let told = async |who| (notices(who).await.len(), questions(who).await.len());
+    let remove = async |name| {
+        let person = format!("/api/v1/users/{}", user_id(&people.admin, name).await);
+        assert_eq!(people.admin.status(Method::DELETE, &person).await, 204);
+    };
+    assert_eq!([told(&people.owner).await, told(editor).await, told(&people.admin).await], [(1, 1), (0, 1), (0, 0)]);
+    remove("owner").await;
+    assert_eq!([told(editor).await, told(&people.admin).await], [(1, 1), (0, 0)]);
+    remove("editor").await;
+    assert_eq!([told(&people.admin).await, told(&people.creator).await], [(1, 1), (0, 0)]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn export_without_people_has_only_the_comments_of_a_laptop_without_accounts() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let (local, video) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{}", web.video().create().await));
+    allow(&local, &video).await;
+    write(&local, &video, json!({"text": "Show this in class"}), 201).await;
+    let school = School::at(web).await;
+    write(&school.pupil, &video, json!({"text": "I was ill"}), 201).await;
+    let export = String::from_utf8(school.people.admin.get("/api/v1/admin/metadata").await.1).unwrap();
+    assert!(export.contains("Show this in class") && !export.contains("I was ill"), "{export}");
 }

@@ -1,7 +1,8 @@
 //! A person joins the account of a launch with their own.
 
 use reqwest::Method;
-use serde_json::json;
+use serde_json::{Value, json};
+use triton_api::RecordKind;
 use triton_testkit::{Dialect, Visit, clips, eventually};
 
 use super::{Campus, LAUNCH, Launched, VIDEOS, items, platforms_of, text, watch};
@@ -88,4 +89,34 @@ async fn grade_attendance_and_hand_in_follow_a_learner_who_joins() {
     assert_eq!(rows, [json!(["viewer", 1])]);
     let last_score = || campus.platform.scores().pop().map(|score| json!([score["userId"], score["scoreGiven"]]));
     eventually(SETTLE_DEADLINE, async || last_score() == Some(json!(["anna", 100]))).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_record_names_the_account_of_the_launch_after_joining() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let (teacher, anna) = (campus.instructor("tom", "bio").await, campus.learner("anna", "bio").await);
+    let link = teacher.send(Method::POST, &format!("{}/hand-in-links", teacher.course_path()), json!({}), 201).await;
+    let link = link["url"].as_str().unwrap().rsplit('/').next().unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let file = std::fs::read(clips::clip(dir.path(), "poem.mp4", 1, "160x90")).unwrap();
+    let upload = hand_ins::begin(&anna, link, file.len()).await.unwrap();
+    assert_eq!(hand_ins::append(&anna, &upload, link, &file).await, 204);
+    let feedback = format!("{VIDEOS}/{}/comments", upload.rsplit('/').next().unwrap());
+    teacher.send(Method::POST, &feedback, json!({"text": "Well done"}), 201).await;
+    let comments = format!("{VIDEOS}/{}/comments", campus.lecture_of(&teacher).await);
+    anna.send(Method::POST, &comments, json!({"text": "I was ill"}), 201).await;
+
+    let (former, own) = (text(&anna.user().await["id"]), campus.people.anonymous.sign_in("viewer").await);
+    anna.join(&own, 204).await;
+    assert_eq!(items(&own.json(&feedback).await)[0]["text"], "Well done");
+    assert_eq!(items(&teacher.json(&comments).await).len(), 1);
+    for &kind in RecordKind::KNOWN.iter().filter(|kind| **kind != RecordKind::Notice) {
+        let left = campus.web.running().store().records_naming(kind, former.parse().unwrap(), None, 1).await.unwrap();
+        assert_eq!(left, []);
+    }
+
+    let person = format!("/api/v1/users/{}", text(&own.json("/api/v1/session").await["user"]["id"]));
+    assert_eq!(campus.people.admin.status(Method::DELETE, &person).await, 204);
+    let kept = campus.web.running().store().list::<Value>("comment/", 9).await.unwrap();
+    assert_eq!(kept.iter().map(|(_, one)| &one.value["text"]).collect::<Vec<_>>(), ["Well done"]);
 }

@@ -106,3 +106,18 @@ async fn launch_of_an_administrator_has_none_of_their_rights() {
         assert_eq!(anonymous.with("other form", header, value).get("/api/v1/tokens").await.0, 401, "{header}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn learner_reads_the_comments_on_a_public_video_only_as_one_of_the_accounts() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let People { admin, owner, viewer, .. } = &campus.people;
+    let video = format!("{VIDEOS}/{}", campus.web.video().of(owner).create().await);
+    let comments = format!("{video}/comments");
+    owner.send(Method::PATCH, &video, json!({"allow_comments": true}), 200).await;
+    viewer.send(Method::POST, &comments, json!({"text": "I live next door"}), 201).await;
+
+    let anna = campus.learner("anna", "bio").await;
+    assert_eq!([anna.get(&video).await.0, anna.get(&comments).await.0], [200, 404]);
+    admin.send(Method::PATCH, &campus.path, json!({"counts_as_accounts": true}), 200).await;
+    assert_eq!(anna.json(&comments).await["items"][0]["text"], "I live next door");
+}

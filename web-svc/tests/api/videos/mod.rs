@@ -7,6 +7,6 @@ pub(crate) mod cross_site_requests;
 mod etag_edits;
 mod other_sites;
 mod recording_times;
-mod replacements;
+pub(crate) mod replacements;
 mod titles;
 mod typed_requests;

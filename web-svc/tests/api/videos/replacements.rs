@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-async fn replace(sender: &Caller, id: &str, len_bytes: usize) -> u16 {
+pub(crate) async fn replace(sender: &Caller, id: &str, len_bytes: usize) -> u16 {
     let form = Form::new().part("file", Part::bytes(clip(len_bytes)).file_name("new.mp4"));
     let request = sender.request(Method::PUT, &format!("/api/v1/videos/{id}/file"));
     request.multipart(form).send().await.unwrap().status().as_u16()
@@ -93,4 +93,15 @@ async fn refused_file_stays_refused() {
     // Like the janitor, this request finishes a complete upload that is still open.
     assert_eq!(tus.head(&upload).await.status, 410);
     assert_eq!(caller.json(&path).await["files"]["replacement"], Value::Null);
+}
+
+#[tokio::test]
+async fn quota_of_the_sender_does_not_limit_the_file_of_another_owner() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let people @ People { owner, creator, .. } = &People::of(&web).await;
+    let course = creator.add_collection(json!({"title": "Biology", "editors": {"users": ["owner"]}})).await;
+    let video = web.video().of(creator).within(&course).create().await;
+    set_quota(people, 1_000).await;
+    assert_eq!(replace(owner, &video, 900_000).await, 202);
+    assert_eq!(set_quota(people, 1_000).await, 0);
 }

@@ -148,6 +148,10 @@ async fn video_with_an_uncertain_edit_is_withheld_until_its_release() {
     assert!(recover(&mut web, true).await.contains(&format!("release it at /v/{id}")));
     assert_eq!(caller.status(Method::GET, &public).await, 404);
     assert_eq!(caller.json(&path).await["notices"][0]["kind"], "recovered");
-    assert_eq!(caller.send(Method::PATCH, &path, json!({"released": true}), 200).await["notices"], json!([]));
+    let released = caller.send(Method::PATCH, &path, json!({"released": true}), 200).await;
+    assert_eq!(released["notices"].as_array().unwrap().len(), 1);
+    assert_eq!(released["notices"][0]["kind"], "waiting");
+    assert_eq!(caller.status(Method::GET, &public).await, 404, "viewers wait for the unfinished cut");
+    assert_eq!(caller.send(Method::DELETE, &format!("{path}/cuts"), json!(null), 200).await["notices"], json!([]));
     assert_eq!(caller.status(Method::GET, &public).await, 200);
 }

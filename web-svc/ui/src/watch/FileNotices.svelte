@@ -21,6 +21,8 @@
     'broadcast-captions': m.watch_notice_broadcast_captions,
     spherical: m.watch_notice_spherical,
     recovered: m.watch_notice_recovered,
+    waiting: m.watch_notice_waiting,
+    'failed-edit': m.watch_notice_failed_edit,
   };
 
   const attempt = new Attempt();
@@ -49,7 +51,7 @@
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, message] (kind)}
-      <li class={['notice', { warning: ['location', 'recovered', 'stopped'].includes(kind) }]}>
+      <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'stopped'].includes(kind) }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>
           {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.() ?? message}{/if}

@@ -1,4 +1,4 @@
-//! The notices of one change. They name audiences instead of people, and ids instead of titles: rights and texts are looked up
+//! The notices of one change. They name roles instead of people, and ids instead of titles: rights and texts are looked up
 //! when a notice is shown.
 
 use std::fmt;
@@ -8,7 +8,10 @@ use serde::{Deserialize, Serialize};
 use triton_api::{CollectionId, CommentId, UserId, VideoId, clock};
 use uuid::Uuid;
 
-use crate::journal::{Change, Expect, JournalError, RecordKey};
+use crate::{
+    journal::{Change, Expect, JournalError, RecordKey},
+    records::VideoRecord,
+};
 
 /// The time for which a notice is shown.
 pub const NOTICES_KEPT_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
@@ -73,16 +76,26 @@ pub enum NoticeKind {
     Unknown,
 }
 
-/// People who get a notice, if they have the right to see it.
+/// People who get a notice, if they have the right to see it. They are looked up when it is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Recipient<'a> {
     Person(UserId),
+    /// The members of the group that has or had this name.
     Group(&'a str),
     /// The people and groups that a collection names, and the people who have pinned it.
     Audience(CollectionId),
-    /// The owner and the editors of a collection.
+    /// The owner and the editors of a collection. The administrators stand in if none of them is active.
     Managers(CollectionId),
+    /// The owner of a video. The managers of its home stand in if the owner is not active.
+    Owner(VideoId),
     Administrators,
+}
+
+impl Recipient<'_> {
+    /// The owner of a video, in both forms. Older versions know only the person.
+    pub fn owner_of(video: &VideoRecord) -> [Self; 2] {
+        [Self::Owner(video.id), video.access.owner.map_or(Self::Administrators, Self::Person)]
+    }
 }
 
 impl fmt::Display for Recipient<'_> {
@@ -92,6 +105,7 @@ impl fmt::Display for Recipient<'_> {
             Self::Group(name) => write!(f, "g:{name}"),
             Self::Audience(id) => write!(f, "c:{id}"),
             Self::Managers(id) => write!(f, "m:{id}"),
+            Self::Owner(id) => write!(f, "v:{id}"),
             Self::Administrators => f.write_str("admins"),
         }
     }

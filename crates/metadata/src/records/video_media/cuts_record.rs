@@ -76,7 +76,7 @@ impl Media {
     }
 
     /// Returns true if cuts or a replacement do not play yet.
-    pub(super) fn has_pending_edit(&self) -> bool {
+    pub fn has_pending_edit(&self) -> bool {
         self.replacement.is_some() || self.cuts.as_ref().is_some_and(|cuts| cuts.is_pending)
     }
 

@@ -10,7 +10,10 @@ use super::{
     CaptionIndex, CaptionText, FoundPlace, SearchRequest,
     search::COUNTED_SENTENCES_MAX,
 };
-use crate::journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal};
+use crate::{
+    audience::Memberships,
+    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+};
 
 /// A store with its index of captions.
 pub(super) struct Library {
@@ -172,6 +175,7 @@ async fn nothing_depends_on_videos_that_the_person_may_not_see() {
         is_admin: false,
         can_edit: true,
         learning: Learning::default(),
+        memberships: Memberships::default(),
     };
     // All pages of two videos, from the newest to the oldest one.
     for (viewer, expected) in [
@@ -224,6 +228,7 @@ async fn unfinished_and_failed_videos_are_listed_for_their_owner_and_administrat
         is_admin,
         can_edit: true,
         learning: Learning::default(),
+        memberships: Memberships::default(),
     };
     for (viewer, expected) in [
         (ListViewer::Public, 3),

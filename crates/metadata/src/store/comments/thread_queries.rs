@@ -110,8 +110,8 @@ impl Store {
         Ok((row.get(0), row.get(1)))
     }
 
-    /// The newest discussions with open questions whose collection, or else whose video, belongs to a person or is edited by
-    /// them. With `collection`, all of that collection. The caller checks the rights.
+    /// The newest discussions with open questions for whose collection, or else for whose video, a person answers or which
+    /// they edit. With `collection`, all of that collection. The caller checks the rights.
     pub async fn discussions_with_questions(
         &self,
         viewer: &ListViewer,
@@ -119,21 +119,19 @@ impl Store {
         limit: u32,
     ) -> Result<Vec<DiscussionId>, StoreError> {
         let mut query = QueryBuilder::new(
-            "WITH edited AS (SELECT collection FROM collection_shares
-                             WHERE role = 'editor' AND principal IN (SELECT value FROM json_each(",
-        );
-        query.push_bind(viewer.principals()).push(
-            "))) SELECT d.video, d.collection FROM discussions d
+            "SELECT d.video, d.collection FROM discussions d
              WHERE EXISTS (SELECT 1 FROM comments INDEXED BY open_comments WHERE discussion = d.row_id AND is_open)",
         );
         if let Some(collection) = collection {
             query.push(" AND d.collection = ").push_bind(collection.to_string());
-        } else if let ListViewer::Person { id, is_admin, .. } = viewer {
-            query.push(
-                " AND (d.collection IN edited OR (d.collection = '' AND EXISTS
-                   (SELECT 1 FROM videos v WHERE v.id = d.video AND (v.collection IN edited OR v.owner = ",
+        } else if matches!(viewer, ListViewer::Person { .. }) {
+            viewer.push_answers_for_collection(query.push(" AND CASE WHEN d.collection <> '' THEN "), "d.collection");
+            viewer.push_edits(
+                query.push(" ELSE EXISTS (SELECT 1 FROM videos v WHERE v.id = d.video AND ("),
+                "v.collection",
             );
-            query.push_bind(id.to_string()).push(" OR (v.owner IS NULL AND ").push_bind(*is_admin).push(")))))");
+            viewer.push_answers_for_video(query.push(" OR "));
+            query.push(")) END");
         }
         let rows = query.push(" ORDER BY d.row_id DESC LIMIT ").push_bind(limit).build().fetch_all(&self.readers).await;
         Ok(rows.during("looking for open questions")?.iter().filter_map(discussion_in).collect())

@@ -3,43 +3,39 @@
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use sqlx::SqliteConnection;
-use triton_api::{CollectionId, UserId, rest::video::Visibility};
+use triton_api::{UserId, rest::video::Visibility};
 
 use super::json_list;
 use crate::{
+    audience::{self, Admission, Principal},
     journal::RecordKey,
-    records::{CollectionRecord, Enrolment, LoanRecord, VideoRecord, folded_tag},
+    records::{CollectionRecord, Enrolment, LoanRecord, VideoRecord, Within, folded_tag},
     store::{During, StoreError},
 };
 
-/// The principal that stands for all visitors.
-pub(super) const EVERYBODY: &str = "everybody";
-/// The principal that stands for all people who are signed in.
-pub(super) const PEOPLE: &str = "people";
-
 /// The names of people and groups in the tables of shares.
 pub(super) fn principals<'a>(users: &'a [UserId], groups: &'a [String]) -> impl Iterator<Item = String> + 'a {
-    users.iter().map(|id| format!("u:{id}")).chain(groups.iter().map(|name| format!("g:{name}")))
+    let groups = groups.iter().map(|name| Principal::Group(name));
+    users.iter().copied().map(Principal::Person).chain(groups).map(Principal::name)
 }
 
-/// The names that stand for a person in these courses. Instructors are members, too.
+/// The names that stand for a person in these courses.
 pub(in crate::store) fn course_principals<'a>(
     courses: impl IntoIterator<Item = &'a Enrolment>,
 ) -> impl Iterator<Item = String> {
-    let of =
-        |course: &Enrolment| [Some(members(course.collection)), course.teaches.then(|| instructors(course.collection))];
-    courses.into_iter().flat_map(of).flatten()
+    courses.into_iter().flat_map(Enrolment::principals).map(Principal::name)
 }
 
-fn members(course: CollectionId) -> String {
-    format!("l:{course}")
+/// The name of a principal in the tables of shares. `None` if lists offer them nothing.
+fn row_name(who: Principal<'_>) -> Option<String> {
+    let is_unlisted = matches!(
+        who,
+        Principal::AnyoneWithAddress | Principal::Guests(_) | Principal::Sender(_) | Principal::AudienceOf(_)
+    );
+    (!is_unlisted).then(|| who.name())
 }
 
-fn instructors(course: CollectionId) -> String {
-    format!("t:{course}")
-}
-
-/// Replaces the shares, the loans and the tags of a video.
+/// Replaces the shares, the former audience, the loans and the tags of a video.
 pub(in crate::store) async fn put_video(
     connection: &mut SqliteConnection,
     row_id: i64,
@@ -50,6 +46,10 @@ pub(in crate::store) async fn put_video(
         json!([loan.collection, loan.lender, loan.available_from.map_or(0, Timestamp::as_millisecond)])
     };
     let loans: Value = video.loans.iter().map(loan).collect();
+    let former = video.only_viewers().map(|former| json!([former.since.as_millisecond(), former.principals]));
+    // The row of the video has its visibility, its owner and its times.
+    let is_share = |one: &Admission<'_>| matches!(one.who, Principal::Person(_) | Principal::Group(_));
+    let shares = audience::of_video(video, Within::default()).filter(is_share);
     for (delete, insert, rows) in [
         (
             "DELETE FROM video_loans WHERE video = ?",
@@ -60,7 +60,12 @@ pub(in crate::store) async fn put_video(
         (
             "DELETE FROM video_shares WHERE video = ?",
             "INSERT OR IGNORE INTO video_shares (video, principal) SELECT ?, value FROM json_each(?)",
-            json_list(principals(&video.access.users, &video.access.groups)),
+            json_list(shares.filter_map(|share| row_name(share.who))),
+        ),
+        (
+            "DELETE FROM former_audiences WHERE video = ?",
+            "INSERT INTO former_audiences (video, since_ms, principals) SELECT ?, value ->> 0, value -> 1 FROM json_each(?)",
+            Value::from_iter(former).to_string(),
         ),
         (
             "DELETE FROM video_tags WHERE video = ?",
@@ -83,23 +88,16 @@ pub(in crate::store) async fn put_collection(
     collection: &CollectionRecord,
 ) -> Result<(), StoreError> {
     const OPERATION: &str = "listing a collection";
-    let CollectionRecord { id, title, visibility, access, editors, is_archived, available_until, .. } = collection;
+    let CollectionRecord { id, title, visibility, is_archived, available_until, .. } = collection;
     delete_collection(connection, key).await?;
     let query = sqlx::query("INSERT OR REPLACE INTO collections (id, title, is_archived) VALUES (?, ?, ?)");
     query.bind(id.to_string()).bind(title).bind(is_archived).execute(&mut *connection).await.during(OPERATION)?;
-    let (role, all) = match visibility {
-        Visibility::Public => ("finder", Some(EVERYBODY)),
-        Visibility::Internal => ("finder", Some(PEOPLE)),
-        Visibility::Private => ("finder", None),
-        Visibility::Unlisted | Visibility::Unknown => ("unlisted", None),
+    let role = if matches!(visibility, Visibility::Unlisted | Visibility::Unknown) { "unlisted" } else { "finder" };
+    let names = |are_in_charge: bool| {
+        let chosen = audience::of_collection(collection).filter(|one| one.who.is_in_charge() == are_in_charge);
+        json_list(chosen.filter_map(|one| row_name(one.who)))
     };
-    let course = collection.course.as_ref().map(|_| *id);
-    let audience = principals(&access.users, &access.groups).chain(all.map(str::to_owned)).chain(course.map(members));
-    let editors = principals(&editors.users, &editors.groups).chain(principals(access.owner.as_slice(), &[]));
-    let editors = editors.chain(course.map(instructors));
-    for (role, until, principals) in
-        [(role, *available_until, json_list(audience)), ("editor", None, json_list(editors))]
-    {
+    for (role, until, principals) in [(role, *available_until, names(false)), ("editor", None, names(true))] {
         let query = sqlx::query(
             "INSERT OR IGNORE INTO collection_shares (collection, role, until_ms, principal)
              SELECT ?, ?, ?, value FROM json_each(?)",

@@ -3,12 +3,13 @@
 use std::collections::HashMap;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Deserializer};
 use sqlx::{QueryBuilder, Row as _};
 use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::collection::CollectionOrder};
 
 use super::{
     ids, json_list,
-    list_viewer::{Candidates, ListViewer, push_is_available},
+    list_viewer::{Candidates, ListViewer},
 };
 use crate::{
     journal::RecordKey,
@@ -44,6 +45,8 @@ pub struct EntryListing {
     pub viewer: ListViewer,
     /// True if the viewer is in charge of the collection, and so finds loans before their start.
     pub is_in_charge: bool,
+    /// The guest link with which the viewer came.
+    pub link: Option<LinkId>,
     pub search: Option<String>,
     pub tag: Option<String>,
     /// The language whose alphabet decides the order of titles.
@@ -51,17 +54,24 @@ pub struct EntryListing {
 }
 
 /// The facts about a video from which the figures of its collection follow.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct ListedVideo {
     pub id: VideoId,
     title: String,
     recorded_ms: i64,
     /// `None` until it plays.
     pub duration_ms: Option<u64>,
+    #[serde(deserialize_with = "sql_bool")]
     pub is_unreleased: bool,
+    #[serde(deserialize_with = "sql_bool")]
     pub downloads_off: bool,
     /// True if it is lent to the collection.
+    #[serde(deserialize_with = "sql_bool")]
     pub is_lent: bool,
+}
+
+fn sql_bool<'de, D: Deserializer<'de>>(number: D) -> Result<bool, D::Error> {
+    u8::deserialize(number).map(|number| number != 0)
 }
 
 impl Store {
@@ -119,28 +129,25 @@ impl Store {
         listing: &EntryListing,
     ) -> Result<Vec<ListedVideo>, StoreError> {
         let (id, now_ms) = (collection.id.to_string(), clock::now().as_millisecond());
-        let mut query = QueryBuilder::new(
-            "SELECT json_group_array(json_array(v.id, v.title_key, v.recorded_ms, v.duration_ms,
-                                               json(iif(v.is_unreleased, 'true', 'false')),
-                                               json(iif(v.downloads_off, 'true', 'false')),
-                                               json(iif(loan.video IS NULL, 'false', 'true'))))
-             FROM (SELECT row_id FROM videos WHERE collection = ",
+        // A collection can have 10,000 videos, so each column and each join counts.
+        let title = if collection.order == CollectionOrder::Title { "v.title_key" } else { "''" };
+        let mut query = QueryBuilder::new(format!(
+            "SELECT json_group_array(json_array(v.id, {title}, v.recorded_ms, v.duration_ms, v.is_unreleased, v.downloads_off,
+                                               entry.from_ms IS NOT NULL))
+             FROM (SELECT row_id, NULL AS from_ms, TRUE AS is_member FROM videos WHERE collection = "
+        ));
+        query.push_bind(id.clone()).push(" UNION ALL SELECT video, from_ms, TRUE FROM video_loans WHERE collection = ");
+        query.push_bind(id.clone()).push(" UNION ALL SELECT row_id, NULL, FALSE FROM json_each(");
+        query.push_bind(json_list(&entries.shortcuts)).push(
+            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value
+               WHERE NOT EXISTS (SELECT 1 FROM video_loans l WHERE l.video = videos.row_id AND l.collection = ",
         );
-        query
-            .push_bind(id.clone())
-            .push(" UNION SELECT video FROM video_loans WHERE collection = ")
-            .push_bind(id.clone());
-        query.push(" UNION SELECT row_id FROM json_each(").push_bind(json_list(&entries.shortcuts));
-        query.push(
-            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value) entry CROSS JOIN videos v USING (row_id)
-             LEFT JOIN video_loans loan ON loan.video = v.row_id AND loan.collection = ",
-        );
-        query.push_bind(id.clone()).push(" WHERE v.state <> ").push_bind(DELETED);
+        query.push_bind(id).push(")) entry CROSS JOIN videos v USING (row_id) WHERE v.state <> ").push_bind(DELETED);
         if !listing.is_in_charge {
-            query.push(" AND ifnull(loan.from_ms, 0) <= ").push_bind(now_ms);
+            query.push(" AND ifnull(entry.from_ms, 0) <= ").push_bind(now_ms);
         }
-        query.push(" AND (((loan.video IS NOT NULL OR +v.collection = ").push_bind(id).push(") AND ");
-        push_is_available(&mut query, now_ms).push(") OR (TRUE");
+        query.push(" AND ((entry.is_member AND ");
+        listing.viewer.push_is_available(&mut query, listing.link).push(") OR (TRUE");
         listing.viewer.restrict(&mut query, Candidates::Few);
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {
@@ -149,6 +156,8 @@ impl Store {
         let mut videos: Vec<ListedVideo> = self.json_rows(query, "listing the videos of a collection").await?;
         // Ids grow with the time of the upload. The other orders keep this one among equal videos.
         videos.sort_unstable_by_key(|video| video.id);
+        // A shortcut stays in the entries for a while after its video has come home.
+        videos.dedup_by_key(|video| video.id);
         match collection.order {
             CollectionOrder::Manual => {
                 let places: HashMap<VideoId, usize> = entries.order.iter().copied().zip(0..).collect();

@@ -1,13 +1,17 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
+use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Sqlite};
-use triton_api::{CollectionId, UserId, VideoId, clock};
+use triton_api::{CollectionId, LinkId, UserId, VideoId, clock};
 
 use super::{
-    audience_rows::{EVERYBODY, PEOPLE, course_principals, principals},
+    audience_rows::{course_principals, principals},
     json_list,
 };
-use crate::records::Enrolment;
+use crate::{
+    audience::{Memberships, Principal},
+    records::Enrolment,
+};
 
 /// The person who asks for a list of videos.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -29,6 +33,8 @@ pub enum ListViewer {
         can_edit: bool,
         /// The person's ties to learning platforms.
         learning: Learning,
+        /// Decides if the person waits for a pending edit.
+        memberships: Memberships,
     },
     /// A person who asks only for their own videos.
     Owner(UserId),
@@ -75,7 +81,7 @@ pub(in crate::store) enum Candidates {
 
 impl ListViewer {
     /// Adds the condition to a query over `videos v`, so that SQLite applies it before it counts and sorts. It lists only
-    /// what `may` in `crates/accounts/src/permission.rs` permits, and less: unlisted videos, and those that are reached
+    /// what [`crate::audience`] admits, and less: unlisted videos, and those that are reached
     /// only through an unlisted collection, appear only for the people in charge of them. The editors of a borrower find
     /// its lent videos only there.
     pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {
@@ -84,9 +90,8 @@ impl ListViewer {
         // them in the order of the list.
         match self {
             Self::Public => {
-                push_is_available(condition.query.push(" AND "), condition.now_ms);
                 condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND (");
-                condition.is_in_found_collection().push(")))");
+                self.push_is_available(condition.is_in_found_collection().push("))) AND "), None);
             }
             Self::Person { id, own, is_admin, can_edit, learning, .. } => {
                 condition.query.push(if learning.is_outsider {
@@ -97,7 +102,7 @@ impl ListViewer {
                 condition.is_in_found_collection().push(" OR ");
                 condition.is_shared().push(")))");
                 if !is_admin {
-                    push_is_available(condition.query.push(" AND ("), condition.now_ms).push(" OR ");
+                    self.push_is_available(condition.query.push(" AND ("), None).push(" OR ");
                     condition.is_in_charge(*id, *can_edit).push(")");
                 }
                 condition.query.push(")");
@@ -135,6 +140,48 @@ impl ListViewer {
         Condition::new(self, query, Candidates::Few).is_in_charge(*id, *can_edit).push(")");
     }
 
+    /// Adds a query for the rows of all videos that [`Self::restrict`] may let pass. It reads only indexes, and may name a video twice.
+    pub(in crate::store) fn push_reachable(&self, query: &mut QueryBuilder<Sqlite>) {
+        const NAMED: &str = "WHERE s.principal IN (SELECT value FROM json_each(";
+        query.push("SELECT row_id FROM videos WHERE visibility = 'public'");
+        if let Self::Person { id, .. } = self {
+            query.push(" UNION ALL SELECT row_id FROM videos WHERE visibility = 'internal'");
+            query.push(" UNION ALL SELECT row_id FROM videos WHERE owner = ").push_bind(id.to_string());
+        }
+        // A launch narrows the shares of a person, but not the homes that they edit.
+        let mut names = self.editor_names();
+        names.push(Principal::Everyone.name());
+        names.extend(matches!(self, Self::Person { .. }).then(|| Principal::Accounts.name()));
+        for rows in [
+            "s.video FROM video_shares s",
+            "o.row_id FROM collection_shares s CROSS JOIN videos o ON o.collection = s.collection",
+            "l.video FROM collection_shares s CROSS JOIN video_loans l ON l.collection = s.collection",
+        ] {
+            query.push(format_args!(" UNION ALL SELECT {rows} {NAMED}")).push_bind(json_list(&names)).push("))");
+        }
+    }
+
+    /// Adds the condition that a video is ready for its audience and within its own times, and that the viewer does not wait for
+    /// an edit. `link` is the guest link with which they came.
+    pub(super) fn push_is_available<'q>(
+        &self,
+        query: &'q mut QueryBuilder<Sqlite>,
+        link: Option<LinkId>,
+    ) -> &'q mut QueryBuilder<Sqlite> {
+        let mut names = Vec::from_iter(link.map(|link| json!([Principal::Guests(link).name(), 0])));
+        if let Self::Person { memberships, learning, .. } = self {
+            names.extend(memberships.iter(learning.is_outsider).map(|membership| json!(membership)));
+        }
+        let now_ms = clock::now().as_millisecond();
+        query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms);
+        query.push(
+            " AND +v.row_id NOT IN (SELECT f.video FROM former_audiences f WHERE NOT EXISTS (SELECT 1 FROM json_each(",
+        );
+        query.push_bind(Value::from(names).to_string()).push(
+            ") m WHERE m.value ->> 1 <= f.since_ms AND m.value ->> 0 IN (SELECT value FROM json_each(f.principals)))))",
+        )
+    }
+
     /// All names that stand for the person in the tables of shares, as a JSON array.
     pub(in crate::store) fn principals(&self) -> String {
         match self {
@@ -142,23 +189,20 @@ impl ListViewer {
                 let ids = [*id];
                 let named = principals(&ids, groups).filter(|_| learning.only.is_none());
                 let courses = learning.courses.iter().filter(|course| learning.reaches(course.collection));
-                let open = [Some(EVERYBODY), (!learning.is_outsider).then_some(PEOPLE)];
-                json_list(named.chain(course_principals(courses)).chain(open.into_iter().flatten().map(str::to_owned)))
+                let open = [Some(Principal::Everyone), (!learning.is_outsider).then_some(Principal::Accounts)];
+                json_list(
+                    named.chain(course_principals(courses)).chain(open.into_iter().flatten().map(Principal::name)),
+                )
             }
-            _ => json_list([EVERYBODY]),
+            _ => json_list([Principal::Everyone.name()]),
         }
     }
 
     /// The names under which the person edits the homes of videos. A launch does not narrow them.
-    fn editor_principals(&self) -> String {
-        let Self::Person { id, groups, learning, .. } = self else { return json_list([EVERYBODY]) };
-        json_list(principals(&[*id], groups).chain(course_principals(&learning.courses)))
+    fn editor_names(&self) -> Vec<String> {
+        let Self::Person { id, groups, learning, .. } = self else { return Vec::new() };
+        principals(&[*id], groups).chain(course_principals(&learning.courses)).collect()
     }
-}
-
-/// Adds the condition that a video is ready for its audience, and within its own times.
-pub(super) fn push_is_available(query: &mut QueryBuilder<Sqlite>, now_ms: i64) -> &mut QueryBuilder<Sqlite> {
-    query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms).push(")")
 }
 
 struct Condition<'a> {
@@ -182,7 +226,7 @@ impl<'a> Condition<'a> {
         if can_edit {
             self.query.push(" OR ");
             let rows = "collection_shares s WHERE s.role = 'editor' AND";
-            self.has_row("v.collection", "s.collection", rows, self.viewer.editor_principals()).push(")");
+            self.has_row("v.collection", "s.collection", rows, json_list(self.viewer.editor_names())).push(")");
         }
         self.query
     }

@@ -4,6 +4,7 @@ pub(super) mod audience_rows;
 pub(super) mod collection_queries;
 pub(super) mod list_viewer;
 pub(super) mod loan_queries;
+mod managers;
 mod owner_queries;
 mod stream_queries;
 

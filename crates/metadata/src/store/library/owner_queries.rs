@@ -95,6 +95,22 @@ impl Store {
         Ok(rows.iter().map(|row| (RecordKey::from_stored(row.get(0)), value(row.get::<&str, _>(1)))).collect())
     }
 
+    /// The keys of a person's own records of a kind: their comments, or the records whose key has their id.
+    pub async fn records_of(&self, kind: RecordKind, user: UserId) -> Result<Vec<RecordKey>, StoreError> {
+        let query = match kind {
+            RecordKind::Attendance => return self.attendance_of(user).await,
+            RecordKind::Comment => {
+                sqlx::query("SELECT 'comment/' || id FROM comments WHERE author = ?").bind(user.to_string())
+            }
+            _ => {
+                let prefix = format!("{}/{user}", kind.name());
+                sqlx::query("SELECT key FROM records WHERE key >= ?1 AND key < ?1 || '0'").bind(prefix)
+            }
+        };
+        let rows = query.fetch_all(&self.readers).await.during("looking for the records of a person")?;
+        Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+
     /// The collections of a person.
     pub async fn collections_owned_by(&self, user: UserId) -> Result<Vec<CollectionId>, StoreError> {
         let query = sqlx::query(
@@ -123,6 +139,12 @@ impl Store {
                 OR EXISTS (SELECT 1 FROM json_each(r.value, '$.hand_in_links') WHERE value ->> 'created_by' = ?1)",
         );
         Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for guest links")?))
+    }
+
+    /// The videos whose pending edit lets new viewers wait.
+    pub async fn videos_with_former_audience(&self) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT v.id FROM former_audiences f CROSS JOIN videos v ON v.row_id = f.video");
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for pending edits")?))
     }
 
     /// The groups that any video, collection or stream names.

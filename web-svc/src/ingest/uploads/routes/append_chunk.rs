@@ -25,8 +25,10 @@ use super::tus_headers::{bytes, checksum, is_chunk, progress, upload_id, wrong_c
 use crate::{
     app::App,
     base::http::shared_body,
-    ingest::uploads::tus::{self, Chunk, TusError},
-    library::access::OwnUpload,
+    ingest::uploads::{
+        own_upload::OwnUpload,
+        tus::{self, Chunk, TusError},
+    },
 };
 
 /// Append bytes to an upload.

@@ -33,9 +33,10 @@ use crate::{
     base::http::shared_body,
     ingest::uploads::{
         Uploader,
+        own_upload::hand_in_token,
         tus::{self, Chunk, NewUpload, TusError},
     },
-    library::{access::hand_in_token, collections::entries, links::hand_ins},
+    library::{collections::entries, links::hand_ins},
 };
 
 /// The longest wait for parts to be joined, and for the check of a complete file. If a proxy gives up before the client

@@ -21,12 +21,10 @@ use crate::{
     app::App,
     ingest::uploads::{
         delete_cancelled_form,
+        own_upload::OwnUpload,
         tus::{self, TusError},
     },
-    library::{
-        access::{OwnUpload, Permit},
-        videos::lifecycle::deletion,
-    },
+    library::{access::Permit, videos::lifecycle::deletion},
 };
 
 /// The longest wait for the check of a complete file. Some proxies give up after five seconds.

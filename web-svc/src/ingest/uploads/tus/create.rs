@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     app::App,
-    ingest::uploads::{SizeLimit, UploadError, Uploader},
+    ingest::uploads::{SizeLimit, UploadError, Uploader, bytes_left_for_hand_in},
     library::links::hand_ins::OpenLink,
 };
 
@@ -110,7 +110,9 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
         video.hand_in = record.hand_in_link.map(|link| {
             let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));
             let assignment = new.hand_in.as_ref().and_then(|open| open.link.name.clone());
-            HandIn { link, len_bytes, from, sender, assignment, is_released: false }
+            let title = Some(video.title.clone());
+            let file_name = Some(video.original.file_name.clone());
+            HandIn { link, len_bytes, from, sender, assignment, is_released: false, title, file_name }
         });
         change = change.put(RecordKey::video(id), Expect::Absent, &video)?;
     }
@@ -134,7 +136,7 @@ async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Chan
     let _permit = app.uploads.hand_ins.acquire().await;
     decide(&*app.journal, || async {
         let change = link.with_reservation::<UploadError>(app, change.clone()).await?;
-        let bytes_left = link.bytes_left(app).await?;
+        let bytes_left = bytes_left_for_hand_in(app, link).await?;
         if len_bytes > bytes_left {
             let detail = format!(
                 "The file does not fit: this link has room for {bytes_left} more bytes. Ask the person who sent it."

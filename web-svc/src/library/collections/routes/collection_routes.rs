@@ -27,6 +27,7 @@ use crate::{
         collections::{self, collection_view::Visit, entries},
         videos::routes::video_list::{cursor, language, page_limit, position},
     },
+    teaching::statistics::attendance,
 };
 
 /// The time for which a collection stays in the list of due ones after its date.
@@ -199,6 +200,9 @@ pub(super) async fn edit(
     Json(patch): Json<CollectionPatch>,
 ) -> Result<Json<Collection>, ApiError> {
     let collection = collections::edit(&app, &caller, collection.id, &patch).await?;
+    if patch.takes_attendance == Some(false) {
+        attendance::forget(&app, collection.id).await?;
+    }
     details(&app, &caller, &collection, language(&headers)).await
 }
 
@@ -217,6 +221,7 @@ pub(super) async fn delete(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Own>,
 ) -> Result<StatusCode, ApiError> {
     collections::delete(&app, &caller, collection.id).await?;
+    attendance::forget(&app, collection.id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -16,6 +16,7 @@ use triton_http::{
 };
 use triton_metadata::store::EntryListing;
 
+use super::share_links::{LinkPath, view};
 use crate::{
     app::App,
     library::{
@@ -25,10 +26,7 @@ use crate::{
             entries,
             routes::entry_routes::{LIMIT_DEFAULT, page},
         },
-        links::{
-            Links, check_password, open_collection,
-            routes::share_links::{LinkPath, view},
-        },
+        links::{Links, check_password, open_collection},
         videos::routes::video_list::language,
     },
 };
@@ -46,7 +44,7 @@ const PAGE: &str = "cs";
         (status = 404, description = "The collection does not exist."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
@@ -70,7 +68,7 @@ pub(crate) async fn list(
         (status = 422, description = "The name or the end is not allowed."),
     )
 )]
-pub(crate) async fn create(
+pub(super) async fn create(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
@@ -91,7 +89,7 @@ pub(crate) async fn create(
         (status = 404, description = "The collection or the link does not exist."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -108,7 +106,7 @@ pub(crate) async fn delete(
         (status = 404, description = "The collection or the link does not exist."),
     )
 )]
-pub(crate) async fn restore(
+pub(super) async fn restore(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -133,7 +131,7 @@ pub(crate) async fn restore(
         (status = 429, description = "There were too many wrong passwords."),
     )
 )]
-pub(crate) async fn open(
+pub(super) async fn open(
     State(app): State<App>,
     caller: Identity,
     client: ClientAddress,
@@ -144,7 +142,7 @@ pub(crate) async fn open(
     let GuestRequest { password, cursor } = body.map(|Json(body)| body).unwrap_or_default();
     let (collection, link) = open_collection(&app, &token, |collection| &collection.links).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
-    let filter = EntryListing { language: language(&headers), ..EntryListing::default() };
+    let filter = EntryListing { language: language(&headers), link: Some(link.id), ..EntryListing::default() };
     let videos = entries::listed(&app, &caller, &collection, filter).await?;
     let (shown, next_cursor) = page(&videos, cursor.as_deref(), LIMIT_DEFAULT)?;
     let visit = Visit { app: &app, caller: &caller, collection: &collection, link: Some(&link) };

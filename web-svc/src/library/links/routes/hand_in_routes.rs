@@ -15,11 +15,13 @@ use triton_http::{
 };
 use triton_metadata::records::LinkRecord;
 
+use super::share_links::LinkPath;
 use crate::{
     app::App,
+    ingest::uploads::bytes_left_for_hand_in,
     library::{
         access::{AuthorizedCollection, Manage},
-        links::{Links, hand_ins, routes::share_links::LinkPath},
+        links::{Links, hand_ins},
     },
 };
 
@@ -47,7 +49,7 @@ async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandI
         (status = 404, description = "The collection does not exist."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     Query(query): Query<HandInLinkQuery>,
@@ -77,7 +79,7 @@ pub(crate) async fn list(
         (status = 422, description = "The name, the end or the quota is not allowed."),
     )
 )]
-pub(crate) async fn create(
+pub(super) async fn create(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
@@ -98,7 +100,7 @@ pub(crate) async fn create(
         (status = 404, description = "The collection or the link does not exist."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -119,7 +121,7 @@ pub(crate) async fn delete(
         (status = 422, description = "The collection is not shared with the group."),
     )
 )]
-pub(crate) async fn missing(
+pub(super) async fn missing(
     State(app): State<App>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -139,7 +141,7 @@ pub(crate) async fn missing(
         (status = 404, description = "The link does not exist or has ended."),
     )
 )]
-pub(crate) async fn open(
+pub(super) async fn open(
     State(app): State<App>,
     caller: Identity,
     Path(token): Path<String>,
@@ -150,7 +152,8 @@ pub(crate) async fn open(
         Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
         None => None,
     };
-    let (bytes_left, expires_at) = (open.bytes_left(&app).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
+    let (bytes_left, expires_at) =
+        (bytes_left_for_hand_in(&app, &open).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
     let allow_download = Some(!open.link.downloads_off);
     Ok(Json(OpenHandInLink {
         title: open.collection.title,

@@ -25,7 +25,7 @@ use crate::{
 };
 
 #[derive(Debug, Deserialize)]
-pub(crate) struct LinkPath {
+pub(super) struct LinkPath {
     pub(super) link_id: LinkId,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn view(app: &App, headers: &HeaderMap, folder: &str, link: &LinkReco
         (status = 404, description = "The video does not exist."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     Authorized { video, .. }: Authorized<Manage>,
     headers: HeaderMap,
@@ -77,7 +77,7 @@ pub(crate) async fn list(
         (status = 422, description = "The name or the end is not allowed."),
     )
 )]
-pub(crate) async fn create(
+pub(super) async fn create(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     headers: HeaderMap,
@@ -102,7 +102,7 @@ pub(crate) async fn create(
         (status = 404, description = "The video or the link does not exist."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -125,7 +125,7 @@ pub(crate) async fn delete(
         (status = 404, description = "The video or the link does not exist."),
     )
 )]
-pub(crate) async fn restore(
+pub(super) async fn restore(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -150,7 +150,7 @@ pub(crate) async fn restore(
         (status = 429, description = "There were too many wrong passwords."),
     )
 )]
-pub(crate) async fn open(
+pub(super) async fn open(
     State(app): State<App>,
     client: ClientAddress,
     Path(token): Path<String>,

@@ -44,7 +44,7 @@ fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> StreamLink {
         (status = 404, description = "The stream does not exist."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     ManagedStream { stream, .. }: ManagedStream,
     headers: HeaderMap,
@@ -68,7 +68,7 @@ pub(crate) async fn list(
         (status = 422, description = "The name or the end is not allowed."),
     )
 )]
-pub(crate) async fn create(
+pub(super) async fn create(
     State(app): State<App>,
     ManagedStream { stream, caller }: ManagedStream,
     headers: HeaderMap,
@@ -93,7 +93,7 @@ pub(crate) async fn create(
         (status = 404, description = "The stream or the link does not exist."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     ManagedStream { stream, caller }: ManagedStream,
     Path(LinkPath { link_id }): Path<LinkPath>,
@@ -117,7 +117,7 @@ pub(crate) async fn delete(
         (status = 429, description = "There were too many wrong passwords."),
     )
 )]
-pub(crate) async fn open(
+pub(super) async fn open(
     State(app): State<App>,
     client: ClientAddress,
     Path(token): Path<String>,

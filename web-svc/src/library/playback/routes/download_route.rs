@@ -41,7 +41,7 @@ use crate::{
         (status = 409, description = "The video is still being uploaded, or its cuts are being applied again."),
     )
 )]
-pub(crate) async fn download(
+pub(super) async fn download(
     State(app): State<App>,
     Authorized { permit, video, collections, caller, .. }: Authorized<Download>,
     Query(query): Query<DownloadQuery>,
@@ -75,7 +75,7 @@ pub(crate) async fn download(
         (status = 404, description = "The video does not exist, is not ready, or has another format."),
     )
 )]
-pub(crate) async fn download_episode(
+pub(super) async fn download_episode(
     State(app): State<App>,
     Authorized { permit, video, .. }: Authorized<Download>,
     Path(EpisodePath { file }): Path<EpisodePath>,
@@ -89,7 +89,7 @@ pub(crate) async fn download_episode(
 }
 
 #[derive(Debug, Deserialize)]
-pub(crate) struct EpisodePath {
+pub(super) struct EpisodePath {
     file: String,
 }
 

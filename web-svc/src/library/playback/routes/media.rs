@@ -55,7 +55,7 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
     get, path = route::DASH, tag = "media", operation_id = "dashManifest", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String))
 )]
-pub(crate) async fn dash(
+pub(super) async fn dash(
     State(app): State<Arc<App>>,
     playable: Playable,
     uri: Uri,
@@ -79,7 +79,7 @@ pub(crate) async fn dash(
     get, path = route::HLS, tag = "media", operation_id = "hlsMaster", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The master playlist.", content_type = "application/vnd.apple.mpegurl", body = String))
 )]
-pub(crate) async fn hls(
+pub(super) async fn hls(
     State(app): State<Arc<App>>,
     playable: Playable,
     headers: HeaderMap,
@@ -96,7 +96,7 @@ pub(crate) async fn hls(
     get, path = route::POSTER, tag = "media", operation_id = "poster", params(("id" = VideoId, Path, description = "The id of the video."), PosterQuery),
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
-pub(crate) async fn poster(
+pub(super) async fn poster(
     State(app): State<Arc<App>>,
     playable: Playable,
     Query(PosterQuery { small }): Query<PosterQuery>,
@@ -132,7 +132,7 @@ pub(crate) async fn poster(
     get, path = route::STORYBOARD, tag = "media", operation_id = "storyboard", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The WebVTT file.", content_type = "text/vtt", body = String))
 )]
-pub(crate) async fn storyboard(
+pub(super) async fn storyboard(
     State(app): State<Arc<App>>,
     playable: Playable,
     headers: HeaderMap,
@@ -145,7 +145,7 @@ pub(crate) async fn storyboard(
     get, path = route::STORYBOARD_SPRITE, tag = "media", operation_id = "storyboardSprite", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
-pub(crate) async fn storyboard_sprite(
+pub(super) async fn storyboard_sprite(
     State(app): State<Arc<App>>,
     playable: Playable,
     headers: HeaderMap,
@@ -181,7 +181,7 @@ pub(crate) struct MediaFile {
         (status = 416, description = "The requested range is outside of the file."),
     )
 )]
-pub(crate) async fn file(
+pub(super) async fn file(
     State(app): State<Arc<App>>,
     playable: Playable,
     Path(MediaFile { generation, rendition, file }): Path<MediaFile>,

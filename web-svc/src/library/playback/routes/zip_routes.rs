@@ -43,13 +43,13 @@ use crate::{
         (status = 404, description = "The collection does not exist."),
     )
 )]
-pub(crate) async fn of_collection(
+pub(super) async fn of_collection(
     State(app): State<App>,
     mut downloader: Downloader,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let collection = downloader.collection.take().ok_or_else(|| ApiError::internal("the path names no collection"))?;
-    let filter = EntryListing { language: language(&headers), ..EntryListing::default() };
+    let filter = EntryListing { language: language(&headers), link: downloader.link, ..EntryListing::default() };
     let (listed, mut ids) = (entries::listed(&app, &downloader.caller, &collection, filter).await?, Vec::new());
     for video in &listed {
         ids.extend(
@@ -78,7 +78,7 @@ pub(crate) async fn of_collection(
         (status = 404, description = "One of the videos does not exist."),
     )
 )]
-pub(crate) async fn of_selection(
+pub(super) async fn of_selection(
     State(app): State<App>,
     caller: Identity,
     Query(SelectionQuery { ids }): Query<SelectionQuery>,

@@ -29,7 +29,7 @@ const SMALL_POSTER_SIDE: u32 = 480;
 /// Parameters of an oEmbed request.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-pub(crate) struct OembedQuery {
+pub(super) struct OembedQuery {
     /// The address of a video's page.
     url: String,
     /// The maximum width of the player and the preview image in pixels.
@@ -87,7 +87,7 @@ pub(super) struct Oembed {
         (status = 404, description = "The address does not belong to a video that everybody may watch."),
     )
 )]
-pub(crate) async fn oembed(
+pub(super) async fn oembed(
     State(app): State<App>,
     Query(query): Query<OembedQuery>,
     headers: HeaderMap,

@@ -35,11 +35,6 @@ pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Re
     Err(Refusal::new(ProblemType::Unprocessable, format!("`{field}` must be in the years 1800 to 2200.")))
 }
 
-/// Returns true if a change brings an end forward. Earlier grants would outlast it, so they have to end.
-pub(crate) fn ends_earlier(before: Option<Timestamp>, after: Option<Timestamp>) -> bool {
-    after.is_some_and(|after| before.is_none_or(|before| after < before))
-}
-
 impl CheckedPatch {
     pub(super) async fn of(
         app: &App,
@@ -99,12 +94,10 @@ impl CheckedPatch {
             let home = app.store.home_of(&video).await?;
             app.accounts.end_unentitled_links(&mut video, home.as_ref()).await?;
         }
-        let is_narrower = people::is_narrowed((before.visibility, &former), (video.visibility, &audience));
-        let is_held_back = (video.is_withheld() && video.withheld_until() != before.withheld_until())
-            || ends_earlier(before.available_until, video.available_until);
-        if is_narrower || is_held_back || has_new_owner || has_left_home {
-            video.access.epoch += 1;
-        }
+        // A removed person has no grant to lose.
+        let mut compared = before.clone();
+        compared.access.users.clone_from(&former.users);
+        video.end_lost_grants(&compared);
         let has_new_audience = video.visibility != before.visibility || audience != former;
         let changes = noted_changes(before, &video, has_new_audience, self.patch.owner.as_ref());
         Ok((video, changes))

@@ -26,7 +26,7 @@ use crate::{
     },
 };
 
-pub(crate) use self::checked_patch::{checked_time, ends_earlier};
+pub(crate) use self::checked_patch::checked_time;
 
 /// The maximum number of videos in one commit.
 const BATCH_VIDEOS_MAX: usize = 100;

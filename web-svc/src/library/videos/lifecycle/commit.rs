@@ -16,8 +16,8 @@ use triton_ring::RingError;
 use super::{backlog, generation::delete_jobs};
 use crate::{
     app::App,
+    base::events,
     library::videos::{over_quota, store_blob},
-    messages::notices,
 };
 
 /// The time for which deleted blobs stay available, so that clients can finish reading them.
@@ -43,8 +43,12 @@ impl<'a> Commit<'a> {
     pub(crate) async fn prepare<E: CommitError>(
         app: &'a App,
         before: Stored<VideoRecord>,
-        after: VideoRecord,
+        mut after: VideoRecord,
     ) -> Result<(Self, Change), E> {
+        after.end_lost_grants(&before.value);
+        if after.has_pending_edit() || after.former_audience.is_some() {
+            after.follow_edit(&before.value, (&app.store.collections_of(&before.value).await?).into());
+        }
         let mut commit =
             Self { app, before: Box::new(before), after: Box::new(after), quota_permit: None, is_done: false };
         commit.reserve_space::<E>().await?;
@@ -62,7 +66,7 @@ impl<'a> Commit<'a> {
         }
         if commit.changes_video() {
             change = change.put(RecordKey::video(after.id), Expect::At(*revision), after)?;
-            change = Box::pin(notices::announce(app, change, Some(before), Some(after))).await?;
+            change = Box::pin(events::announce(app, change, Some(before), Some(after))).await?;
         }
         Ok((commit, change))
     }

@@ -14,12 +14,12 @@ use triton_metadata::{
 use super::{apply_to, commit::trash, edit, generation::delete_jobs};
 use crate::{
     app::App,
+    base::events,
     library::{
         access::{Manage, Own, Permit},
         links::link_key,
         videos::find,
     },
-    messages::notices,
 };
 
 /// The time for which a deleted video or a replaced file can be restored. The page, `tritonctl`, the API and the guides name this time,
@@ -62,7 +62,7 @@ pub(crate) async fn delete_permanently(
         for link in &video.value.links {
             change = change.delete(link_key(&link.token), Expect::Anything);
         }
-        let change = Box::pin(notices::announce(app, change, Some(&video.value), None)).await?;
+        let change = Box::pin(events::announce(app, change, Some(&video.value), None)).await?;
         Ok::<_, ApiError>((video.value.generation, Some(change)))
     })
     .await?;

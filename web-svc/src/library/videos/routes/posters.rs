@@ -56,7 +56,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
         (status = 422, description = "The file is not a picture, or the video ends before this time."),
     )
 )]
-pub(crate) async fn put(
+pub(super) async fn put(
     State(app): State<App>,
     Authorized { permit, caller, video, .. }: Authorized<Manage>,
     request: Request,
@@ -86,7 +86,7 @@ pub(crate) async fn put(
         (status = 409, description = "The video is still being uploaded."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {

@@ -40,7 +40,7 @@ use crate::{
         (status = 507, description = "The videos do not fit into the quota of their new owner."),
     )
 )]
-pub(crate) async fn edit(
+pub(super) async fn edit(
     State(app): State<App>,
     caller: Identity,
     patch: Result<Json<SelectionPatch>, ApiError>,
@@ -69,7 +69,7 @@ pub(crate) async fn edit(
         (status = 401, description = "Nobody is signed in."),
     )
 )]
-pub(crate) async fn own_videos(
+pub(super) async fn own_videos(
     State(app): State<App>,
     caller: Identity,
     Viewer(person): Viewer,
@@ -90,7 +90,7 @@ pub(crate) async fn own_videos(
         (status = 403, description = "The person may not upload videos."),
     )
 )]
-pub(crate) async fn find_file(
+pub(super) async fn find_file(
     State(app): State<App>,
     caller: Identity,
     file: Result<Json<FileIdentity>, ApiError>,
@@ -119,7 +119,7 @@ pub(crate) async fn find_file(
         (status = 409, description = "The video is still being uploaded."),
     )
 )]
-pub(crate) async fn duplicates_of(
+pub(super) async fn duplicates_of(
     State(app): State<App>,
     Authorized { video, caller, .. }: Authorized<Manage>,
 ) -> Result<Json<Page<Video>>, ApiError> {

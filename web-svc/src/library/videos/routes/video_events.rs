@@ -45,7 +45,7 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
         (status = 404, description = "The video does not exist."),
     )
 )]
-pub(crate) async fn events(
+pub(super) async fn events(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,

@@ -38,7 +38,7 @@ const LIMIT_MAX: u32 = 100;
         (status = 401, description = "Nobody is signed in, and the request has `mine=true` or `deleted=true`. Or it has `all=true`, and the installation has no administrator yet."),
     )
 )]
-pub(crate) async fn list(
+pub(super) async fn list(
     State(app): State<App>,
     caller: Identity,
     Query(query): Query<VideoQuery>,

@@ -63,7 +63,7 @@ use crate::{
         (status = 507, description = "The file does not fit into the person's quota."),
     )
 )]
-pub(crate) async fn create(
+pub(super) async fn create(
     State(app): State<App>,
     caller: Identity,
     query: Result<Query<UploadQuery>, ApiError>,
@@ -124,7 +124,7 @@ async fn open_form(limit: SizeLimit, request: Request) -> Result<(Form, shared_b
         (status = 404, description = "The video does not exist."),
     )
 )]
-pub(crate) async fn show(
+pub(super) async fn show(
     State(app): State<App>,
     authorized: Result<Authorized<Watch>, ApiError>,
     caller: Identity,
@@ -179,7 +179,7 @@ pub(super) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRec
         (status = 507, description = "The video does not fit into the quota of its new owner."),
     )
 )]
-pub(crate) async fn edit(
+pub(super) async fn edit(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     precondition: Precondition,
@@ -207,7 +207,7 @@ pub(crate) async fn edit(
         (status = 412, description = "The video has a newer version."),
     )
 )]
-pub(crate) async fn delete(
+pub(super) async fn delete(
     State(app): State<App>,
     Authorized { permit, video, caller, .. }: Authorized<ManageDeleted>,
     Query(query): Query<DeleteQuery>,
@@ -245,7 +245,7 @@ pub(crate) async fn delete(
         (status = 409, description = "A form is still uploading the video."),
     )
 )]
-pub(crate) async fn restore(
+pub(super) async fn restore(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
 ) -> Result<Tagged, ApiError> {
@@ -264,7 +264,7 @@ pub(crate) async fn restore(
         (status = 429, description = "Too many of the person's videos are waiting for processing."),
     )
 )]
-pub(crate) async fn retry(
+pub(super) async fn retry(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<(StatusCode, Json<Video>), ApiError> {

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use triton_api::rest::{
     cluster::Node,
     health::{
@@ -15,6 +15,7 @@ use triton_api::rest::{
     storage::DiskState,
     transcription::{SpeechState, SpeechStatus},
 };
+use triton_metadata::records::WorkKind;
 
 use super::{
     Facts,
@@ -26,6 +27,8 @@ use super::{
 const BACKUP_DAYS_MAX: u64 = 8;
 /// The time that an administrator gets to add space.
 const SPACE_DAYS_MIN: u64 = 30;
+/// Work that is unfinished after this time has probably stopped.
+const WORK_TIME_MAX: SignedDuration = SignedDuration::from_hours(1);
 
 /// All findings, the worst first.
 pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> Vec<Finding> {
@@ -230,8 +233,36 @@ fn speech(statuses: &[SpeechStatus]) -> impl Iterator<Item = Finding> {
     })
 }
 
+fn marked_work(kind: WorkKind, began_at: Option<Timestamp>, now: Timestamp) -> Finding {
+    let is_recent = began_at.is_some_and(|time| now.duration_since(time) < WORK_TIME_MAX);
+    let (code, text, advice) = match kind {
+        WorkKind::Handover => (
+            "handover-unfinished",
+            "A handover or the removal of a person has not finished",
+            "The service continues it by itself. If this lasts, the log has the cause.",
+        ),
+        WorkKind::YearEnd => (
+            "year-end-unfinished",
+            "The end of the year has not finished",
+            "Groups are locked meanwhile. If it has stopped, continue or cancel it under People.",
+        ),
+        WorkKind::Import => (
+            "import-unfinished",
+            "An import of metadata has not finished",
+            "If it has stopped, run `tritonctl metadata import` again with the same file. Cleaning up waits for it.",
+        ),
+        WorkKind::Restore => (
+            "restore-unfinished",
+            "The restore of a backup has not finished",
+            "If it has stopped, run `tritonctl backup restore` again with the same backup. Cleaning up waits for it.",
+        ),
+    };
+    finding(if is_recent { Advice } else { Warning }, code, text, advice)
+}
+
 fn unfinished_work(facts: &Facts) -> Vec<Finding> {
-    let mut findings = Vec::new();
+    let marked = facts.unfinished.iter().map(|(kind, began_at)| marked_work(*kind, *began_at, facts.now));
+    let mut findings: Vec<Finding> = marked.collect();
     if facts.rebalance.phase == RebalancePhase::Paused {
         findings.push(finding(Advice, "move-paused", "The move of videos is paused", "Resume it, or undo it."));
     }

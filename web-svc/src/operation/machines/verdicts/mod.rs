@@ -27,6 +27,7 @@ use triton_api::{
     },
 };
 use triton_cluster::nodes::survey::Survey;
+use triton_metadata::records::WorkKind;
 
 use self::storage::Storage;
 
@@ -48,6 +49,8 @@ pub(super) struct Facts {
     pub(super) last_backup: Option<LastBackup>,
     /// The number of videos whose original is stored, but which the metadata does not know.
     pub(super) lost_originals: u64,
+    /// The work of many commits that has not ended, with the time of its last attempt.
+    pub(super) unfinished: Vec<(WorkKind, Option<Timestamp>)>,
 }
 
 /// The machine on which a node runs.

@@ -67,6 +67,7 @@ pub(super) fn installation(machines: &[&str], replicas: usize) -> Facts {
             on_video_disk: Some(false),
         }),
         lost_originals: 0,
+        unfinished: Vec::new(),
     }
 }
 

@@ -153,7 +153,7 @@ pub(super) async fn list_knowing(
 
 /// Join the account of a launch with your own.
 ///
-/// You get its courses, videos, watch positions, attendance and grades, and it is disabled. Later launches open your account, and
+/// You get its courses, videos, comments, watch positions, attendance and grades, and it is deleted. Later launches open your account, and
 /// still reach only their course. This needs a session that began less than ten minutes ago.
 #[utoipa::path(
     post, path = route::USER_PLATFORMS, tag = "lti", operation_id = "joinPlatform",

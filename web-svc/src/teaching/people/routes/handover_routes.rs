@@ -25,7 +25,7 @@ use crate::{app::App, teaching::people::handover::Leaver};
         (status = 404, description = "The person does not exist."),
     )
 )]
-pub(crate) async fn show(
+pub(super) async fn show(
     State(app): State<App>,
     caller: Identity,
     Path(id): Path<UserId>,
@@ -35,8 +35,8 @@ pub(crate) async fn show(
 
 /// Give the videos, collections, streams and links of a person to others.
 ///
-/// Without `keep_links`, a new owner ends the links that the person can no longer manage. If the request is interrupted,
-/// repeat it. The keys of the streams stop working, so the new owner has to replace them.
+/// Without `keep_links`, a new owner ends the links that the person can no longer manage. The service finishes an
+/// interrupted handover by itself. The keys of the streams stop working, so the new owner has to replace them.
 #[utoipa::path(
     patch, path = route::BELONGINGS, tag = "accounts", operation_id = "handOver",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Handover,
@@ -48,7 +48,7 @@ pub(crate) async fn show(
         (status = 507, description = "The videos do not fit into the quota of the new owner. Nothing has changed."),
     )
 )]
-pub(crate) async fn hand_over(
+pub(super) async fn hand_over(
     State(app): State<App>,
     caller: Identity,
     Path(id): Path<UserId>,

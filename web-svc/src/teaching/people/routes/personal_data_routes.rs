@@ -31,7 +31,10 @@ use crate::{
             zip_stream::{plain_name, zip_with_documents},
         },
     },
-    teaching::people::{export::documents, removal},
+    teaching::people::{
+        export::{documents, identity_of},
+        removal,
+    },
 };
 
 /// An export searches all videos, so only a few may be collected at once.
@@ -52,7 +55,7 @@ static EXPORTS: FairPermits = FairPermits::new(4);
         (status = 503, description = "Too many exports are being collected."),
     )
 )]
-pub(crate) async fn export(
+pub(super) async fn export(
     State(app): State<App>,
     caller: Identity,
     Path(id): Path<UserId>,
@@ -68,8 +71,9 @@ pub(crate) async fn export(
         return Err(ApiError::new(ProblemType::Unavailable, "Too many exports run right now. Try again in a while."));
     };
     let name = plain_name(&format!("data of {}", user.name));
-    let documents = documents(&app, user, is_own).await?;
-    let (downloader, mut videos) = (Downloader::of(caller.clone()), Vec::new());
+    let documents = documents(&app, user.clone(), is_own).await?;
+    let downloader = Downloader::of_export(caller.clone(), identity_of(user));
+    let mut videos = Vec::new();
     for video in app.store.videos_made_by(id).await? {
         let permitted = downloader.permitted(&app, video).await?;
         if permitted.is_some_and(|one| one.check_has_original().is_ok()) {
@@ -87,7 +91,7 @@ pub(crate) async fn export(
 /// Remove a person, with more of their data.
 ///
 /// This deletes the person like `DELETE /api/v1/users/{id}`, after the steps that you choose. If the request is
-/// interrupted, the account is disabled. Repeat the request to finish.
+/// interrupted, the account is disabled, and the service finishes the removal by itself.
 #[utoipa::path(
     post, path = route::REMOVAL, tag = "accounts", operation_id = "removeUser",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Removal,
@@ -98,7 +102,7 @@ pub(crate) async fn export(
         (status = 409, description = "This is the only administrator. Nothing has changed."),
     )
 )]
-pub(crate) async fn remove(
+pub(super) async fn remove(
     State(app): State<App>,
     caller: Identity,
     Path(id): Path<UserId>,

@@ -15,7 +15,7 @@ use crate::{app::App, teaching::people::year_end};
         (status = 403, description = "Only administrators can do this."),
     )
 )]
-pub(crate) async fn show(State(app): State<App>, caller: Identity) -> Result<Json<YearEnd>, ApiError> {
+pub(super) async fn show(State(app): State<App>, caller: Identity) -> Result<Json<YearEnd>, ApiError> {
     Ok(Json(app.accounts.year_end(&caller).await?))
 }
 
@@ -31,7 +31,7 @@ pub(crate) async fn show(State(app): State<App>, caller: Identity) -> Result<Jso
         (status = 422, description = "The plan is empty or too large."),
     )
 )]
-pub(crate) async fn preview(
+pub(super) async fn preview(
     State(app): State<App>,
     caller: Identity,
     plan: Result<Json<YearPlan>, ApiError>,
@@ -55,7 +55,7 @@ pub(crate) async fn preview(
         (status = 507, description = "The quota of the heir has become too small. Raise it, and continue."),
     )
 )]
-pub(crate) async fn run(
+pub(super) async fn run(
     State(app): State<App>,
     caller: Identity,
     plan: Result<Json<YearPlan>, ApiError>,
@@ -78,7 +78,7 @@ pub(crate) async fn run(
         (status = 507, description = "The quota of the heir has become too small. Raise it, and continue."),
     )
 )]
-pub(crate) async fn resume(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
+pub(super) async fn resume(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
     caller.require_admin()?;
     Ok(Json(year_end::finish(&app, caller).await?))
 }
@@ -94,6 +94,6 @@ pub(crate) async fn resume(State(app): State<App>, caller: Identity) -> Result<J
         (status = 409, description = "No run is unfinished."),
     )
 )]
-pub(crate) async fn cancel(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
+pub(super) async fn cancel(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
     Ok(Json(app.accounts.cancel_year_end(&caller).await?))
 }

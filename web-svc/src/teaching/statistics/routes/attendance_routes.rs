@@ -91,7 +91,7 @@ pub(super) async fn list(
     responses(
         (status = 200, description = "The people are reminded.", body = Reminded),
         (status = 404, description = "The collection does not exist."),
-        (status = 409, description = "The collection records no attendance, has no videos, has ended or is archived."),
+        (status = 409, description = "The collection records no attendance, has no video that its audience can watch, has ended or is archived."),
         (status = 429, description = "The last reminder is less than a day old."),
     )
 )]

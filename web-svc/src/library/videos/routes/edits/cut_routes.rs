@@ -24,7 +24,8 @@ use crate::{
 /// Cut a video.
 ///
 /// The parts replace earlier cuts. The original never changes. Viewers get the former version until `cuts.pending` is false, and
-/// can no longer reach the removed parts afterwards. Shared caches keep the segments of public videos for five more minutes.
+/// can no longer reach the removed parts afterwards. People who gain access meanwhile wait.
+/// Shared caches keep the segments of public videos for five more minutes.
 #[utoipa::path(
     put, path = route::CUTS, tag = "videos", operation_id = "putCuts", params(("id" = VideoId, Path, description = "The id of the video.")),
     request_body = NewCuts,

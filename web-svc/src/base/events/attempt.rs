@@ -1,0 +1,25 @@
+//! The result of an attempt to deliver a message of the outbox.
+
+use triton_metadata::journal::Change;
+
+/// The result of one attempt.
+pub(crate) struct Attempt {
+    pub(crate) outcome: Outcome,
+    /// Committed together with the outcome. It must have no conditions.
+    pub(crate) change: Change,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Delivered,
+    /// The receiver has refused it for good, or it is no longer wanted.
+    Dropped,
+    /// It is tried again.
+    Failed,
+}
+
+impl From<Outcome> for Attempt {
+    fn from(outcome: Outcome) -> Self {
+        Self { outcome, change: Change::new() }
+    }
+}
