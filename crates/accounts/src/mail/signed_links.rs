@@ -1,13 +1,19 @@
 //! The links in mails. No record knows them: a token has a person's id, a MAC, and its end.
 //!
 //! The MAC covers the facts that the link depends on. So a link ends when they change, and a new link ends no other one.
+//!
+//! A restore or a move brings a new key, so that no used link works again. But the link that stops mails has to outlast both. It
+//! is the same in all mails to an address, and the person's record has its hash.
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 
-use crate::{Accounts, links, people::users, records::UserRecord};
+use crate::{Accounts, links, people::users, records::UserRecord, secrets};
+
+/// Each new key and each new address adds one.
+const UNSUBSCRIPTION_HASHES_MAX: usize = 8;
 
 /// The action that a link permits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -18,12 +24,13 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    fn valid_for(self) -> SignedDuration {
-        SignedDuration::from_hours(match self {
-            Self::PasswordReset => 1,
-            Self::Confirmation => 24,
-            Self::Unsubscription => 5 * 365 * 24,
-        })
+    /// The end of a new link.
+    fn end(self) -> Timestamp {
+        match self {
+            Self::PasswordReset => clock::now() + SignedDuration::from_hours(1),
+            Self::Confirmation => clock::now() + SignedDuration::from_hours(24),
+            Self::Unsubscription => Timestamp::MAX,
+        }
     }
 
     /// `None` if the person can have no such link.
@@ -43,7 +50,18 @@ impl Accounts {
         if !self.permits(purpose, user).await? {
             return Ok(None);
         }
-        self.token_until(purpose, user, (clock::now() + purpose.valid_for()).as_second()).await
+        let token = self.token_until(purpose, user, purpose.end().as_second()).await?;
+        let hash = token.as_ref().and_then(|token| kept_hash(purpose, user, token));
+        if let Some(hash) = hash.filter(|hash| !user.unsubscription_hashes.contains(hash)) {
+            let keep = |user: &mut UserRecord| {
+                user.unsubscription_hashes.retain(|known| *known != hash);
+                user.unsubscription_hashes.insert(0, hash.clone());
+                user.unsubscription_hashes.truncate(UNSUBSCRIPTION_HASHES_MAX);
+                Ok(())
+            };
+            users::edit_many(self, &[user.id], keep).await?;
+        }
+        Ok(token)
     }
 
     /// The person of a token that still works.
@@ -57,7 +75,9 @@ impl Accounts {
         let Some(end) = end.filter(|end| *end > clock::now().as_second()) else { return Ok(None) };
         let Some(user) = users::find(self, id).await? else { return Ok(None) };
         let expected = self.token_until(purpose, &user.value, end).await?;
-        let is_right = expected.is_some_and(|expected| links::is_same_secret(token, &expected));
+        let is_kept =
+            kept_hash(purpose, &user.value, token).is_some_and(|hash| user.value.unsubscription_hashes.contains(&hash));
+        let is_right = is_kept || expected.is_some_and(|expected| links::is_same_secret(token, &expected));
         Ok((is_right && self.permits(purpose, &user.value).await?).then_some(user))
     }
 
@@ -80,4 +100,10 @@ impl Accounts {
             Purpose::PasswordReset => Ok(self.identities_of(user.id).await?.is_empty()),
         }
     }
+}
+
+/// The hash covers the address, so that the link ends with it.
+fn kept_hash(purpose: Purpose, user: &UserRecord, token: &str) -> Option<String> {
+    let facts = purpose.facts(user).filter(|_| purpose == Purpose::Unsubscription)?;
+    Some(secrets::hash(&format!("{token}\n{facts}")))
 }

@@ -103,3 +103,23 @@ async fn waiting_mails_respect_lost_rights_and_keep_titles_as_text() {
     let notices = Caller::anonymous(&web.origin).sign_in("uli").await.json("/api/v1/notifications").await;
     assert!(notices["items"].as_array().unwrap().iter().any(|notice| notice["kind"] == "reminder"), "{notices}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn link_stops_mails_after_a_move_until_the_address_changes() {
+    let server = MailServer::start(&[]).await;
+    let (web, admin) = server.with_app().await;
+    let (id, ida) = (course(&web, &admin, "Biology").await, add_pupil(&admin, "ida", json!({})).await);
+    web.video().of(&admin).within(&id).create().await;
+    admin.send(Method::POST, &format!("/api/v1/collections/{id}/reminders"), json!({}), 200).await;
+    let token = token(&server.mail("ida", 1).await, "unsubscribe");
+    let export = String::from_utf8(admin.get("/api/v1/admin/metadata?people=true").await.1).unwrap();
+    assert!(!export.contains(&token[22..54]), "the export has the secret of the link");
+
+    let moved = TestApp::start(&[]).await;
+    let (anybody, link) = (Caller::anonymous(&moved.origin), format!("/api/v1/unsubscriptions/{token}"));
+    let import = anybody.request(Method::POST, "/api/v1/admin/metadata?without_nodes=true");
+    assert_eq!(import.header("content-type", "application/x-ndjson").body(export).send().await.unwrap().status(), 200);
+    assert_eq!(anybody.status(Method::POST, &link).await, 204);
+    anybody.sign_in("admin").await.send(Method::PATCH, &ida, json!({"email": "ida@home.example"}), 200).await;
+    assert_eq!(anybody.status(Method::POST, &link).await, 404);
+}
