@@ -1,7 +1,7 @@
 //! Sends a snapshot of all records, line by line.
 //!
 //! An export omits sessions, API tokens, and the records about nodes and processes. It contains people and their watch
-//! positions only on request.
+//! positions only on request. Comments that were written without an account are always in it.
 
 use std::{collections::BTreeMap, io, time::Duration};
 
@@ -12,7 +12,7 @@ use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::{
-    RecordKind, clock,
+    RecordKind, UserId, clock,
     metadata::{BACKUP_FORMAT, ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
     record_kind::Exported,
     rest::{backup::BackupQuery, certificate::AUTHORITY_RECORDS},
@@ -20,7 +20,7 @@ use triton_api::{
 use triton_cluster::in_s3::StorageRecord;
 use triton_metadata::{
     journal::RecordKey,
-    records::{JobRules, VideoRecord},
+    records::{CommentRecord, DiscussionId, JobRules, VideoRecord},
     store::{Snapshot, StoreError},
 };
 
@@ -63,7 +63,7 @@ impl Content {
         match self {
             Self::Export(query) => match kind.exported() {
                 Exported::Always => true,
-                Exported::WithPeople => query.people,
+                Exported::WithPeople => query.people || kind == RecordKind::Comment,
                 Exported::WithPositions => query.positions,
                 Exported::Never => false,
             },
@@ -75,17 +75,24 @@ impl Content {
         }
     }
 
-    fn omits(self, key: &RecordKey) -> bool {
+    fn omits(self, key: &RecordKey, json: &str) -> bool {
         let is_newer =
             |name: &str| name.starts_with(JobRules::SPEECH.label) || name.starts_with(JobRules::SLIDES.label);
         match (self, key.kind()) {
             // Earlier releases refuse a file with an unknown kind of job.
             (Self::ForEarlierRelease, RecordKind::Job) => key.as_str().rsplit('/').next().is_some_and(is_newer),
+            (Self::Export(query), RecordKind::Comment) => !query.people && names_person(key, json),
             // A restored installation can replace its other keys, but devices have installed this one.
             (_, RecordKind::Access) => !key.as_str().starts_with(AUTHORITY_RECORDS),
             _ => false,
         }
     }
+}
+
+/// Returns false for the record that closes a discussion, and for a comment of the built-in administrator that is for no person.
+fn names_person(key: &RecordKey, json: &str) -> bool {
+    let is_local = |comment: CommentRecord| comment.author == UserId::LOCAL && comment.sender.is_none();
+    DiscussionId::closed_by(key).is_none() && !serde_json::from_str(json).is_ok_and(is_local)
 }
 
 /// Returns the lines of the export. A background task produces them, and ends with the stream.
@@ -158,7 +165,7 @@ impl Exporter {
             }
             let mut records = snapshot.records(&kind);
             while let Some((key, json)) = records.try_next().await? {
-                if !self.content.omits(&key) {
+                if !self.content.omits(&key, &json) {
                     self.write(key, Ok(json)).await?;
                 }
             }
@@ -243,9 +250,9 @@ mod tests {
     #[test]
     fn only_the_export_for_an_earlier_release_omits_newer_kinds_of_jobs() {
         let job = |name| RecordKey::job(VideoId::generate(), Generation::new(1), name);
-        assert!(Content::ForEarlierRelease.omits(&job("speech-1-00000")));
-        assert!(Content::ForEarlierRelease.omits(&job("slides-1-00000")));
-        assert!(!Content::ForEarlierRelease.omits(&job("poster")) && !EXPORT.omits(&job("speech-1-00000")));
+        assert!(Content::ForEarlierRelease.omits(&job("speech-1-00000"), "{}"));
+        assert!(Content::ForEarlierRelease.omits(&job("slides-1-00000"), "{}"));
+        assert!(!Content::ForEarlierRelease.omits(&job("poster"), "{}") && !EXPORT.omits(&job("speech-1-00000"), "{}"));
     }
 
     #[tokio::test]
