@@ -1,9 +1,10 @@
 //! Learning platforms (LTI 1.3): their registration, and the requests that go to them.
 //!
-//! `triton_accounts::launches` has their people and sessions, and `http/lti` the routes.
+//! `triton_accounts::launches` has their people and sessions.
 
 pub(crate) mod joining;
 pub(crate) mod members;
+mod owed_grades;
 pub(crate) mod picks;
 pub(crate) mod platform_keys;
 pub(crate) mod platforms;
@@ -16,6 +17,8 @@ pub(crate) mod tool_key;
 
 use std::sync::Arc;
 
+use tokio::sync::Mutex;
+
 /// The things that this process remembers about platforms. Cloning is cheap.
 #[derive(Clone, Default)]
 pub(crate) struct Lti(Arc<Memory>);
@@ -25,4 +28,5 @@ struct Memory {
     requests: requests::Requests,
     keys: platform_keys::KeyCache,
     noted: refusals::Noted,
+    grade_search: Mutex<()>,
 }

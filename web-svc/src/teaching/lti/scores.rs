@@ -1,7 +1,7 @@
 //! Sends the watched share of a video to a platform's gradebook (Assignment and Grade Services).
 
 use http::{Method, StatusCode, header};
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use triton_accounts::launches::{PlatformRecord, Refusal};
@@ -36,19 +36,31 @@ struct Payload {
     person: UserId,
     /// The key of the grade. Its share is read at the delivery, so an old message never lowers a score.
     grade: String,
+    /// True if the platform may have got a later score from another installation.
+    #[serde(default)]
+    is_late: bool,
 }
 
 /// The message that sends a grade. It replaces the one that still waits.
 pub(crate) fn message(person: UserId, grade: &GradeRecord) -> OutboxRecord {
     let key = grade.key(person).to_string();
     let id = blake3::hash(key.as_bytes()).to_hex().chars().take(32).collect();
-    let new = OutboxRecord::new(&format!("{RECEIVER_PREFIX}{}", grade.platform), json!(Payload { person, grade: key }));
+    let new = OutboxRecord::new(
+        &format!("{RECEIVER_PREFIX}{}", grade.platform),
+        json!(Payload { person, grade: key, is_late: false }),
+    );
     let pause = if grade.percent() < FINISHED_PERCENT { PAUSE } else { SignedDuration::ZERO };
     OutboxRecord { id, not_before: new.created_at + pause, expires_at: new.created_at + TRIED_FOR, ..new }
 }
 
+/// The message for a grade from a backup or an export. Its score has the time of the watching, so that the platform keeps a later one.
+pub(super) fn late_message(person: UserId, grade: &GradeRecord) -> OutboxRecord {
+    let payload = json!(Payload { person, grade: grade.key(person).to_string(), is_late: true });
+    OutboxRecord { payload, not_before: clock::now(), ..message(person, grade) }
+}
+
 pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
-    let Payload { person, grade } = Payload::deserialize(&message.payload).map_err(ApiError::internal)?;
+    let Payload { person, grade, is_late } = Payload::deserialize(&message.payload).map_err(ApiError::internal)?;
     let key = RecordKey::from_stored(grade);
     let grade = app.store.get::<GradeRecord>(&key).await?.filter(|grade| grade.value.is_owed());
     let Some((Stored { value: mut grade, revision }, user)) = grade.zip(app.accounts.user(person).await?) else {
@@ -58,8 +70,11 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
     let Some((platform, subject)) = platform.zip(user.subject_at(grade.platform)) else {
         return Ok(Outcome::Dropped.into());
     };
-    if let Err(error) = post(app, &platform.value, subject, &grade).await {
-        return Ok(note_failure(app, &grade, &error).await?.into());
+    let time = if is_late { grade.watched_at() } else { clock::now() };
+    match post(app, &platform.value, subject, &grade, time).await {
+        Ok(()) => {}
+        Err(RequestError::Status { status: StatusCode::CONFLICT, .. }) if is_late => return Ok(Outcome::Dropped.into()),
+        Err(error) => return Ok(note_failure(app, &grade, &error).await?.into()),
     }
     grade.delivered_percent = grade.percent();
     match app.journal.commit(Change::new().put(key, Expect::At(revision), &grade)?).await {
@@ -85,13 +100,19 @@ async fn note_failure(app: &App, grade: &GradeRecord, error: &RequestError) -> R
     Ok(if is_final { Outcome::Dropped } else { Outcome::Failed })
 }
 
-async fn post(app: &App, platform: &PlatformRecord, subject: &str, grade: &GradeRecord) -> Result<(), RequestError> {
+async fn post(
+    app: &App,
+    platform: &PlatformRecord,
+    subject: &str,
+    grade: &GradeRecord,
+    time: Timestamp,
+) -> Result<(), RequestError> {
     let mut url = platform.address(&grade.line_item).ok_or(RequestError::Address)?;
     // Moodle's addresses have a query, which has to stay at the end.
     url.path_segments_mut().map_err(|()| RequestError::Address)?.pop_if_empty().push("scores");
     let score = json!({
         "userId": subject,
-        "timestamp": format!("{:.3}", clock::now()),
+        "timestamp": format!("{time:.3}"),
         "scoreGiven": grade.percent(),
         "scoreMaximum": 100,
         "activityProgress": if grade.percent() >= FINISHED_PERCENT { "Completed" } else { "InProgress" },

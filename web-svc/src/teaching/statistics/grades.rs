@@ -46,6 +46,11 @@ impl GradeRecord {
         attendance::percent(self.parts)
     }
 
+    /// The time of the last report.
+    pub(crate) fn watched_at(&self) -> Timestamp {
+        self.expires_at - KEPT_FOR
+    }
+
     pub(crate) fn is_owed(&self) -> bool {
         self.percent() > self.delivered_percent
     }

@@ -24,7 +24,7 @@ use super::{origin, steps::Exchange};
 use crate::{
     app::App,
     teaching::lti::{
-        platform_keys,
+        owed_grades, platform_keys,
         registration::{self, RegistrationQuery},
         tool_key::ToolKey,
     },
@@ -219,6 +219,7 @@ async fn finish(exchange: &mut Exchange<'_>, request: Request) -> Result<LtiStep
     }
     let message = platform_keys::verify(app, &platform, &form.id_token, &state.nonce).await?;
     let (token, collection) = app.accounts.admit(&state, &message, exchange.request).await?;
+    owed_grades::queue_once(app, platform.id);
     exchange.cookies = app.accounts.launch_cookies(&state, None, exchange.request);
     Ok(LtiStep::Launched { token, collection })
 }
