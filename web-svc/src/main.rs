@@ -51,7 +51,7 @@ fn parse_arguments() -> Config {
 
 async fn run(config: &Config) -> anyhow::Result<()> {
     private::restrict_umask();
-    telemetry::init(&config.log)?;
+    telemetry::init(&config.log_args())?;
     metrics::init();
     warn_about_test_variables();
     let socket = std::env::var_os(test_clock::SOCKET_VARIABLE);

@@ -4,6 +4,7 @@ mod embed_origins;
 mod etcd;
 mod ladder;
 mod live_flags;
+mod log_filter;
 mod mail_flags;
 mod s3_flags;
 mod stores;
@@ -30,8 +31,13 @@ use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
 
 use self::embed_origins::EmbedOrigins;
-use crate::messages::webhooks::{address_rule::AddressRule, sender::Sender};
-use crate::{ingest::speech::ModelChoice, messages::mail::smtp::Smtp};
+use crate::{
+    ingest::speech::ModelChoice,
+    messages::{
+        mail::smtp::Smtp,
+        webhooks::{address_rule::AddressRule, sender::Sender},
+    },
+};
 
 pub use etcd::EtcdArgsError;
 pub(crate) use live_flags::RtmpAddresses;
