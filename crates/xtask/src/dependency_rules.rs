@@ -50,25 +50,6 @@ fn dependencies_point_in_one_direction() {
     }
 }
 
-#[test]
-fn uploads_and_jobs_use_videos_but_never_the_reverse() {
-    let both = "uploads|jobs";
-    let rules = [
-        ("videos", both),
-        ("playback", both),
-        ("collections", both),
-        ("links", both),
-        ("jobs", "uploads"),
-        ("uploads", "jobs"),
-    ];
-    for (folder, forbidden) in rules {
-        let folder = format!("{}/../../web-svc/src/{folder}", env!("CARGO_MANIFEST_DIR"));
-        let pattern = format!(r"\b({forbidden})::|app\.({forbidden})\b");
-        let found = Command::new("grep").args(["-rnE", &pattern, &folder]).output().unwrap();
-        assert_eq!(found.status.code(), Some(1), "{}", String::from_utf8_lossy(&found.stdout));
-    }
-}
-
 fn short_name(package: &Value) -> &str {
     package["name"].as_str().unwrap().trim_start_matches("triton-")
 }

@@ -4,6 +4,8 @@
 mod dependency_rules;
 #[cfg(test)]
 mod document_links;
+#[cfg(test)]
+mod layer_rules;
 mod manuals;
 mod openapi;
 #[cfg(test)]
