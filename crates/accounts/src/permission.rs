@@ -6,6 +6,8 @@
 
 pub(crate) mod admitted;
 mod callers;
+#[cfg(test)]
+mod model;
 mod person_changes;
 pub(crate) mod playing;
 #[cfg(test)]

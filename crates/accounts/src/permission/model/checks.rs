@@ -1,0 +1,115 @@
+//! The claims that hold after every step.
+
+use triton_api::rest::video::Visibility;
+use triton_metadata::{
+    audience::{self, Action},
+    records::VideoRecord,
+    store::{MediaAudience, MediaState},
+};
+
+use super::world::{Caller, Issued, World, has_ended};
+use crate::{
+    finds,
+    grant::{Grant, Holder, Reason},
+    is_sender, may, may_know_id, reason_to_play,
+};
+
+impl World {
+    /// Gives every caller the address of each video that they may watch. It has to play.
+    pub(super) fn issue_grants(&mut self) {
+        let mut new = Vec::new();
+        for (at, video) in self.videos.iter().enumerate() {
+            let collections = self.collections_of(video);
+            let state = MediaState::of(video, &collections);
+            let is_open = state.audience() != MediaAudience::GrantOnly;
+            for caller in self.callers() {
+                let identity = self.identity(caller);
+                let reason = match caller {
+                    Caller::Guest(link) if audience::admits_guests(video, (&collections).into(), link) => {
+                        Some((Reason::Link(link), None))
+                    }
+                    _ => reason_to_play(&identity, video, &collections, None),
+                };
+                let plays = is_open || reason.is_some_and(|(reason, _)| reason.holds(&state));
+                assert_eq!(plays, self.watches(caller, video), "the player of {caller:?} {}", self.trace());
+                if let Some((reason, ends_at)) = reason {
+                    new.push(Issued {
+                        caller,
+                        video: at,
+                        grant: Grant { reason, holder: Holder::of(&identity) },
+                        ends_at,
+                    });
+                }
+            }
+        }
+        new.retain(|issued| !self.grants.contains(issued));
+        self.grants.extend(new);
+    }
+
+    /// No earlier grant outlives its right. Forgets the grants that have ended, and returns their number.
+    pub(super) fn check_grants(&mut self) -> usize {
+        let states: Vec<_> =
+            self.videos.iter().map(|video| MediaState::of(video, &self.collections_of(video))).collect();
+        let mut grants = std::mem::take(&mut self.grants);
+        let count = grants.len();
+        grants.retain(|Issued { video, grant, ends_at, .. }| {
+            let counts = |holder: Holder| holder.counts(self.user(holder.id).map(|user| user.access_epoch));
+            !has_ended(*ends_at) && grant.holder.is_none_or(counts) && grant.reason.holds(&states[*video])
+        });
+        // The holder of a grant could watch the former version, so a pending edit takes nothing from them.
+        let videos: Vec<VideoRecord> = self.videos.iter().map(without_waiting).collect();
+        for issued in &grants {
+            assert!(self.watches(issued.caller, &videos[issued.video]), "{issued:?} still plays {}", self.trace());
+        }
+        self.grants = grants;
+        count - self.grants.len()
+    }
+
+    /// Nobody new watches the former version, except managers. Returns the number of callers who wait.
+    pub(super) fn check_pending_edits(&self) -> usize {
+        let mut waiting = 0;
+        for (video, former) in self.videos.iter().zip(&self.before_edit) {
+            if !video.has_pending_edit() || former.contains(&Caller::Anybody) {
+                continue;
+            }
+            let (collections, finished) = (self.collections_of(video), without_waiting(video));
+            for caller in self.callers() {
+                let identity = self.identity(caller);
+                let is_exempt = may(&identity, Action::Manage, video, &collections)
+                    || identity.user_id().is_some_and(|id| video.access.owner == Some(id))
+                    || is_sender(&identity, video);
+                let own_session = if let Caller::Person(id, _) = caller { Caller::Person(id, None) } else { caller };
+                if !is_exempt && !former.contains(&own_session) {
+                    assert!(!self.watches(caller, video), "{caller:?} watches the former version {}", self.trace());
+                    waiting += usize::from(self.watches(caller, &finished));
+                }
+            }
+        }
+        waiting
+    }
+
+    /// No answer names an id that opens more than the caller may watch without it.
+    pub(super) fn check_ids(&self) {
+        for unlisted in self.collections.iter().filter(|one| one.visibility == Visibility::Unlisted) {
+            let identities = self.callers().into_iter().map(|caller| self.identity(caller));
+            for identity in identities.filter(|one| may_know_id(one, unlisted) || finds(one, unlisted)) {
+                for video in &self.videos {
+                    let known = self.collections_of(video);
+                    let mut unknown = known.clone();
+                    for one in unknown.home.iter_mut().chain(&mut unknown.borrowers).filter(|one| one.id == unlisted.id)
+                    {
+                        one.visibility = Visibility::Private;
+                    }
+                    let watches = |collections| may(&identity, Action::Watch, video, collections);
+                    assert!(!watches(&known) || watches(&unknown), "{identity:?} learns an id {}", self.trace());
+                }
+            }
+        }
+    }
+}
+
+fn without_waiting(video: &VideoRecord) -> VideoRecord {
+    let mut video = video.clone();
+    video.former_audience = None;
+    video
+}
