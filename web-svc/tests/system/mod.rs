@@ -21,3 +21,4 @@ mod speech_models;
 mod transcription;
 mod uploads;
 mod webhook_delivery;
+mod whole_site;
