@@ -347,17 +347,28 @@ const LOANS: Topic = Topic {
     title: "Loans",
     method: "The large library, but with only 25 public videos, runs with and without loans. Every third video is lent, \
              about 17 to each collection. The pupil is in 10 groups, the teacher in 200, and the newcomer in none. In a \
-             third installation, 10,000 of the loans go to one internal collection. The sides take turns with each \
-             request. A figure is the median time with loans / without, for the kind of request with the highest ratio.",
+             third installation, 10,000 of the loans go to one internal collection. Each of six kinds of lists is \
+             requested 300 times. For searches, the sides take turns with each request, and the figure is the median time \
+             with loans / without, for the kind of search with the higher ratio.",
     bound_heading: "Goal",
     goals: &[
-        ratio("loans-pupil-list", "lists of the pupil", AtMost(1.3)),
+        figure("loans-pupil-list", "p99 of the slowest list of the pupil", AtMost(50.0), "ms"),
         ratio("loans-pupil-search", "searches of the pupil", AtMost(1.3)),
-        ratio("loans-newcomer-list", "lists of the newcomer, who finds almost nothing", AtMost(1.3)),
+        figure(
+            "loans-newcomer-list",
+            "p99 of the slowest list of the newcomer, who finds almost nothing",
+            AtMost(50.0),
+            "ms",
+        ),
         ratio("loans-newcomer-search", "searches of the newcomer", AtMost(1.3)),
-        ratio("loans-teacher-list", "lists of the teacher", AtMost(1.3)),
+        figure("loans-teacher-list", "p99 of the slowest list of the teacher", AtMost(50.0), "ms"),
         ratio("loans-teacher-search", "searches of the teacher", AtMost(1.3)),
-        ratio("loans-internal-list", "lists of the pupil, with the internal collection", AtMost(1.3)),
+        figure(
+            "loans-internal-list",
+            "p99 of the slowest list of the pupil, with the internal collection",
+            AtMost(50.0),
+            "ms",
+        ),
         ratio("loans-internal-search", "searches of the pupil, with the internal collection", AtMost(1.3)),
     ],
     remarks: &["People find more videos with loans than without, so a part of each ratio is the larger result."],

@@ -1,4 +1,4 @@
-//! Compares lists and searches in the same library without loans, with loans, and with a large internal borrower.
+//! Measures lists and searches in the same library without loans, with loans, and with a large internal borrower.
 
 use std::time::Instant;
 
@@ -14,6 +14,7 @@ use super::{
     COLLECTIONS, NO_ENCODING, VIDEOS, add_person, collections, group, searched_words, sign_up, video, write_records,
 };
 use crate::{
+    cases::search_speed::percentiles,
     harness::Bench,
     result_tables::{Finding, Outcome},
     spread::Spread,
@@ -21,7 +22,9 @@ use crate::{
 
 /// A debug build only shows that the case works.
 const LIBRARY_VIDEOS: u32 = if cfg!(debug_assertions) { VIDEOS / 50 } else { VIDEOS };
-/// The number of requests of each kind in one round.
+/// The number of lists of each kind.
+const LIST_REQUESTS: u32 = if cfg!(debug_assertions) { 3 } else { 300 };
+/// The number of searches of each kind in one round.
 const REQUESTS: u32 = if cfg!(debug_assertions) { 3 } else { 10 };
 /// So few videos are public that a person without groups finds almost nothing.
 const PUBLIC_STEP: u32 = 4_000;
@@ -80,19 +83,32 @@ pub(crate) fn a_third(bench: &Bench) -> anyhow::Result<Outcome> {
             (["loans-internal-list", "loans-internal-search"], Person::Pupil, &everybody),
         ];
         let mut findings = Vec::new();
-        for (goals, person, lent) in comparisons {
-            for (goal, kinds) in goals.into_iter().zip([&LISTS[..], &SEARCHES[..]]) {
-                println!("{goal}:");
-                let mut ratios = Vec::new();
-                for kind in kinds {
-                    ratios.push(ratio(bench.rounds, [&plain, lent], person, kind).await?);
-                }
-                let value = ratios.into_iter().max_by(|a, b| a.median.total_cmp(&b.median)).context("no requests")?;
-                findings.push(Finding { goal, value });
+        for ([list_goal, search_goal], person, lent) in comparisons {
+            println!("{list_goal}:");
+            let mut slowest_ms = 0.0_f64;
+            for kind in &LISTS {
+                slowest_ms = slowest_ms.max(p99_ms(lent, person, kind).await?);
             }
+            findings.push(Finding { goal: list_goal, value: Spread::of([slowest_ms]) });
+            let mut ratios = Vec::new();
+            for kind in &SEARCHES {
+                ratios.push(ratio(bench.rounds, [&plain, lent], person, kind).await?);
+            }
+            let value = ratios.into_iter().max_by(|a, b| a.median.total_cmp(&b.median)).context("no requests")?;
+            findings.push(Finding { goal: search_goal, value });
         }
         Ok(Outcome { findings, ..Outcome::default() })
     })
+}
+
+async fn p99_ms(installation: &Installation, person: Person, (name, path): &Kind) -> anyhow::Result<f64> {
+    let mut times = Vec::new();
+    for number in 0..LIST_REQUESTS {
+        let began = Instant::now();
+        installation.get(person, &path(number)).await?;
+        times.push(began.elapsed());
+    }
+    Ok(percentiles(name, times))
 }
 
 /// The median time of the second side, relative to the first. The sides take turns with each request.
