@@ -78,7 +78,7 @@ impl FormerAudience {
     /// Returns true if the person already belonged to one of the principals.
     pub fn includes(&self, memberships: &Memberships, is_outsider: bool) -> bool {
         let since_ms = self.since.as_millisecond();
-        memberships.iter(is_outsider).any(|(name, joined_ms)| *joined_ms <= since_ms && self.principals.contains(name))
+        memberships.iter(is_outsider).any(|(name, joined_ms)| joined_ms <= since_ms && self.principals.contains(name))
     }
 }
 
@@ -89,8 +89,9 @@ impl Memberships {
         others.0.iter().all(|(name, _)| names.contains(name))
     }
 
-    pub(crate) fn iter(&self, is_outsider: bool) -> impl Iterator<Item = &(String, i64)> {
-        self.0.iter().filter(move |(name, _)| !(is_outsider && name == PEOPLE))
+    pub(crate) fn iter(&self, is_outsider: bool) -> impl Iterator<Item = (&str, i64)> {
+        let counted = self.0.iter().filter(move |(name, _)| !(is_outsider && name == PEOPLE));
+        counted.map(|(name, since_ms)| (name.as_str(), *since_ms))
     }
 }
 

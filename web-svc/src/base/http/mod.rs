@@ -6,5 +6,6 @@ pub(crate) mod cursors;
 pub(crate) mod etag;
 pub(crate) mod fair_permits;
 pub(crate) mod immutable_content;
+pub(crate) mod list_items;
 pub(crate) mod relay;
 pub mod shared_body;

@@ -1,6 +1,5 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
-use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Sqlite};
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock};
 
@@ -168,16 +167,17 @@ impl ListViewer {
         query: &'q mut QueryBuilder<Sqlite>,
         link: Option<LinkId>,
     ) -> &'q mut QueryBuilder<Sqlite> {
-        let mut names = Vec::from_iter(link.map(|link| json!([Principal::Guests(link).name(), 0])));
+        let guests = link.map(|link| Principal::Guests(link).name());
+        let mut names = Vec::from_iter(guests.as_deref().map(|name| (name, 0)));
         if let Self::Person { memberships, learning, .. } = self {
-            names.extend(memberships.iter(learning.is_outsider).map(|membership| json!(membership)));
+            names.extend(memberships.iter(learning.is_outsider));
         }
         let now_ms = clock::now().as_millisecond();
         query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms);
         query.push(
             " AND +v.row_id NOT IN (SELECT f.video FROM former_audiences f WHERE NOT EXISTS (SELECT 1 FROM json_each(",
         );
-        query.push_bind(Value::from(names).to_string()).push(
+        query.push_bind(serde_json::to_string(&names).unwrap_or_default()).push(
             ") m WHERE m.value ->> 1 <= f.since_ms AND m.value ->> 0 IN (SELECT value FROM json_each(f.principals)))))",
         )
     }

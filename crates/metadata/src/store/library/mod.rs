@@ -12,7 +12,8 @@ use sqlx::{Row as _, sqlite::SqliteRow};
 
 /// A JSON array of texts, for `json_each`.
 pub(super) fn json_list(values: impl IntoIterator<Item = impl ToString>) -> String {
-    values.into_iter().map(|value| value.to_string()).collect::<serde_json::Value>().to_string()
+    let texts: Vec<String> = values.into_iter().map(|value| value.to_string()).collect();
+    serde_json::to_string(&texts).unwrap_or_default()
 }
 
 /// The ids in the first column.

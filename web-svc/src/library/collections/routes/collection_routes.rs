@@ -22,6 +22,7 @@ use triton_metadata::{
 
 use crate::{
     app::App,
+    base::http::list_items,
     library::{
         access::{AuthorizedCollection, Manage, Own, Viewer, Watch},
         collections::{self, collection_view::Visit, entries},
@@ -75,17 +76,22 @@ pub(super) async fn list(
         let ids = found.iter().take(limit).filter_map(|position| position.id.parse().ok()).collect();
         (ids, last.map(|last| cursor(last, VideoSort::Title)))
     };
-    let mut items = Vec::with_capacity(ids.len());
-    for collection in visible(&app, &caller, &ids).await? {
-        if collection.is_archived && !is_in_charge_of(&caller, &collection) {
-            continue;
-        }
-        let filter = EntryListing { language: language.clone(), ..EntryListing::default() };
-        let videos = entries::listed(&app, &caller, &collection, filter).await?;
-        let visit = Visit { app: &app, caller: &caller, collection: &collection, link: None };
-        items.push(visit.summary(&videos, &pinned).await?);
-    }
+    let mut listed = visible(&app, &caller, &ids).await?;
+    listed.retain(|collection| !collection.is_archived || is_in_charge_of(&caller, collection));
+    let summaries = listed.iter().map(|one| Box::pin(summary(&app, &caller, one, &pinned, language.clone())));
+    let items = list_items::build(summaries.collect()).await?;
     Ok(Json(Page { items, next_cursor }))
+}
+
+async fn summary(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    pinned: &[CollectionId],
+    language: Option<Language>,
+) -> Result<Collection, ApiError> {
+    let videos = entries::listed(app, caller, collection, EntryListing { language, ..EntryListing::default() }).await?;
+    Visit { app, caller, collection, link: None }.summary(&videos, pinned).await
 }
 
 async fn pins(app: &App, caller: &Identity) -> Result<Vec<CollectionId>, StoreError> {

@@ -14,7 +14,7 @@ use triton_http::{
 };
 use triton_metadata::store::{ListViewer, VideoListing, VideoPosition};
 
-use crate::{app::App, library::access::view};
+use crate::{app::App, base::http::list_items, library::access::view};
 
 /// Entries per page if the request sets no limit.
 const LIMIT_DEFAULT: u32 = 24;
@@ -79,10 +79,8 @@ pub(super) async fn list(
     let more = videos.len() > usize::try_from(limit).unwrap_or(usize::MAX);
     videos.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     let next_cursor = videos.last().filter(|_| more).map(|(_, position)| cursor(position, sort));
-    let mut items = Vec::with_capacity(videos.len());
-    for (video, _) in &videos {
-        items.push(view(&app, &caller, video).await?);
-    }
+    let views = videos.iter().map(|(video, _)| Box::pin(view(&app, &caller, video)));
+    let items = list_items::build(views.collect()).await?;
     Ok(Json(Page { items, next_cursor }))
 }
 
