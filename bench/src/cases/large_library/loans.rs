@@ -11,7 +11,8 @@ use triton_metadata::{journal::RecordKey, records::CollectionRecord};
 use triton_testkit::WebService;
 
 use super::{
-    COLLECTIONS, NO_ENCODING, VIDEOS, add_person, collections, group, searched_words, sign_up, video, write_records,
+    COLLECTIONS, NO_ENCODING, VIDEOS, add_person, collections, group, searched_words, sign_up, video, wait_until_idle,
+    write_records,
 };
 use crate::{
     cases::search_speed::percentiles,
@@ -76,6 +77,9 @@ pub(crate) fn a_third(bench: &Bench) -> anyhow::Result<Outcome> {
         let classes = Installation::start(Loans::ToClasses).await?;
         let everybody = Installation::start(Loans::AlsoToEverybody).await?;
         ensure!(classes.course_videos().await? > plain.course_videos().await?, "the pupil finds no lent video");
+        for installation in [&plain, &classes, &everybody] {
+            wait_until_idle(&installation.web).await?;
+        }
         let comparisons = [
             (["loans-pupil-list", "loans-pupil-search"], Person::Pupil, &classes),
             (["loans-newcomer-list", "loans-newcomer-search"], Person::Newcomer, &classes),

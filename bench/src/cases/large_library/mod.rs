@@ -28,6 +28,7 @@ use super::{search_speed::percentiles, transcode::run};
 use crate::{
     harness::Bench,
     library::speech,
+    process_usage::cpu_time,
     process_usage::{peak_resident_bytes, resident_bytes},
     result_tables::{Finding, Outcome},
     spread::Spread,
@@ -42,6 +43,8 @@ const REQUESTS: u32 = 300;
 const RECORDS_PER_COMMIT: usize = 100;
 const RECORDS_PER_ETCD_COMMIT: usize = 50;
 const ORIGINAL_BYTES: u64 = 5_000_000_000;
+const IDLE_SAMPLE: Duration = Duration::from_secs(3);
+const IDLE_DEADLINE: Duration = Duration::from_secs(15 * 60);
 const PASSWORD: &str = "a password for the benchmark";
 const NO_ENCODING: &[&str] = &["--transcode-slots", "0"];
 
@@ -50,6 +53,7 @@ pub(super) fn lists(bench: &Bench) -> anyhow::Result<Outcome> {
         let mut web = WebService::start(NO_ENCODING).await;
         let (person, cookie, _) = sign_up(&web.origin).await?;
         let collections = fill(&mut web, person).await?;
+        wait_until_idle(&web).await?;
         let client = Client::new();
         let p99 = async |what: &str, path: &dyn Fn(u32) -> String| {
             let mut times: Vec<Duration> = Vec::new();
@@ -158,6 +162,20 @@ async fn write_records(web: &mut WebService, records: impl Iterator<Item = (Reco
     web.restart().await;
     println!("the service starts in {:.1?}", began.elapsed());
     Ok(())
+}
+
+/// After its start, a service goes through all records that it has not written itself.
+async fn wait_until_idle(web: &WebService) -> anyhow::Result<()> {
+    let began = Instant::now();
+    loop {
+        let before = cpu_time(web.process.pid())?;
+        tokio::time::sleep(IDLE_SAMPLE).await;
+        if cpu_time(web.process.pid())?.saturating_sub(before) < IDLE_SAMPLE / 10 {
+            println!("the service is idle after {:.0?}", began.elapsed());
+            return Ok(());
+        }
+        ensure!(began.elapsed() < IDLE_DEADLINE, "the service stays busy");
+    }
 }
 
 /// Commits the records to a new etcd. Returns the size of a web service's copy, and that of etcd's file.
