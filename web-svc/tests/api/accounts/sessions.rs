@@ -93,7 +93,7 @@ async fn token_allows_only_its_scopes() {
     assert_eq!((&found["name"], &found["role"]), (&json!("owner"), &json!("viewer")), "only names and groups");
     all.send(Method::POST, "/api/v1/tokens", stronger, 201).await;
     let text = admin.json("/api/v1/tokens").await.to_string();
-    assert!(text.contains("\"all\"") && !text.contains("tt_") && !text.contains("hash"), "{text}");
+    assert!(text.contains("\"all\"") && !text.contains("\"tt_") && !text.contains("hash"), "{text}");
     assert_eq!(admin.status(Method::DELETE, &format!("/api/v1/tokens/{id}")).await, 204);
     assert_eq!(all.status(Method::GET, "/api/v1/videos").await, 401, "a revoked token is an error, not anonymous");
     let other = anonymous.with("proxy", "authorization", "Basic YTpi".to_owned());

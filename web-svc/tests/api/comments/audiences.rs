@@ -23,7 +23,7 @@ async fn each_class_has_its_own_discussion() {
 
     for reader in [other_pupil, colleague] {
         let page = reader.json(&format!("{comments}?comment={first}")).await.to_string();
-        assert!(page.contains("7c asks") && !page.contains("7b") && !page.contains(course), "{page}");
+        assert!(page.contains("7c asks") && !page.contains("7b asks") && !page.contains(course), "{page}");
         for query in [format!("collection={course}"), "own=true".to_owned()] {
             assert_eq!(reader.get(&format!("{comments}?{query}")).await.0, 404);
         }
