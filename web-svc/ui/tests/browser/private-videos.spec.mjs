@@ -134,8 +134,11 @@ test('after signing out, neither the back button nor another tab shows a private
   const expectLocked = () => expect(heading(page, 'Sign in to watch this video')).toBeVisible();
 
   async function openVideo() {
+    // The page asks for the health some seconds after it has loaded. Chromium does not keep a page that is reading an answer.
+    const health = page.waitForResponse('**/api/v1/admin/health');
     await session.visit(`/v/${video}`);
     await expect(page.getByRole('link', { name: /Download/ })).toBeVisible();
+    await (await health).finished();
     await page.evaluate(() => {
       sessionStorage.clear();
       addEventListener('pageshow', ({ persisted }) => sessionStorage.setItem('kept', String(persisted)));
