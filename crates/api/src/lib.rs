@@ -15,6 +15,7 @@ pub mod json_object;
 pub mod language;
 pub mod metadata;
 pub mod node_authority;
+pub mod password_file;
 pub mod personal_data;
 pub mod range;
 pub mod record_kind;

@@ -3,6 +3,7 @@
 use std::{fs, io, os::unix::fs::PermissionsExt as _, path::Path};
 
 use rustix::{fs::Mode, process::umask};
+use triton_api::password_file;
 
 /// The permission bits of other users, and those of the group.
 const OTHERS: u32 = 0o007;
@@ -32,13 +33,24 @@ pub fn remove_others_access(path: &Path) -> io::Result<()> {
 /// Reads a secret from a file. Warns if other users can read it, too.
 pub fn read_secret(path: &Path) -> io::Result<String> {
     let text = fs::read_to_string(path)?;
+    warn_if_public(path);
+    Ok(text)
+}
+
+/// Like [`read_secret`], but without a byte order mark. A cluster secret keeps its mark, because older processes sign with it.
+pub fn read_password(path: &Path) -> io::Result<String> {
+    let text = password_file::decode(&fs::read(path)?)?;
+    warn_if_public(path);
+    Ok(text)
+}
+
+fn warn_if_public(path: &Path) {
     if fs::metadata(path).is_ok_and(|file| file.permissions().mode() & OTHERS != 0) {
         tracing::warn!(
             path = %path.display(),
             "every user of this machine can read this secret: allow only the user of the services to read the file"
         );
     }
-    Ok(text)
 }
 
 #[cfg(test)]

@@ -91,7 +91,7 @@ impl ProviderArgs {
         let Some(issuer) = if_set(&self.oidc_issuer) else { return Ok(None) };
         let issuer = IssuerUrl::new(issuer.clone()).map_err(|_| ProviderError::Issuer(issuer))?;
         let read = |path: String| {
-            let text = private::read_secret(path.as_ref());
+            let text = private::read_password(path.as_ref());
             text.map_err(|source| ProviderError::Secret { path, source })
         };
         let secret = if_set(&self.oidc_client_secret_file).map(read).transpose()?;

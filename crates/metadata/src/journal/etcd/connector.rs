@@ -124,7 +124,8 @@ fn certificates(pem: &[u8]) -> Result<Vec<X509>, Cause> {
 }
 
 fn first_line(content: &[u8]) -> Result<String, Cause> {
-    let line = str::from_utf8(content)?.lines().next().filter(|line| !line.is_empty());
+    let text = triton_api::password_file::decode(content)?;
+    let line = text.lines().next().filter(|line| !line.is_empty());
     Ok(line.ok_or("its first line is empty")?.to_owned())
 }
 
