@@ -11,6 +11,7 @@ mod import;
 mod live;
 mod mail;
 mod migration_steps;
+mod mock_site;
 mod operation;
 mod pipeline;
 mod s3_storage;

@@ -7,7 +7,7 @@ pub(crate) mod limits;
 pub(crate) mod routes;
 pub(crate) mod signed_links;
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     CollectionId, InvitationId, ProblemType, UserId,
@@ -25,6 +25,8 @@ use crate::{
 
 /// The number of waiting mails at which new ones are refused.
 pub const WAITING_MAILS_MAX: u32 = 10_000;
+/// A mailbox with a daily limit needs several days for the links of a whole school.
+const TRIED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// The payload of a mail in the outbox.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,6 +72,8 @@ impl Letter {
         // Somebody is waiting for these, and the mail that has been due for the longest time goes first.
         if matches!(self, Self::PasswordReset { .. } | Self::Confirmation { .. }) {
             record.not_before = Timestamp::UNIX_EPOCH;
+        } else {
+            record.expires_at = record.created_at + TRIED_FOR;
         }
         record
     }

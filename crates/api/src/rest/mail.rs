@@ -85,8 +85,8 @@ pub struct MailTest {
 pub struct MailTestResult {
     /// True if the mail server has accepted the mail.
     pub sent: bool,
-    /// A stable name: `not-configured`, `unreachable`, `timeout`, `no-tls`, `tls`, `sign-in`, `refused`, `deferred` or
-    /// `no-public-url`. Null if mail works. Later releases may add names.
+    /// A stable name: `not-configured`, `unreachable`, `timeout`, `no-tls`, `tls`, `sign-in`, `needs-oauth`, `oauth`,
+    /// `limit`, `refused`, `deferred` or `no-public-url`. Null if mail works. Later releases may add names.
     #[schema(required)]
     pub problem: Option<String>,
     /// The result, and the solution of a problem, in English.

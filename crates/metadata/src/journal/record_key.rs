@@ -125,6 +125,11 @@ impl RecordKey {
         Self("cluster/recording-times".to_owned())
     }
 
+    /// The reason why mails are waiting.
+    pub fn mail_trouble() -> Self {
+        Self("cluster/mail-trouble".to_owned())
+    }
+
     /// The last complete backup.
     pub fn last_backup() -> Self {
         Self("cluster/last-backup".to_owned())

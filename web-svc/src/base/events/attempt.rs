@@ -16,6 +16,8 @@ pub(crate) enum Outcome {
     Dropped,
     /// It is tried again.
     Failed,
+    /// The receiver has failed before it heard of the message. So the message keeps its place in the queue.
+    NotTried,
 }
 
 impl From<Outcome> for Attempt {

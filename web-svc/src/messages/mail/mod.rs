@@ -1,25 +1,30 @@
 //! Sends the mails of the outbox.
 //!
-//! `letters` checks rights and writes the text, `layout` makes a message of it, and `smtp` talks to the server.
+//! `letters` checks rights and writes the text, `layout` makes a message of it, and `smtp` talks to the server. `failure`
+//! judges its answers, and `trouble` pauses the queue.
 
+mod failure;
 mod layout;
 mod letters;
 pub(crate) mod reminders;
 pub(crate) mod routes;
+pub(crate) mod sign_in;
 pub(crate) mod smtp;
+pub(crate) mod trouble;
 
 use std::time::Duration;
 
 use jiff::SignedDuration;
 use serde::Deserialize as _;
 use triton_accounts::mail::{Letter, WAITING_MAILS_MAX};
-use triton_api::{UserId, rest::feature::Feature};
+use triton_api::{UserId, clock, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_metadata::{journal::Change, records::OutboxRecord, store::NoticeWindow};
 
 use self::{
+    failure::{Failure, FailureKind, Step},
     letters::Writer,
-    smtp::{Failure, FailureKind},
+    trouble::Trouble,
 };
 use crate::{
     app::App,
@@ -41,8 +46,8 @@ pub(crate) fn notices_letter(person: UserId, window: &NoticeWindow) -> OutboxRec
 
 pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let (Some(smtp), Some(url)) = (&app.smtp, &app.public_url) else {
-        tracing::warn!("mails are waiting, but the leader lacks --smtp-url or --public-url");
-        return Ok(Outcome::Failed.into());
+        let cause = "the leading web service lacks --smtp-url or --public-url".to_owned();
+        return failed(app, message, &Failure::early(FailureKind::NotConfigured, Some(cause))).await;
     };
     // A newer leader may know the letter.
     let letter = Letter::deserialize(&message.payload).map_err(ApiError::internal)?;
@@ -56,12 +61,25 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
     let Ok(built) = built.inspect_err(|error| tracing::warn!(message.id, ?error, "cannot write a mail")) else {
         return Ok(Outcome::Dropped.into());
     };
-    let Err(Failure { kind, cause }) = smtp.send(&built, SEND_TIMEOUT).await else {
-        return Ok(Outcome::Delivered.into());
+    // A failure to read must come before the mail is sent, or the mail would be repeated.
+    let change = Trouble::read(&app.store).await?.map_or_else(Change::new, |_| Trouble::end());
+    match smtp.send(&built, SEND_TIMEOUT).await {
+        Ok(()) => Ok(Attempt { outcome: Outcome::Delivered, change }),
+        Err(failure) => failed(app, message, &failure).await,
+    }
+}
+
+async fn failed(app: &App, message: &OutboxRecord, failure: &Failure) -> Result<Attempt, ApiError> {
+    tracing::warn!(message.id, kind = ?failure.kind, cause = failure.cause, "the mail server has not taken a mail");
+    let outcome = match failure.kind {
+        FailureKind::RecipientRefused => return Ok(Outcome::Dropped.into()),
+        FailureKind::RecipientBusy => return Ok(Outcome::Failed.into()),
+        _ if failure.step < Step::Recipient => Outcome::NotTried,
+        _ => Outcome::Failed,
     };
-    let cause = cause.map(|cause| cause.to_string());
-    tracing::warn!(message.id, ?kind, cause, "the mail server has not taken a mail");
-    Ok(if kind == FailureKind::Refused { Outcome::Dropped } else { Outcome::Failed }.into())
+    let earlier = Trouble::read(&app.store).await?;
+    let trouble = Trouble::after(earlier.as_ref(), failure, message.attempts > 0, clock::now());
+    Ok(Attempt { outcome, change: trouble.save()? })
 }
 
 /// Gives each letter of a bundle its own record.

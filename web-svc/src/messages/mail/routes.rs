@@ -10,8 +10,9 @@ use utoipa_axum::router::OpenApiRouter;
 use uuid::Uuid;
 
 use super::{
+    failure::{Failure, FailureKind},
     letters,
-    smtp::{Failure, FailureKind},
+    trouble::Trouble,
 };
 use crate::{app::App, library::site};
 
@@ -21,11 +22,11 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 
 /// The page waits 20 seconds for an answer.
 const TEST_TIMEOUT: Duration = Duration::from_secs(15);
-const CAUSE_CHARS_MAX: usize = 500;
 
 /// Send a test mail.
 ///
-/// The web service that gets this request sends the mail at once, and does not try again.
+/// The web service that gets this request sends the mail at once, and does not try again. If the mail server accepts it,
+/// a pause of the waiting mails ends.
 #[utoipa::path(
     post, path = route::TEST, tag = "site", operation_id = "testMail", request_body = MailTest,
     responses(
@@ -43,8 +44,7 @@ async fn test(
     let Json(MailTest { to }) = request?;
     check_address(&to)?;
     let Some(smtp) = &app.smtp else {
-        let detail = "No mail server is set. Start web-svc with --smtp-url and --mail-from.";
-        return Ok(Json(result(false, Some("not-configured"), detail)));
+        return Ok(Json(failed(Failure::early(FailureKind::NotConfigured, None))));
     };
     let sender = match caller.user_id() {
         Some(id) => app.accounts.user(id).await?,
@@ -52,50 +52,22 @@ async fn test(
     };
     let (site, id) = (site::read(&app.store).await?.name, Uuid::now_v7().simple().to_string());
     let message = letters::test(to, &site, sender.as_ref()).message(smtp, &site, &id)?;
-    Ok(Json(match smtp.send(&message, TEST_TIMEOUT).await {
-        Ok(()) if app.public_url.is_some() => result(true, None, "The mail server has accepted the mail."),
-        Ok(()) => result(
-            true,
-            Some("no-public-url"),
+    if let Err(failure) = smtp.send_alone(&message, TEST_TIMEOUT).await {
+        return Ok(Json(failed(failure)));
+    }
+    if Trouble::read(&app.store).await?.is_some() {
+        app.journal.commit(Trouble::end()).await?;
+    }
+    let (problem, detail) = match app.public_url {
+        Some(_) => (None, "The mail server has accepted the mail."),
+        None => (
+            Some("no-public-url".to_owned()),
             "The mail server has accepted the mail. All other mails have links, so set --public-url, too.",
         ),
-        Err(Failure { kind, cause }) => {
-            let (problem, detail) = explain(kind);
-            let cause = cause.map(|cause| cause.to_string().chars().take(CAUSE_CHARS_MAX).collect());
-            MailTestResult { cause, ..result(false, Some(problem), detail) }
-        }
-    }))
+    };
+    Ok(Json(MailTestResult { sent: true, problem, detail: detail.to_owned(), cause: None }))
 }
 
-fn result(sent: bool, problem: Option<&str>, detail: &str) -> MailTestResult {
-    MailTestResult { sent, problem: problem.map(str::to_owned), detail: detail.to_owned(), cause: None }
-}
-
-fn explain(kind: FailureKind) -> (&'static str, &'static str) {
-    match kind {
-        FailureKind::Unreachable => {
-            ("unreachable", "The mail server cannot be reached. Check the host and the port in --smtp-url.")
-        }
-        FailureKind::Timeout => {
-            ("timeout", "The mail server does not answer. Check the firewall. Port 465 needs smtps://.")
-        }
-        FailureKind::NoTls => (
-            "no-tls",
-            "The mail server offers no STARTTLS, so nothing was sent. Try port 587, or smtps:// with port 465.",
-        ),
-        FailureKind::Tls => (
-            "tls",
-            "The encrypted connection failed. Use the host name in the server's certificate, and smtp:// for port 587. \
-             For a private authority, set SSL_CERT_FILE.",
-        ),
-        FailureKind::SignIn => (
-            "sign-in",
-            "The mail server has not accepted the sign-in. Check the user in --smtp-url, and --smtp-password-file.",
-        ),
-        FailureKind::Refused => (
-            "refused",
-            "The mail server has refused the mail. Check the recipient, and that this user may send as --mail-from.",
-        ),
-        FailureKind::Deferred => ("deferred", "The mail server cannot take the mail now. Try again later."),
-    }
+fn failed(Failure { kind, cause, .. }: Failure) -> MailTestResult {
+    MailTestResult { sent: false, problem: Some(kind.name().to_owned()), detail: kind.advice().to_owned(), cause }
 }

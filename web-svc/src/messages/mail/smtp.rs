@@ -1,21 +1,33 @@
-//! Hands one mail to the mail server.
+//! Hands mails to the mail server. Providers block senders that sign in often, so one connection carries many mails.
 
-use std::{net::IpAddr, time::Duration};
+use std::{
+    net::IpAddr,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
 
 use lettre::{
     Message,
     message::Mailbox,
     transport::smtp::{
         Error,
-        authentication::{Credentials, Mechanism},
         client::{AsyncSmtpConnection, TlsParameters},
-        extension::ClientId,
+        commands::{Data, Mail, Rcpt, Rset},
+        extension::{ClientId, MailBodyParameter, MailParameter},
     },
 };
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
+use triton_api::clock;
+
+use super::{
+    failure::{Failure, FailureKind, Step},
+    sign_in::SignIn,
+};
 
 /// The longest wait for the server's goodbye. It has accepted the mail by then.
 const QUIT_TIMEOUT: Duration = Duration::from_secs(1);
+/// The time for which a connection waits for the next mail. Amazon SES closes it after ten seconds.
+const IDLE_MAX: Duration = Duration::from_secs(8);
 
 pub(crate) struct Smtp {
     pub(crate) host: String,
@@ -24,50 +36,70 @@ pub(crate) struct Smtp {
     pub(crate) from: Mailbox,
     /// The host name with which this installation greets the server.
     pub(crate) own_name: String,
+    pub(crate) idle: Mutex<Option<IdleConnection>>,
 }
 
 /// Only an encrypted connection can have a password.
 pub(crate) enum Encryption {
     Off,
-    StartTls(TlsParameters, Option<Credentials>),
-    Tls(TlsParameters, Option<Credentials>),
+    StartTls(TlsParameters, Option<SignIn>),
+    Tls(TlsParameters, Option<SignIn>),
 }
 
-#[derive(Debug)]
-pub(super) struct Failure {
-    pub(super) kind: FailureKind,
-    pub(super) cause: Option<Error>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum FailureKind {
-    Unreachable,
-    Timeout,
-    NoTls,
-    Tls,
-    SignIn,
-    /// The server will never take this mail. All other failures can end, or an operator can mend them.
-    Refused,
-    Deferred,
-}
-
-impl FailureKind {
-    fn because(self, cause: Error) -> Failure {
-        Failure { kind: self, cause: Some(cause) }
-    }
+pub(crate) struct IdleConnection {
+    connection: AsyncSmtpConnection,
+    since: Instant,
 }
 
 impl Smtp {
+    /// Sends a mail of the queue, on the connection of the previous one if that is still open.
     pub(super) async fn send(&self, message: &Message, time_max: Duration) -> Result<(), Failure> {
-        let sending = Box::pin(async {
+        let idle = self.idle().take();
+        let sending = async {
+            if let Some(IdleConnection { connection, .. }) = idle {
+                match self.send_on(connection, message).await {
+                    // Servers close idle connections, and limit the mails of one connection.
+                    Err(failure) if failure.step == Step::Sender || failure.kind == FailureKind::Busy => {}
+                    result => return result,
+                }
+            }
+            self.send_on(self.connect().await?, message).await
+        };
+        within(time_max, sending).await
+    }
+
+    /// Sends a mail on a connection of its own, so that it also tests the sign-in.
+    pub(super) async fn send_alone(&self, message: &Message, time_max: Duration) -> Result<(), Failure> {
+        let sending = async {
             let mut connection = self.connect().await?;
-            connection.send(message.envelope(), &message.formatted()).await.map_err(failure_of_mail)?;
-            Ok::<_, Failure>(connection)
-        });
-        let late = |_| Failure { kind: FailureKind::Timeout, cause: None };
-        let mut connection = timeout(time_max, sending).await.map_err(late)??;
+            transfer(&mut connection, message).await.map(|()| connection)
+        };
+        let mut connection = within(time_max, sending).await?;
         timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
         Ok(())
+    }
+
+    /// Closes the connection if no further mail has come.
+    pub(crate) async fn close_if_idle(&self) {
+        let idle = self.idle().take_if(|idle| idle.since + IDLE_MAX <= clock::instant());
+        if let Some(IdleConnection { mut connection, .. }) = idle {
+            timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
+        }
+    }
+
+    async fn send_on(&self, mut connection: AsyncSmtpConnection, message: &Message) -> Result<(), Failure> {
+        let result = transfer(&mut connection, message).await;
+        let is_reusable = match result.as_ref().map_err(|failure| failure.kind) {
+            Ok(()) => true,
+            Err(FailureKind::RecipientBusy | FailureKind::RecipientRefused | FailureKind::Rejected) => {
+                connection.command(Rset).await.is_ok()
+            }
+            Err(_) => false,
+        };
+        if is_reusable {
+            *self.idle() = Some(IdleConnection { connection, since: clock::instant() });
+        }
+        result
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, Failure> {
@@ -78,35 +110,52 @@ impl Smtp {
         };
         let tls = if let Encryption::Tls(tls, _) = &self.encryption { Some(tls.clone()) } else { None };
         let connecting = AsyncSmtpConnection::connect_tokio1((self.host.as_str(), self.port), None, &hello, tls, None);
-        let mut connection = connecting.await.map_err(failure_of_connection)?;
+        let mut connection = connecting.await.map_err(|error| failure_of_connection(&error))?;
         if let Encryption::StartTls(tls, _) = &self.encryption {
             if !connection.can_starttls() {
-                return Err(Failure { kind: FailureKind::NoTls, cause: None });
+                return Err(Failure::early(FailureKind::NoTls, None));
             }
-            connection.starttls(tls.clone(), &hello).await.map_err(|error| FailureKind::Tls.because(error))?;
+            let started = connection.starttls(tls.clone(), &hello).await;
+            started.map_err(|error| Failure::early(FailureKind::Tls, Some(error.to_string())))?;
         }
-        if let Encryption::StartTls(_, Some(credentials)) | Encryption::Tls(_, Some(credentials)) = &self.encryption {
-            let signed_in = connection.auth(&[Mechanism::Plain, Mechanism::Login], credentials).await;
-            signed_in.map_err(|error| FailureKind::SignIn.because(error))?;
+        if let Encryption::StartTls(_, Some(sign_in)) | Encryption::Tls(_, Some(sign_in)) = &self.encryption {
+            sign_in.at(&mut connection).await?;
         }
         Ok(connection)
     }
+
+    fn idle(&self) -> MutexGuard<'_, Option<IdleConnection>> {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
-fn failure_of_connection(error: Error) -> Failure {
+async fn within<T>(time_max: Duration, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    timeout(time_max, Box::pin(work)).await.unwrap_or_else(|_| Err(Failure::early(FailureKind::Timeout, None)))
+}
+
+/// Sends the commands one by one, because lettre's `send` does not say which of them has failed.
+async fn transfer(connection: &mut AsyncSmtpConnection, message: &Message) -> Result<(), Failure> {
+    let envelope = message.envelope();
+    let content = message.formatted();
+    // Recipients are in ASCII, and lettre encodes all texts. So only the sender's address can need these.
+    let mut options = Vec::new();
+    if !content.is_ascii() {
+        options = vec![MailParameter::SmtpUtfEight, MailParameter::Body(MailBodyParameter::EightBitMime)];
+    }
+    let at = |step| move |error: Error| Failure::at(step, &error);
+    connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(at(Step::Sender))?;
+    for recipient in envelope.to() {
+        connection.command(Rcpt::new(recipient.clone(), Vec::new())).await.map_err(at(Step::Recipient))?;
+    }
+    connection.command(Data).await.map_err(at(Step::Content))?;
+    connection.message(&content).await.map_err(at(Step::Content))?;
+    Ok(())
+}
+
+fn failure_of_connection(error: &Error) -> Failure {
     // lettre reports a failed handshake as an error of the connection. Only OpenSSL's text tells the difference.
-    let is_of_tls = error.is_tls() || error.to_string().contains("SSL routines");
-    let kind = if is_of_tls { FailureKind::Tls } else { FailureKind::Unreachable };
-    kind.because(error)
-}
-
-fn failure_of_mail(error: Error) -> Failure {
-    let kind = match error.status().map(|code| code.to_string()).as_deref() {
-        // The server wants TLS or a password. The mail itself is fine.
-        Some("530") => FailureKind::SignIn,
-        _ if error.is_permanent() => FailureKind::Refused,
-        _ if error.is_transient() => FailureKind::Deferred,
-        _ => FailureKind::Unreachable,
-    };
-    kind.because(error)
+    if error.is_tls() || error.to_string().contains("SSL routines") {
+        return Failure::early(FailureKind::Tls, Some(error.to_string()));
+    }
+    Failure::at(Step::Connection, error)
 }

@@ -68,6 +68,9 @@ impl BackgroundWork for &mut Courier {
     }
 
     async fn work(&mut self, _: &CancellationToken) {
+        if let Some(smtp) = &self.app.smtp {
+            smtp.close_if_idle().await;
+        }
         self.queues.retain(|_, queue| !queue.is_finished());
         let receivers = self.app.store.due_receivers(clock::now()).await;
         for receiver in
@@ -86,10 +89,13 @@ async fn serve(app: App, receiver: String) {
         match Box::pin(deliver_next(&app, &receiver)).await {
             Ok(None) => return,
             Ok(Some(Outcome::Delivered | Outcome::Dropped)) => continue,
-            Ok(Some(Outcome::Failed)) => {}
+            Ok(Some(Outcome::Failed | Outcome::NotTried)) => {}
             Err(error) => tracing::warn!(receiver, ?error, "cannot work on the outbox; trying again"),
         }
         app.shutdown.run_until_cancelled(clock::sleep(QUEUE_PAUSE)).await;
+        if receiver == OutboxRecord::MAIL {
+            app.shutdown.run_until_cancelled(mail::trouble::wait_out(&app.store)).await;
+        }
     }
 }
 
@@ -120,6 +126,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
     }
     count(receiver, outcome);
     let change = match outcome {
+        Outcome::NotTried => change,
         Outcome::Failed => change.put(message.key(), Expect::At(revision), &message)?,
         Outcome::Delivered | Outcome::Dropped => change.delete(message.key(), Expect::At(revision)),
     };
@@ -151,7 +158,7 @@ fn count(receiver: &str, outcome: Outcome) {
     let outcome = match outcome {
         Outcome::Delivered => "delivered",
         Outcome::Dropped => "dropped",
-        Outcome::Failed => "failed",
+        Outcome::Failed | Outcome::NotTried => "failed",
     };
     metrics::counter!("triton_deliveries_total", "kind" => kind, "outcome" => outcome).increment(1);
 }

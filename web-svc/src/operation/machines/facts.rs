@@ -18,7 +18,7 @@ use super::{
     names::MachineNames,
     verdicts::{Facts, Services},
 };
-use crate::{app::App, operation::https::Https};
+use crate::{app::App, messages::mail::trouble::Trouble, operation::https::Https};
 
 /// The number of videos that the queue shows of each state.
 const VIDEOS_PER_STATE: u32 = 3;
@@ -51,6 +51,7 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
         last_backup: read(app, RecordKey::last_backup()).await?,
         lost_originals: lost.map_or(0, |lost| lost.videos),
         unfinished,
+        mail_trouble: Trouble::shown(&app.store).await?,
     })
 }
 

@@ -6,12 +6,8 @@ use reqwest::Method;
 use serde_json::json;
 use triton_testkit::{EtcdCertificates, WebService, eventually};
 
-use super::{FROM, MailServer, address, first_admin, until_outbox_is_empty};
+use super::{FROM, MailServer, address, first_admin, invite, until_outbox_is_empty};
 use crate::{SETTLE_DEADLINE, support::callers::Caller, system::several_services::installation::Installation};
-
-async fn invite(admin: &Caller, name: &str) {
-    admin.send(Method::POST, "/api/v1/invitations", json!({"email": address(name)}), 201).await;
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn password_travels_only_over_trusted_tls_and_the_test_explains_each_failure() {
@@ -24,9 +20,11 @@ async fn password_travels_only_over_trusted_tls_and_the_test_explains_each_failu
         ("smtps", plain.port, "ca.crt", "right one\n", "tls"),
         ("smtp", secure.port, "none", "right one\n", "tls"),
         ("smtp", secure.port, "ca.crt", "wrong one\n", "sign-in"),
-        ("smtp", secure.port, "ca.crt", "right one\n", "no-public-url"),
+        ("smtp", secure.port, "ca.crt", "turned off\n", "needs-oauth"),
+        ("smtp", secure.port, "ca.crt", "\u{feff}right one\r\n", "no-public-url"),
     ] {
-        assert_eq!(secure.process.log().contains("got a password"), problem == "no-public-url");
+        let is_after_sign_in = ["needs-oauth", "no-public-url"].contains(&problem);
+        assert_eq!(secure.process.log().contains("got a password"), is_after_sign_in);
         std::fs::write(&password_file, password).unwrap();
         let url = format!("--smtp-url={scheme}://tube%40school@127.0.0.1:{port}");
         let arguments = [&url, FROM, "--smtp-password-file", password_file.to_str().unwrap(), "--transcode-slots=0"];

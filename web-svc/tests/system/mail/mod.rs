@@ -3,6 +3,7 @@
 mod accounts_by_mail;
 mod delivery;
 mod notices_by_mail;
+mod providers;
 
 use std::ffi::OsString;
 
@@ -70,6 +71,10 @@ impl MailServer {
 
 fn address(name: &str) -> String {
     format!("{name}@school.example")
+}
+
+async fn invite(admin: &Caller, name: &str) {
+    admin.send(Method::POST, "/api/v1/invitations", json!({"email": address(name)}), 201).await;
 }
 
 /// The token of the link to this page in a mail.

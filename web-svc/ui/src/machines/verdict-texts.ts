@@ -41,6 +41,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'certificate-problem': [m.machines_certificate_problem, m.machines_certificate_cause],
   'certificate-ending': [m.machines_certificate_ending, m.machines_certificate_renew],
   'certificate-ended': [m.machines_certificate_ended, m.machines_certificate_renew],
+  'mail-paused': [m.machines_mail_paused, m.machines_mail_paused_hint],
   'lost-originals': [m.machines_lost, m.machines_lost_hint],
   'videos-failed': [m.machines_failed, m.machines_failed_hint],
   'speech-program-missing': [m.machines_no_speech_program, m.machines_no_speech_program_hint],
@@ -55,7 +56,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
 };
 
 /** The server's advice for these findings has details that no value contains. */
-const DETAILED = ['changes-blocked', 'etcd-space-ending', 'older-processes', 's3-away', 's3-refuses-writes'];
+const DETAILED = ['changes-blocked', 'etcd-space-ending', 'mail-paused', 'older-processes', 's3-away', 's3-refuses-writes'];
 
 const REASONS: Record<string, (() => string) | undefined> = {
   'runs-website': m.machines_off_website,

@@ -14,6 +14,9 @@
     'no-tls': m.mail_test_no_tls,
     tls: m.mail_test_tls,
     'sign-in': m.mail_test_sign_in,
+    'needs-oauth': m.mail_test_needs_oauth,
+    oauth: m.mail_test_oauth,
+    limit: m.mail_test_limit,
     refused: m.mail_test_refused,
     deferred: m.mail_test_deferred,
   };

@@ -43,6 +43,7 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
     findings.extend(slowness(storage));
     findings.extend(backup(facts));
     findings.extend(backup_disk(facts));
+    findings.extend(mail(facts));
     findings.extend(videos(facts));
     findings.extend(speech(&facts.services.speech));
     findings.extend(unfinished_work(facts));
@@ -198,6 +199,14 @@ fn backup_disk(facts: &Facts) -> Option<Finding> {
     let text = "The last backup is on the same disk as the videos";
     let advice = "If this disk breaks, you lose both. Back up to another disk, or to S3.";
     facts.last_backup.as_ref()?.on_video_disk?.then(|| finding(Advice, "backup-same-disk", text, advice))
+}
+
+fn mail(facts: &Facts) -> Option<Finding> {
+    let (trouble, waiting) = facts.mail_trouble.as_ref()?;
+    let waiting = u64::from(*waiting);
+    let text = format!("{} cannot be sent yet", plural(waiting, "mail"));
+    let advice = format!("{} Sending goes on by itself, or at once after a successful test mail.", trouble.advice);
+    Some(counting(waiting, finding(Warning, "mail-paused", &text, &advice)))
 }
 
 fn videos(facts: &Facts) -> Vec<Finding> {

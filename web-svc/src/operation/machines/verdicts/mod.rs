@@ -30,6 +30,7 @@ use triton_cluster::nodes::survey::Survey;
 use triton_metadata::records::WorkKind;
 
 use self::storage::Storage;
+use crate::messages::mail::trouble::Trouble;
 
 /// Everything that the verdicts depend on.
 #[derive(Debug, Clone)]
@@ -51,6 +52,8 @@ pub(super) struct Facts {
     pub(super) lost_originals: u64,
     /// The work of many commits that has not ended, with the time of its last attempt.
     pub(super) unfinished: Vec<(WorkKind, Option<Timestamp>)>,
+    /// The reason why mails are waiting, and their number.
+    pub(super) mail_trouble: Option<(Trouble, u32)>,
 }
 
 /// The machine on which a node runs.

@@ -1,0 +1,136 @@
+//! Pauses all mails while there is trouble with the sender. The cause is a record, so every web service can show it.
+
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+use serde::{Deserialize, Serialize};
+use triton_api::clock;
+use triton_metadata::{
+    journal::{Change, Expect, JournalError, RecordKey},
+    records::OutboxRecord,
+    store::{Store, StoreError},
+};
+
+use super::failure::{Failure, FailureKind, Step};
+
+/// The pauses after failures in a row that usually end by themselves.
+const SHORT_PAUSE_SECONDS: [i64; 5] = [5, 15, 45, 120, 300];
+/// The pauses after the others. fail2ban bans an address after five failed sign-ins in ten minutes.
+const LONG_PAUSE_SECONDS: [i64; 4] = [60, 180, 600, 1800];
+/// Administrators hear of a failure that usually ends by itself only after this time.
+const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
+/// A failure that comes so long after the last pause begins a new series.
+const FORGOTTEN_AFTER: SignedDuration = SignedDuration::from_hours(3);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The failures since the last accepted mail.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Trouble {
+    /// The last problem and its solution, in English.
+    pub(crate) advice: String,
+    next_attempt_at: Timestamp,
+    failures: usize,
+    shown_from: Timestamp,
+}
+
+impl Trouble {
+    pub(super) async fn read(store: &Store) -> Result<Option<Self>, StoreError> {
+        Ok(store.get(&RecordKey::mail_trouble()).await?.map(|stored| stored.value))
+    }
+
+    /// The trouble that administrators need to know, with the number of waiting mails.
+    pub(crate) async fn shown(store: &Store) -> Result<Option<(Self, u32)>, StoreError> {
+        let Some(trouble) = Self::read(store).await?.filter(|trouble| trouble.shown_from <= clock::now()) else {
+            return Ok(None);
+        };
+        let (waiting, _) = store.waiting_messages(OutboxRecord::MAIL).await?;
+        Ok((waiting > 0).then_some((trouble, waiting)))
+    }
+
+    /// The trouble after one more failure. `is_repeated` is true if the server has refused this mail before.
+    pub(super) fn after(earlier: Option<&Self>, failure: &Failure, is_repeated: bool, now: Timestamp) -> Self {
+        let earlier = earlier.filter(|earlier| now < earlier.next_attempt_at + FORGOTTEN_AFTER);
+        let failures = earlier.map_or(0, |earlier| earlier.failures);
+        let is_passing = matches!(failure.kind, FailureKind::Unreachable | FailureKind::Timeout | FailureKind::Busy);
+        // The server may refuse only this mail, which must not hold up the others for days.
+        let may_be_alone = failure.kind == FailureKind::Rejected && failure.step >= Step::Recipient;
+        let pauses: &[i64] = match (is_passing, may_be_alone) {
+            (_, true) if is_repeated => &[0],
+            (false, false) => &LONG_PAUSE_SECONDS,
+            _ => &SHORT_PAUSE_SECONDS,
+        };
+        let shown_from = if is_passing { now + PATIENCE } else { now };
+        let answer = failure.cause.as_ref().map(|cause| format!(" The cause: \"{}\".", without_addresses(cause)));
+        Self {
+            advice: format!("{}{}", failure.kind.advice(), answer.unwrap_or_default()),
+            next_attempt_at: now + SignedDuration::from_secs(pauses[failures.min(pauses.len() - 1)]),
+            failures: failures + 1,
+            shown_from: earlier.map_or(shown_from, |earlier| earlier.shown_from.min(shown_from)),
+        }
+    }
+
+    pub(super) fn save(&self) -> Result<Change, JournalError> {
+        Change::new().put(RecordKey::mail_trouble(), Expect::Anything, self)
+    }
+
+    /// Lets the mails go on.
+    pub(super) fn end() -> Change {
+        Change::new().delete(RecordKey::mail_trouble(), Expect::Anything)
+    }
+}
+
+/// Waits until the pause is over, or a test mail has ended it. Only the process that has failed waits, so a restart with
+/// other flags tries at once.
+pub(crate) async fn wait_out(store: &Store) {
+    while let Ok(Some(trouble)) = Trouble::read(store).await
+        && clock::now() < trouble.next_attempt_at
+    {
+        clock::sleep(CHECK_INTERVAL).await;
+    }
+}
+
+/// The record may outlast a person, so it names none.
+fn without_addresses(cause: &str) -> String {
+    let words: Vec<&str> = cause.split_whitespace().map(|word| if word.contains('@') { "…" } else { word }).collect();
+    words.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The pauses in seconds, if each attempt fails as soon as it may begin.
+    fn pauses(kind: FailureKind, step: Step, is_repeated: bool) -> Vec<i64> {
+        let failure = Failure { kind, step, cause: None };
+        let mut trouble: Option<Trouble> = None;
+        let next = |_| {
+            let now = trouble.as_ref().map_or(Timestamp::UNIX_EPOCH, |trouble| trouble.next_attempt_at);
+            let after = Trouble::after(trouble.as_ref(), &failure, is_repeated, now);
+            trouble.insert(after).next_attempt_at.duration_since(now).as_secs()
+        };
+        (0..6).map(next).collect()
+    }
+
+    #[test]
+    fn failed_sign_ins_stay_below_five_in_ten_minutes() {
+        let pauses = pauses(FailureKind::SignIn, Step::Connection, false);
+        assert!(pauses[..4].iter().sum::<i64>() > 600 && pauses.is_sorted(), "{pauses:?}");
+    }
+
+    #[test]
+    fn one_rejected_mail_pauses_the_others_only_once() {
+        assert_eq!(pauses(FailureKind::Rejected, Step::Content, false)[0], 5);
+        assert_eq!(pauses(FailureKind::Rejected, Step::Content, true), [0; 6]);
+        assert_eq!(pauses(FailureKind::Limit, Step::Content, true)[0], 60);
+    }
+
+    #[test]
+    fn short_outage_is_not_shown_and_no_address_is_kept() {
+        let now = Timestamp::UNIX_EPOCH;
+        let failure = Failure::early(FailureKind::Busy, Some("451 <ida@school.example>: later".to_owned()));
+        let first = Trouble::after(None, &failure, false, now);
+        let second = Trouble::after(Some(&first), &failure, false, first.next_attempt_at);
+        assert_eq!(second.shown_from, now + PATIENCE);
+        assert!(second.advice.ends_with("\"451 … later\"."), "{}", second.advice);
+    }
+}
