@@ -5,15 +5,12 @@
 //!
 //! Each name has its own authority. So a mistyped `--public-url` does not destroy the one that devices know.
 
-use std::{
-    net::{IpAddr, Ipv4Addr, Ipv6Addr},
-    sync::Arc,
-};
+use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use rcgen::{
-    BasicConstraints, CertificateParams, CidrSubnet, DistinguishedName, DnType, ExtendedKeyUsagePurpose,
-    GeneralSubtree, IsCa, Issuer, KeyPair, KeyUsagePurpose, NameConstraints,
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose,
 };
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -25,7 +22,7 @@ use triton_metadata::{
     store::Store,
 };
 
-use super::{Https, HttpsError};
+use super::{Https, HttpsError, name_constraints};
 
 const AUTHORITY_LIFETIME: SignedDuration = SignedDuration::from_hours(24 * 365 * 20);
 /// Apple's systems accept at most 825 days.
@@ -137,7 +134,7 @@ fn authority_params(common_name: &str, site: &str, levels_below: u8, now: Timest
     let mut params = params(common_name, now, AUTHORITY_LIFETIME);
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(levels_below));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-    params.name_constraints = Some(constraints(site));
+    params.custom_extensions = vec![name_constraints::only(site)];
     params
 }
 
@@ -159,29 +156,6 @@ fn params(common_name: &str, now: Timestamp, lifetime: SignedDuration) -> Certif
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     params.use_authority_key_identifier_extension = true;
     params
-}
-
-/// Both names and addresses need a constraint, because a kind without one is unrestricted.
-fn constraints(site: &str) -> NameConstraints {
-    let network = |address: IpAddr, bits| GeneralSubtree::IpAddress(CidrSubnet::from_addr_prefix(address, bits));
-    match site.parse::<IpAddr>() {
-        Ok(address) => NameConstraints {
-            permitted_subtrees: vec![
-                network(address, if address.is_ipv4() { 32 } else { 128 }),
-                GeneralSubtree::DnsName("invalid".to_owned()),
-            ],
-            excluded_subtrees: Vec::new(),
-        },
-        Err(_) => NameConstraints {
-            permitted_subtrees: vec![GeneralSubtree::DnsName(site.to_owned())],
-            excluded_subtrees: vec![
-                // A permitted name includes all names below it, and a server may be called `media` or `school.example`.
-                GeneralSubtree::DnsName(format!(".{site}")),
-                network(Ipv4Addr::UNSPECIFIED.into(), 0),
-                network(Ipv6Addr::UNSPECIFIED.into(), 0),
-            ],
-        },
-    }
 }
 
 #[cfg(test)]
@@ -218,6 +192,16 @@ mod tests {
                 let expected = if name == site { "ok" } else { "subtree violation" };
                 assert!(verdict.ends_with(expected), "{site} signs {name}: {verdict}");
             }
+        }
+    }
+
+    #[test]
+    fn constraints_are_not_critical_because_obs_would_refuse_them() {
+        let authority = AuthorityRecord::create("videos.test", clock::now()).unwrap();
+        for pem in [authority.root.pem, authority.intermediate_pem] {
+            let text = String::from_utf8(X509::from_pem(pem.as_bytes()).unwrap().to_text().unwrap()).unwrap();
+            let heading = text.lines().map(str::trim).find(|line| line.contains("Name Constraints"));
+            assert_eq!(heading, Some("X509v3 Name Constraints:"));
         }
     }
 }

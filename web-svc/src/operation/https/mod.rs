@@ -4,6 +4,7 @@
 
 pub(crate) mod acme;
 mod local_authority;
+mod name_constraints;
 mod own_files;
 pub(crate) mod routes;
 
