@@ -17,10 +17,10 @@ pub(super) struct TlsArgs {
     /// `local` creates an authority that your devices have to install [default: off]
     #[arg(long, env = "TRITON_TLS", value_name = "acme|local|off", value_parser = ["acme", "local", "off", ""], hide_possible_values = true)]
     tls: Option<String>,
-    /// Offer HTTPS with your own certificate, followed by its chain. Both files are read again when they change
-    #[arg(long, env = "TRITON_TLS_CERT", value_name = "FILE", requires = "tls_key")]
+    /// Offer HTTPS with your own certificate, followed by its chain, or with a PKCS #12 file. Both files are read again when they change
+    #[arg(long, env = "TRITON_TLS_CERT", value_name = "FILE")]
     tls_cert: Option<PathBuf>,
-    /// The private key of that certificate
+    /// The private key of that certificate [default: the same file]
     #[arg(long, env = "TRITON_TLS_KEY", value_name = "FILE", requires = "tls_cert")]
     tls_key: Option<PathBuf>,
     /// Address for HTTPS [default: that of --listen with the port of --public-url; beside port 443, port 80 works like
@@ -81,14 +81,16 @@ impl TlsArgs {
         public_url: Option<&PublicUrl>,
         listen: SocketAddr,
     ) -> Result<Option<TlsSettings>, TlsArgsError> {
-        let source = match (self.tls.as_deref(), self.tls_cert.clone().zip(self.tls_key.clone())) {
+        let source = match (self.tls.as_deref(), self.tls_cert.clone()) {
             (Some("acme"), None) => {
                 CertificateSource::Acme { directory: self.acme_directory.clone(), ca_file: self.acme_ca.clone() }
             }
             (Some("local"), None) => CertificateSource::Local,
             (Some("acme" | "local"), Some(_)) => return Err(TlsArgsError::TwoSources),
             (Some("off"), _) => return Ok(None),
-            (_, Some((chain, key))) => CertificateSource::Files { chain, key },
+            (_, Some(chain)) => {
+                CertificateSource::Files { key: self.tls_key.clone().unwrap_or_else(|| chain.clone()), chain }
+            }
             (_, None) if self.tls_listen.is_some() => return Err(TlsArgsError::NoSource),
             (_, None) => return Ok(None),
         };

@@ -1,5 +1,6 @@
 //! Serves a router: connections, the layers around every route, and the end of the process.
 
+pub mod certificate_files;
 mod connection;
 pub mod connection_limits;
 pub mod health_routes;

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use openssl::{
     asn1::{Asn1Time, Asn1TimeRef},
     error::ErrorStack,
-    pkey::{PKey, PKeyRef, Private},
+    pkey::{PKeyRef, Private},
     ssl::{self, AlpnError, Ssl, SslAcceptor, SslMethod},
     stack::Stack,
     x509::{
@@ -23,6 +23,8 @@ use openssl::{
 use thiserror::Error;
 use tokio::{io::BufWriter, net::TcpStream};
 use tokio_openssl::SslStream;
+
+use super::certificate_files;
 
 /// The protocols in the order of our preference, in the wire format of ALPN.
 const PROTOCOLS: &[u8] = b"\x02h2\x08http/1.1";
@@ -40,11 +42,20 @@ pub struct Encrypted;
 #[derive(Debug, Error)]
 pub enum CertificateError {
     /// The text has no certificate.
-    #[error("the certificate is missing or damaged. It has to be in PEM or DER format")]
+    #[error("the certificate is missing or damaged. It has to be in PEM, DER or PKCS #12 format")]
     NoCertificate,
     /// The text has no key that can be read.
-    #[error("the private key is missing or damaged. It has to be in PEM or DER format, without a password")]
+    #[error("the private key is missing or damaged. It has to be in PEM, DER or PKCS #12 format")]
     NoKey,
+    /// The key has a password.
+    #[error("the private key has a password. Remove it with `openssl pkey -in FILE -out site.key`")]
+    LockedKey,
+    /// A PKCS #12 file cannot be opened.
+    #[error(
+        "this PKCS #12 (PFX) file has a password, or uses an old cipher. Convert it with `openssl pkcs12 -legacy -noenc \
+         -in FILE -out site.pem`, and use site.pem as both the certificate and the key"
+    )]
+    LockedArchive,
     /// The key belongs to another certificate.
     #[error("the private key does not belong to the certificate")]
     OtherKey,
@@ -73,12 +84,8 @@ pub struct ServerCertificate {
 impl ServerCertificate {
     /// Reads the content of two files, which may be the same one. The certificates of the chain may have any order.
     pub fn parse(chain: &[u8], key: &[u8]) -> Result<Self, CertificateError> {
-        let pem = X509::stack_from_pem(chain).ok().filter(|chain| !chain.is_empty());
-        let chain = pem.or_else(|| X509::from_der(chain).ok().map(|leaf| vec![leaf]));
-        let chain = chain.ok_or(CertificateError::NoCertificate)?;
-        // Without a callback, OpenSSL would ask the terminal for a password.
-        let key = PKey::private_key_from_pem_callback(key, |_| Ok(0)).or_else(|_| PKey::private_key_from_der(key));
-        let key = key.map_err(|_| CertificateError::NoKey)?;
+        let chain = certificate_files::chain(chain)?;
+        let key = certificate_files::key(key)?;
         Self::new(chain, &key)
     }
 
@@ -94,6 +101,11 @@ impl ServerCertificate {
         acceptor.set_alpn_select_callback(|_, asked| ssl::select_next_proto(PROTOCOLS, asked).ok_or(AlpnError::NOACK));
         let (begins_at, expires_at) = (timestamp(leaf.not_before())?, timestamp(leaf.not_after())?);
         Ok(Self { acceptor: acceptor.build(), leaf, begins_at, expires_at })
+    }
+
+    /// The certificate without its chain.
+    pub fn leaf(&self) -> &X509 {
+        &self.leaf
     }
 
     /// Checks that the certificate is valid at this time, and for this name or address. Its issuer is not checked.

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use tokio::{fs::File, io::AsyncReadExt as _};
 use triton_api::clock;
-use triton_http::server::tls::ServerCertificate;
+use triton_http::server::{certificate_files, tls::ServerCertificate};
 
 use super::{Https, HttpsError};
 
@@ -23,8 +23,7 @@ impl OwnFiles {
     /// Also installs a certificate that has ended or has another name, because a restart must not stop the service.
     pub(super) async fn open(chain: &Path, key: &Path, https: &Https) -> Result<Self, HttpsError> {
         let content = [read(chain).await?, read(key).await?];
-        let in_use = ServerCertificate::parse(&content[0], &content[1]);
-        let in_use = in_use.map_err(|source| HttpsError::File { path: chain.to_owned(), source })?;
+        let in_use = parse(chain, key, &content)?;
         https.install(in_use.clone());
         Ok(Self { chain: chain.to_owned(), key: key.to_owned(), content, in_use })
     }
@@ -36,12 +35,20 @@ impl OwnFiles {
         if content == self.content {
             return self.in_use.check(&https.settings.name, clock::now()).map_err(unusable);
         }
-        let certificate = ServerCertificate::parse(&content[0], &content[1]).map_err(unusable)?;
+        let certificate = parse(&self.chain, &self.key, &content)?;
         certificate.check(&https.settings.name, clock::now()).map_err(unusable)?;
         https.install(certificate.clone());
         (self.content, self.in_use) = (content, certificate);
         Ok(())
     }
+}
+
+/// A failure names the file that needs the repair.
+fn parse(chain: &Path, key: &Path, content: &[Vec<u8>; 2]) -> Result<ServerCertificate, HttpsError> {
+    let blame = |path: &Path, source| HttpsError::File { path: path.to_owned(), source };
+    let certificates = certificate_files::chain(&content[0]).map_err(|source| blame(chain, source))?;
+    let private = certificate_files::key(&content[1]).map_err(|source| blame(key, source))?;
+    ServerCertificate::new(certificates, &private).map_err(|source| blame(chain, source))
 }
 
 pub(super) async fn read(path: &Path) -> Result<Vec<u8>, HttpsError> {

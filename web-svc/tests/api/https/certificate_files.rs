@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use openssl::{pkey::PKey, symm::Cipher, x509::X509};
+use openssl::{pkcs12::Pkcs12, pkey::PKey, symm::Cipher, x509::X509};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use triton_http::server::tls::{CertificateError, ServerCertificate};
 use triton_testkit::eventually;
@@ -22,6 +22,11 @@ fn pair(name: &str, year: i32) -> (String, String) {
     (params.self_signed(&key).unwrap().pem(), key.serialize_pem())
 }
 
+fn locked(key: &str) -> String {
+    let key = PKey::private_key_from_pem(key.as_bytes()).unwrap();
+    String::from_utf8(key.private_key_to_pem_pkcs8_passphrase(Cipher::aes_128_cbc(), b"secret").unwrap()).unwrap()
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn changed_files_are_used_unless_they_are_bad() {
     let (dir, url) = (tempfile::tempdir().unwrap(), public_url(NAME));
@@ -36,6 +41,7 @@ async fn changed_files_are_used_unless_they_are_bad() {
     };
     for (files, cause) in [
         ((second.0.clone(), first.1.clone()), "does not belong"),
+        ((second.0.clone(), locked(&second.1)), "key.pem: the private key has a password"),
         (pair("other.test", 2300), "not for the name videos.test"),
         (pair(NAME, 2001), "valid only from"),
     ] {
@@ -69,7 +75,21 @@ fn files_are_read_as_people_save_them() {
     ] {
         assert!(ServerCertificate::parse(&chain, &key).unwrap().expires_at.to_string().starts_with("2200-01-01T00:00"));
     }
-    let locked = private.private_key_to_pem_pkcs8_passphrase(Cipher::aes_128_cbc(), b"secret").unwrap();
-    assert!(matches!(ServerCertificate::parse(certificate.as_bytes(), &locked), Err(CertificateError::NoKey)));
+    let locked = private.private_key_to_pkcs8_passphrase(Cipher::aes_128_cbc(), b"secret").unwrap();
+    assert!(matches!(ServerCertificate::parse(certificate.as_bytes(), &locked), Err(CertificateError::LockedKey)));
+    assert!(matches!(ServerCertificate::parse(certificate.as_bytes(), b"no key"), Err(CertificateError::NoKey)));
     assert!(matches!(ServerCertificate::parse(key.as_bytes(), key.as_bytes()), Err(CertificateError::NoCertificate)));
+}
+
+#[test]
+fn pkcs12_file_works_or_the_refusal_has_the_command() {
+    let (certificate, key) = pair(NAME, 2200);
+    let certificate = X509::from_pem(certificate.as_bytes()).unwrap();
+    let key = PKey::private_key_from_pem(key.as_bytes()).unwrap();
+    let parse = |password| {
+        let file = Pkcs12::builder().cert(&certificate).pkey(&key).build2(password).unwrap().to_der().unwrap();
+        ServerCertificate::parse(&file, &file)
+    };
+    assert_eq!(parse("").unwrap().leaf(), &certificate);
+    assert!(parse("secret").unwrap_err().to_string().contains("`openssl pkcs12 "));
 }
