@@ -182,15 +182,18 @@ tests:
             exp_annotations:
               summary: The catalog lacks videos that the storage nodes have. Restore a newer backup, or run `web-svc recover`.
 
-  - name: a certificate that ends soon raises an alert, and a new order does not
+  - name: a certificate that ends soon raises an alert, and a new order or a short life does not
     interval: 5m
     input_series:
       - { series: 'triton_certificate_expiry_timestamp_seconds{job="triton", instance="old"}', values: "800000x6" }
       - { series: 'triton_certificate_expiry_timestamp_seconds{job="triton", instance="new"}', values: "0 900000x5" }
+      - { series: 'triton_certificate_expiry_timestamp_seconds{job="triton", instance="short"}', values: "200000x6" }
+      - { series: 'triton_certificate_lifetime_seconds{job="triton", instance="short"}', values: "576000x6" }
+      - { series: 'triton_certificate_lifetime_seconds{job="triton", instance="old"}', values: "7776000x6" }
     alert_rule_test:
       - alertname: TritonTubeCertificateEnding
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: triton, instance: old }
             exp_annotations:
-              summary: "The certificate of old is missing, or ends within ten days. Run `tritonctl doctor`."
+              summary: "The certificate of old is missing, or ends soon. Run `tritonctl doctor`."

@@ -79,11 +79,14 @@ groups:
       # Automatic renewal begins when a third of the lifetime is left, which is 15 days or more at Let's Encrypt.
       # Lower the bound if your authority issues for less than 30 days.
       - alert: TritonTubeCertificateEnding
-        expr: triton_certificate_expiry_timestamp_seconds - time() < 10 * 86400
+        # A certificate for an IP address lasts only six days. It is renewed with a third of its life left.
+        expr: >-
+          triton_certificate_expiry_timestamp_seconds - time() < 10 * 86400
+          unless triton_certificate_expiry_timestamp_seconds - time() > triton_certificate_lifetime_seconds / 6
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} is missing, or ends within ten days. Run `tritonctl doctor`."
+          summary: "The certificate of {{ $labels.instance }} is missing, or ends soon. Run `tritonctl doctor`."
 
       - alert: TritonTubeLostOriginals
         expr: triton_lost_originals > 0 and on (job, instance) triton_leads == 1

@@ -8,11 +8,11 @@ use reqwest::Url;
 
 use crate::backup::BackupArguments;
 use crate::commands::{
-    cluster_command::ClusterCommand, collection::CollectionCommand, comment_command::CommentCommand,
-    group_command::GroupCommand, job_command::JobCommand, mail_command::MailCommand, metadata::MetadataCommand,
-    node_command::NodeCommand, platform_command::PlatformCommand, rebalance_command::RebalanceCommand,
-    search_command::SearchCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
-    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    certificate_command::CertificateCommand, cluster_command::ClusterCommand, collection::CollectionCommand,
+    comment_command::CommentCommand, group_command::GroupCommand, job_command::JobCommand, mail_command::MailCommand,
+    metadata::MetadataCommand, node_command::NodeCommand, platform_command::PlatformCommand,
+    rebalance_command::RebalanceCommand, search_command::SearchCommand, slides_command::SlidesCommand,
+    stream_command::StreamCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
     webhook_command::WebhookCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
@@ -89,6 +89,9 @@ pub(crate) enum Command {
     Cluster(ClusterCommand),
     /// Check if all videos are safe; exits with 1 if something needs you
     Doctor,
+    /// Manage the certificate for HTTPS: renew
+    #[command(subcommand)]
+    Certificate(CertificateCommand),
     /// Back up everything while the service runs: create, list, verify, prune, restore
     Backup(BackupArguments),
     /// Export all metadata to a file, or import it into another installation

@@ -4,6 +4,7 @@ mod account_command;
 mod activity_command;
 pub(crate) mod audience_flags;
 mod captions_command;
+pub(crate) mod certificate_command;
 pub(crate) mod cluster_command;
 pub(crate) mod collection;
 pub(crate) mod comment_command;
@@ -52,6 +53,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Group(command) => group_command::run(session, command).await,
+        Command::Certificate(command) => certificate_command::run(session, command).await,
         Command::Mail(command) => mail_command::run(session, command).await,
         Command::Year(command) => year_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,

@@ -6,6 +6,7 @@ use super::{ClientError, WebClient, web_client::query_string};
 use crate::{
     NodeId, Page,
     rest::{
+        certificate::{self, CertificateRenewal},
         cluster::{Cluster, NewNode, Node, NodeChange, route},
         health::{self, Health},
         job::Job,
@@ -22,6 +23,11 @@ impl WebClient {
     /// The verdicts about the installation.
     pub async fn health(&self) -> Result<Health, ClientError> {
         self.get(health::route::HEALTH).await
+    }
+
+    /// Orders a certificate at once.
+    pub async fn renew_certificate(&self) -> Result<CertificateRenewal, ClientError> {
+        self.call(Method::POST, certificate::RENEW_ROUTE, None::<&()>).await
     }
 
     /// The storage nodes.

@@ -14,6 +14,9 @@ pub mod route {
     pub const CHALLENGES: &str = "/.well-known/acme-challenge/";
 }
 
+/// The path at which administrators order a certificate at once.
+pub const RENEW_ROUTE: &str = "/api/v1/admin/certificate/renew";
+
 /// The beginning of the keys of the records with local authorities. Only encrypted backups contain them.
 pub const AUTHORITY_RECORDS: &str = "access/authority/";
 
@@ -24,6 +27,9 @@ pub struct CertificateStatus {
     pub name: String,
     /// `acme`, `local` or `files`. Later versions may add sources.
     pub source: String,
+    /// The beginning of the certificate in use. Absent until there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub begins_at: Option<Timestamp>,
     /// The end of the certificate in use. Absent until there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<Timestamp>,
@@ -33,4 +39,11 @@ pub struct CertificateStatus {
     /// The SHA-256 fingerprint of the local authority.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority_fingerprint: Option<String>,
+}
+
+/// The answer to the request for a new certificate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CertificateRenewal {
+    /// True if an order is running, or begins within seconds. False if this web service does not use `--tls acme`.
+    pub ordered: bool,
 }

@@ -60,6 +60,11 @@ const PROCESS: Group = Group {
             &[],
             "The Unix time at which the certificate ends, or 0 until there is one. Only web services with HTTPS have it",
         ),
+        gauge(
+            "triton_certificate_lifetime_seconds",
+            &[],
+            "The time from the beginning of the certificate to its end, or 0 until there is one",
+        ),
         counter(
             "triton_background_panics_total",
             &["work"],

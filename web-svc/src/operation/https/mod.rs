@@ -74,6 +74,7 @@ pub(crate) struct Https {
 
 #[derive(Debug, Default)]
 struct State {
+    begins_at: Option<jiff::Timestamp>,
     expires_at: Option<jiff::Timestamp>,
     problem: Option<String>,
     root: Option<RootCertificate>,
@@ -90,6 +91,7 @@ impl Https {
         CertificateStatus {
             name: self.settings.name.clone(),
             source: source.to_owned(),
+            begins_at: state.begins_at,
             expires_at: state.expires_at,
             problem: state.problem.clone(),
             authority_fingerprint: state.root.as_ref().map(|root| root.fingerprint.clone()),
@@ -102,9 +104,11 @@ impl Https {
     }
 
     fn install(&self, certificate: ServerCertificate) {
-        let expires_at = certificate.expires_at;
+        let ServerCertificate { begins_at, expires_at, .. } = certificate;
         self.tls.replace(certificate);
-        self.state().expires_at = Some(expires_at);
+        let mut state = self.state();
+        state.begins_at = Some(begins_at);
+        state.expires_at = Some(expires_at);
         tracing::info!(name = self.settings.name, %expires_at, "HTTPS uses a new certificate");
     }
 
@@ -115,8 +119,10 @@ impl Https {
         }
         state.problem = problem;
         #[expect(clippy::cast_precision_loss, reason = "gauges are floating-point numbers")]
-        let seconds = state.expires_at.map_or(0, jiff::Timestamp::as_second) as f64;
-        metrics::gauge!("triton_certificate_expiry_timestamp_seconds").set(seconds);
+        let [begin, end] =
+            [state.begins_at, state.expires_at].map(|at| at.map_or(0, jiff::Timestamp::as_second) as f64);
+        metrics::gauge!("triton_certificate_expiry_timestamp_seconds").set(end);
+        metrics::gauge!("triton_certificate_lifetime_seconds").set(end - begin);
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -167,7 +173,7 @@ impl Renewer {
 
     async fn round(&mut self) -> Result<(), HttpsError> {
         let ordered = match &self.source {
-            Source::Acme(acme) => acme.order_if_due().await,
+            Source::Acme(acme) => acme.ask_for_window_if_due().await.and(acme.order_if_due().await),
             Source::Local(_) | Source::Files(_) => Ok(()),
         };
         ordered.and(self.source.load(&self.https).await)

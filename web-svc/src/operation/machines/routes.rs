@@ -4,7 +4,10 @@ use axum::{extract::State, http::StatusCode};
 use triton_accounts::Identity;
 use triton_api::{
     NodeId,
-    rest::health::{Health, MachineName, RetriedVideos, route},
+    rest::{
+        certificate::{self, CertificateRenewal},
+        health::{Health, MachineName, RetriedVideos, route},
+    },
 };
 use triton_cluster::Cluster;
 use triton_http::{
@@ -16,7 +19,11 @@ use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
 use super::{facts, failed_videos::Retries, names, verdicts};
-use crate::app::App;
+use crate::{
+    app::App,
+    config::CertificateSource,
+    operation::https::{Https, acme},
+};
 
 #[derive(Clone)]
 struct Machines {
@@ -36,7 +43,11 @@ pub(crate) fn document() -> OpenApi {
 }
 
 fn table() -> OpenApiRouter<Machines> {
-    OpenApiRouter::new().routes(routes!(show_health)).routes(routes!(name_machine)).routes(routes!(retry_failed))
+    OpenApiRouter::new()
+        .routes(routes!(show_health))
+        .routes(routes!(name_machine))
+        .routes(routes!(retry_failed))
+        .routes(routes!(renew_certificate))
 }
 
 /// Show if the installation is safe.
@@ -86,4 +97,21 @@ async fn retry_failed(
 ) -> Result<(StatusCode, Json<RetriedVideos>), ApiError> {
     let videos = machines.retries.start(&machines.app, &caller).await?;
     Ok((StatusCode::ACCEPTED, Json(RetriedVideos { videos })))
+}
+
+/// Order a new certificate at once.
+///
+/// This skips the pause after a failed order. Let's Encrypt allows five failures an hour, and five certificates a week for one name.
+#[utoipa::path(
+    post, path = certificate::RENEW_ROUTE, tag = "cluster", operation_id = "renewCertificate",
+    responses((status = 200, description = "The health of the installation will show the result.", body = CertificateRenewal))
+)]
+async fn renew_certificate(State(Machines { app, .. }): State<Machines>) -> Result<Json<CertificateRenewal>, ApiError> {
+    if let Some(Https { settings, .. }) = &app.https
+        && let CertificateSource::Acme { directory, .. } = &settings.source
+    {
+        acme::order_now(&app.store, &*app.journal, directory, &settings.name).await?;
+        return Ok(Json(CertificateRenewal { ordered: true }));
+    }
+    Ok(Json(CertificateRenewal { ordered: false }))
 }

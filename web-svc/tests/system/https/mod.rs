@@ -1,5 +1,6 @@
 //! Certificates from a real ACME authority on this machine, and HTTPS across restores.
 
+mod early_renewal;
 mod pebble;
 
 use std::{

@@ -12,9 +12,11 @@ pub(super) struct Pebble {
     pub(super) root: Vec<u8>,
     /// The arguments with which `web-svc` uses it.
     pub(super) arguments: [String; 3],
+    pub(super) origin: String,
+    /// The certificates of its website.
+    pub(super) files: EtcdCertificates,
     process: Process,
     _dns: Process,
-    _files: EtcdCertificates,
 }
 
 impl Pebble {
@@ -43,7 +45,7 @@ impl Pebble {
         let root = client.get(root).send().await.unwrap().bytes().await.unwrap().to_vec();
         let trusted = format!("--acme-ca={}", files.file("ca.crt").display());
         let arguments = ["--tls=acme".to_owned(), format!("--acme-directory={directory}"), trusted];
-        Self { root, arguments, process, _dns: server, _files: files }
+        Self { root, arguments, origin: format!("https://{acme}"), files, process, _dns: server }
     }
 
     pub(super) fn orders(&self) -> usize {

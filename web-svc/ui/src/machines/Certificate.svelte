@@ -1,4 +1,8 @@
 <script lang="ts">
+  import { api, bodyOf } from '../api/operations';
+  import Notice from '../components/Notice.svelte';
+  import { Attempt } from '../lib/attempt.svelte';
+  import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import type { Health } from './health.svelte';
   import { formatMoment } from './verdict-texts';
@@ -11,10 +15,22 @@
     files: m.machines_certificate_files,
   };
   const { name, source, expires_at, problem, authority_fingerprint } = $derived(certificate);
+  const attempt = new Attempt();
+
+  async function order(): Promise<void> {
+    await bodyOf(api.POST('/api/v1/admin/certificate/renew'));
+    toaster.show(m.machines_certificate_ordering());
+  }
 </script>
 
 <section>
-  <div class="section-head"><h2>{m.machines_certificate({ name })}</h2></div>
+  <div class="section-head">
+    <h2>{m.machines_certificate({ name })}</h2>
+    {#if source === 'acme' && problem}
+      <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(order)}>{m.machines_certificate_order()}</button>
+    {/if}
+  </div>
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div class="facts">
     <strong>{expires_at ? m.machines_certificate_until({ time: formatMoment(expires_at) }) : m.machines_certificate_none()}</strong>
     <span class="muted">{SOURCES[source]?.()}</span>

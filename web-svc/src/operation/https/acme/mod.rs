@@ -5,13 +5,17 @@
 //! The leader has no special role, because it may run without HTTPS.
 
 mod order;
+mod renewal_window;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, clock};
-use triton_http::server::tls::{CertificateError, ServerCertificate};
+use triton_http::{
+    ApiError,
+    server::tls::{CertificateError, ServerCertificate},
+};
 use triton_metadata::{
     journal::{Change, Expect, Journal, RecordKey, decide},
     store::{Store, StoreError},
@@ -21,8 +25,11 @@ use url::Url;
 use self::order::OrderError;
 use super::{Https, HttpsError, own_files};
 
-/// The pauses after attempts in a row. Let's Encrypt allows five failures an hour.
-const PAUSE_MINUTES: [i64; 5] = [2, 5, 15, 45, 60];
+/// The pauses after attempts in a row. Let's Encrypt allows five failures an hour. It pauses a name that keeps failing,
+/// and forgives one failure a day.
+const PAUSE_MINUTES: [i64; 9] = [2, 5, 15, 45, 60, 2 * 60, 4 * 60, 8 * 60, 24 * 60];
+/// The time between two questions for the renewal window.
+const WINDOW_INTERVAL: SignedDuration = SignedDuration::from_hours(6);
 /// An order ends before the shortest pause, after which another service may begin one.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(100);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
@@ -36,6 +43,10 @@ struct AcmeRecord {
     issued: Option<Issued>,
     challenge: Option<Challenge>,
     order_at: Timestamp,
+    /// The time by which the running order ends, also after a crash.
+    running_until: Timestamp,
+    /// The time of the next question for the renewal window.
+    ask_at: Timestamp,
     /// The orders since the last certificate.
     attempts: usize,
     problem: Option<String>,
@@ -71,6 +82,26 @@ pub(crate) async fn answer(
 ) -> Result<Option<String>, StoreError> {
     let challenge = store.get::<AcmeRecord>(&key(directory, name)).await?.and_then(|record| record.value.challenge);
     Ok(challenge.filter(|challenge| challenge.token == token).map(|challenge| challenge.answer))
+}
+
+/// Makes the next order due now, unless one is running.
+pub(crate) async fn order_now(
+    store: &Store,
+    journal: &dyn Journal,
+    directory: &Url,
+    name: &str,
+) -> Result<(), ApiError> {
+    decide(journal, || async {
+        let key = key(directory, name);
+        let now = clock::now();
+        let Some(stored) = store.get::<AcmeRecord>(&key).await?.filter(|stored| stored.value.running_until <= now)
+        else {
+            return Ok(((), None));
+        };
+        let record = AcmeRecord { order_at: now, problem: None, ..stored.value };
+        Ok(((), Some(Change::new().put(key, Expect::At(stored.revision), &record)?)))
+    })
+    .await
 }
 
 fn key(directory: &Url, name: &str) -> RecordKey {
@@ -123,25 +154,50 @@ impl Acme {
         problem.map_or(Ok(()), |cause| Err(HttpsError::Order { cause, next_at: order_at }))
     }
 
+    /// Moves the renewal ahead if the authority wants that, as it does when it revokes a certificate.
+    pub(super) async fn ask_for_window_if_due(&self) -> Result<(), HttpsError> {
+        let claimed = self.change(|record| {
+            let now = clock::now();
+            // After a failed order, the pauses decide.
+            if now < record.ask_at || record.attempts > 0 {
+                return None;
+            }
+            record.ask_at = now + WINDOW_INTERVAL;
+            record.account.clone().zip(record.issued.clone())
+        });
+        let Some((account, issued)) = claimed.await? else { return Ok(()) };
+        let wanted = renewal_window::wanted_time(self, account, &issued).await;
+        let wanted = wanted.inspect_err(|error| tracing::warn!(%error, "cannot ask the authority when to renew"));
+        let Ok(Some(wanted)) = wanted else { return Ok(()) };
+        let hasten = |record: &mut AcmeRecord| {
+            let is_unchanged = record.attempts == 0 && record.issued.as_ref() == Some(&issued);
+            (is_unchanged && wanted < record.order_at).then(|| record.order_at = wanted)
+        };
+        self.change(hasten).await.map(drop)
+    }
+
     pub(super) async fn order_if_due(&self) -> Result<(), HttpsError> {
         let claimed = self.change(|record| {
             let now = clock::now();
             (now >= record.order_at).then(|| {
                 let minutes = PAUSE_MINUTES[record.attempts.min(PAUSE_MINUTES.len() - 1)];
                 (record.order_at, record.attempts) = (now + SignedDuration::from_mins(minutes), record.attempts + 1);
-                record.account.clone()
+                record.running_until = now + ORDER_TIMEOUT;
+                (record.account.clone(), record.issued.clone())
             })
         });
-        let Some(account) = claimed.await? else { return Ok(()) };
+        let Some((account, former)) = claimed.await? else { return Ok(()) };
         tracing::info!(name = self.name, directory = %self.directory, "ordering a certificate");
-        let ordered = tokio::time::timeout(ORDER_TIMEOUT, order::run(self, account)).await;
+        let ordered = tokio::time::timeout(ORDER_TIMEOUT, order::run(self, account, former.as_ref())).await;
         let ordered = ordered.unwrap_or(Err(OrderError::Timeout));
         self.save(|record| {
             record.challenge = None;
+            record.running_until = Timestamp::UNIX_EPOCH;
             match &ordered {
                 Ok((issued, lifetime)) => {
                     (record.issued, record.problem, record.attempts) = (Some(issued.clone()), None, 0);
                     record.order_at = clock::now() + *lifetime / 3 * 2;
+                    record.ask_at = clock::now() + WINDOW_INTERVAL;
                 }
                 Err(error) => {
                     record.problem = Some(error.explain(&self.name, &self.directory));

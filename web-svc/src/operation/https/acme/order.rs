@@ -14,13 +14,15 @@ use serde_json::Value;
 use triton_http::error_chain;
 use url::Url;
 
-use super::{Acme, Challenge, Issued, ORDER_TIMEOUT};
+use super::{Acme, Challenge, Issued, ORDER_TIMEOUT, renewal_window};
 use crate::operation::https::HttpsError;
 
 const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.3).timeout(ORDER_TIMEOUT);
 /// The time in which the other web services learn the answer to a challenge. They usually need milliseconds.
 const SPREAD_TIME: Duration = Duration::from_secs(1);
 const RESPONSE_BYTES_MAX: usize = 256 * 1024;
+/// Let's Encrypt issues certificates for IP addresses only with this profile. They last six days.
+const ADDRESS_PROFILE: &str = "shortlived";
 /// The rest of a longer text of the authority is dropped.
 const DETAIL_CHARS_MAX: usize = 500;
 
@@ -35,10 +37,13 @@ pub(super) enum OrderError {
 }
 
 /// Returns the certificate and its lifetime.
-pub(super) async fn run(acme: &Acme, credentials: Option<Value>) -> Result<(Issued, SignedDuration), OrderError> {
+pub(super) async fn run(
+    acme: &Acme,
+    credentials: Option<Value>,
+    former: Option<&Issued>,
+) -> Result<(Issued, SignedDuration), OrderError> {
     let account = account(acme, credentials).await?;
-    let name = acme.name.parse().map_or_else(|_| Identifier::Dns(acme.name.clone()), Identifier::Ip);
-    let mut order = account.new_order(&NewOrder::new(&[name])).await?;
+    let mut order = begin(&account, &acme.name, former).await?;
     offer_answers(acme, &mut order).await?;
     if order.poll_ready(&POLLING).await? != OrderStatus::Ready {
         return Err(refusal(&mut order).await?.into());
@@ -49,7 +54,22 @@ pub(super) async fn run(acme: &Acme, credentials: Option<Value>) -> Result<(Issu
     Ok((issued, certificate.expires_at.duration_since(certificate.begins_at)))
 }
 
-async fn account(acme: &Acme, credentials: Option<Value>) -> Result<Account, OrderError> {
+async fn begin(account: &Account, name: &str, former: Option<&Issued>) -> Result<Order, instant_acme::Error> {
+    let names = [name.parse().map_or_else(|_| Identifier::Dns(name.to_owned()), Identifier::Ip)];
+    let needs_profile =
+        matches!(names, [Identifier::Ip(_)]) && account.profiles().any(|profile| profile.name == ADDRESS_PROFILE);
+    let new = || if needs_profile { NewOrder::new(&names).profile(ADDRESS_PROFILE) } else { NewOrder::new(&names) };
+    // Authorities exempt a replacement from their limits. They refuse it if another account or order has the certificate.
+    if let Some(former) = former.and_then(renewal_window::identifier) {
+        match account.new_order(&new().replaces(former)).await {
+            Ok(order) => return Ok(order),
+            Err(error) => tracing::debug!(%error, "ordering without naming the former certificate"),
+        }
+    }
+    account.new_order(&new()).await
+}
+
+pub(super) async fn account(acme: &Acme, credentials: Option<Value>) -> Result<Account, OrderError> {
     let builder = Account::builder_with_http(Box::new(Client(acme.http.clone())));
     if let Some(credentials) = credentials.and_then(|stored| serde_json::from_value(stored).ok()) {
         return Ok(builder.from_credentials(credentials).await?);

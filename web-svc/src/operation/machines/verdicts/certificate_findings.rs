@@ -26,14 +26,19 @@ pub(super) fn worst(status: &CertificateStatus, now: Timestamp) -> Option<Findin
         Some(_) if problem.is_some() => {
             finding(Warning, "certificate-problem", "The certificate needs attention", advice)
         }
-        // The others renew themselves, and may have a short life.
-        Some(end) if status.source == "files" && end.duration_since(now) < REMAINING_MIN => {
+        // The others renew themselves.
+        Some(end) if status.source == "files" && end.duration_since(now) < remaining_min(status.begins_at, end) => {
             finding(Warning, "certificate-ending", "The certificate ends within two weeks", advice)
         }
         Some(_) => return None,
     };
     found.values.at = status.expires_at;
     Some(found)
+}
+
+/// Programs such as certbot renew a certificate with a third of its life left, which may be only two days.
+fn remaining_min(begin: Option<Timestamp>, end: Timestamp) -> SignedDuration {
+    begin.map_or(REMAINING_MIN, |begin| REMAINING_MIN.min(end.duration_since(begin) / 6))
 }
 
 #[cfg(test)]
@@ -55,6 +60,7 @@ mod tests {
             let status = CertificateStatus {
                 name: "videos.test".to_owned(),
                 source: source.to_owned(),
+                begins_at: Some(now - SignedDuration::from_hours(24 * 80)),
                 expires_at: days_left.map(|days: i64| now + SignedDuration::from_hours(24 * days)),
                 problem: problem.map(str::to_owned),
                 authority_fingerprint: None,
@@ -62,5 +68,11 @@ mod tests {
             let found = worst(&status, now);
             assert_eq!(found.as_ref().map(|found| (found.severity, found.code.as_str())), expected, "{status:?}");
         }
+    }
+
+    #[test]
+    fn certificate_of_six_days_is_not_always_ending() {
+        let end = Timestamp::now();
+        assert_eq!(remaining_min(Some(end - SignedDuration::from_hours(6 * 24)), end).as_hours(), 24);
     }
 }
