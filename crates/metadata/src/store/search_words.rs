@@ -7,11 +7,14 @@
 //! People write `Wi-Fi` or `wifi`, and `Köln` or `Koeln`. Texts and searches both get the second spelling in addition,
 //! so each spelling finds the other.
 
+pub(super) mod small_digits;
+
 use std::{cmp::Reverse, collections::BTreeSet, iter::once};
 
 use unicode_normalization::char::is_combining_mark;
 use unicode_script::{Script, UnicodeScript as _};
 
+use self::small_digits::with_other_digits;
 use super::{
     typed_letters::{spelled_out, typed_letters},
     word_forms::other_forms,
@@ -166,6 +169,7 @@ fn alternatives(words: &[Word], at: usize) -> Vec<String> {
         // The prefix search finds longer forms already.
         let forms = other_forms(text).into_iter().filter(|form| !is_prefix || !form.starts_with(text));
         terms.extend(forms.map(|form| term(&form, false)).chain([term(text, is_prefix)]));
+        terms.extend(with_other_digits(text).iter().map(|spelling| term(spelling, is_prefix)));
     };
     add(&word.text, at + 1 == words.len());
     let start = words[..=at].iter().rposition(|word| !word.is_attached).unwrap_or(0);

@@ -74,3 +74,68 @@ async fn every_video_and_moment_of_the_plain_search_is_found() {
     }
     library.check(&[("夜景はどこですか", "ja@0")]).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn words_are_found_with_other_digits_and_particles() {
+    let mut library = Library::of(&[
+        ("small", "en", "We drink H₂O.~It has 5 m² or 10² parts."),
+        ("ordinary", "en", "CO2 warms the air."),
+        ("ar", "ar", "نزور المتحف والمدرسة."),
+        ("he", "he", "קראנו בספר."),
+        ("titled", "en", "Hm."),
+    ])
+    .await;
+    library.edit("titled", json!({"title": "C₆H₁₂O₆ والطاقة"})).await;
+    library.indexed().await;
+    let guest = &library.people.anonymous;
+    for (word, name, written) in [
+        ("H2O", "small", "H₂O"),
+        ("m2", "small", "m²"),
+        ("CO₂", "ordinary", "CO2"),
+        ("c6h12o6", "titled", "C₆H₁₂O₆"),
+        ("مدرسة", "ar", "والمدرسة"),
+        ("بالمدرسة", "ar", "والمدرسة"),
+        ("الطاقة", "titled", "والطاقة"),
+        ("הספר", "he", "בספר"),
+    ] {
+        // The plain search finds nothing for a question with an unknown word.
+        let best = ask(guest, &format!("{word} xqzzy")).await;
+        assert_eq!(best["items"][0]["matched_words"], json!([written]), "{word}");
+        for page in [best, guest.json(&format!("/api/v1/search?q={word}")).await] {
+            assert_eq!(page["items"][0]["video"]["id"], library.ids[name], "{word}");
+        }
+    }
+    library.check(&[("102", "")]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn signs_tell_titles_apart() {
+    let titles = ["Pointers in C++", "Pointers in C", "Pointers in C#", "Why 1+1", "Why 1-1"];
+    let mut library = Library::of(&[]).await;
+    for title in titles {
+        library.add(title, "public").await;
+        library.edit(title, json!({"title": title})).await;
+    }
+    library.indexed().await;
+    let cases = [
+        ("pointers in c%2B%2B", "Pointers in C++ .."),
+        ("pointers in c", "Pointers in C Pointers in C# Pointers in C++"),
+        ("c%2B%2B", "Pointers in C++ .."),
+        ("c", "Pointers in C Pointers in C# Pointers in C++"),
+        ("what are C%2B%2B pointers?", "Pointers in C++ .."),
+        ("why 1 %2B 1", "Why 1+1 Why 1-1"),
+    ];
+    library.check(&cases).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn word_with_the_typed_signs_counts_more_than_its_letter() {
+    let mut library = Library::of(&[
+        ("sharp", "en", "Play C.~Now we all play a long C♯ together."),
+        ("natural", "en", "Play C.|Again C.|And C."),
+    ])
+    .await;
+    library.edit("natural", json!({"title": "The scale of C"})).await;
+    library.indexed().await;
+    library.check(&[("C%23", "sharp@10 natural"), ("C", "natural sharp")]).await;
+}

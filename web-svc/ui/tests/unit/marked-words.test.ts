@@ -27,6 +27,8 @@ it.each([
   ['Ein Pot für 3.5', 'poet 35', 'Ein Pot für 3.5'],
   ['ﬁnal relay', 'final', '[ﬁnal] relay'],
   ['C++ (really?)', 'c++ .*', '[C]++ (really?)'],
+  ['Why H₂O is bent', 'h2o', 'Why [H₂O] is bent'],
+  ['المتحف والمدرسة', 'مدرسة', 'المتحف [والمدرسة]'],
   ['nothing here', '', 'nothing here'],
 ])('%j with the search %j', (text, q, expected) => {
   expect(marked(text, q)).toBe(expected);
@@ -68,11 +70,13 @@ it.each([
   'regel regeln',
   'schulerin schulerinnen',
   'thema themen',
+  'مدرسه المدرسه والمدرسه بالمدرسه للمدرسه ومدرسه',
+  'ספר הספר והספר וספר',
 ])('the forms %s find each other', (forms) => {
   for (const word of forms.split(' ')) expect(wordForms(word)).toEqual(expect.arrayContaining(forms.split(' ')));
 });
 
-it.each(['notes not', 'thing the', 'under und', 'king ke', 'haus hausarbeit'])('%s are different words', (words) => {
+it.each(['notes not', 'thing the', 'under und', 'king ke', 'haus hausarbeit', 'حر بحر'])('%s are different words', (words) => {
   const [word = '', other = ''] = words.split(' ');
   expect(wordForms(word)).not.toContain(other);
   expect(wordForms(other)).not.toContain(word);

@@ -1,4 +1,4 @@
--- The index of captions. It can be built again at any time: raise `VERSION` after a change here, in `search_words.rs`, in
+-- The index of captions. It can be built again at any time: raise `VERSION` after a change here, of `search_words::indexed`, in
 -- `typed_letters.rs`, in `word_seams.rs` or in the joining of sentences.
 
 -- The caption files that are indexed. A caption's file never changes. Ids are never reused, because a search looks up the

@@ -8,11 +8,17 @@ use super::{
         word_seams,
     },
     passages::{Candidate, Evidence, Hit, TitleMatch, rarity},
-    question::{Asked, Question, Terms, exactly},
+    question::{Asked, QUOTES, Question, Terms, exactly},
     reader::Reader,
     scope::{HITS_MAX, Scope, Table, VideoPlace},
+    signs::SignedWords,
 };
-use crate::store::search_words::{match_expression, rough_expression, searched_sequence, word_sequence};
+use crate::store::{
+    search_words::{
+        match_expression, rough_expression, searched_sequence, small_digits::with_ordinary_digits, word_sequence,
+    },
+    typed_letters::typed_letters,
+};
 
 /// The number of sentences from which frequencies are estimated.
 const SAMPLE_SENTENCES: usize = 400;
@@ -23,10 +29,14 @@ const BUDGET_MAX: usize = 30_000;
 const CORRECTED_WORDS_MAX: usize = 4;
 /// The plain search for this number of words needs no cheaper trial.
 const SHORT_WORDS_MAX: usize = 4;
+/// The maximum number of sentences per question that are read to tell `C++` from `C`.
+const SIGNED_SENTENCES_MAX: usize = 5000;
 /// The share of a word's weight for each kind of match.
 const FUNCTION_WORD: f32 = 0.2;
 const PLAIN: f32 = 0.5;
 const FORM: Certainty = (1.0, Evidence::Word);
+const VARIANT: Certainty = (0.9, Evidence::Word);
+const OTHER_SIGNS: Certainty = (0.3, Evidence::Word);
 const GUESS: Certainty = (0.7, Evidence::Word);
 const COMPOUND: Certainty = (0.6, Evidence::Part);
 /// The weight of all words in their typed order, in addition to their own.
@@ -49,6 +59,7 @@ pub(super) struct Lookup<'s, 'a> {
     candidates: Vec<Option<Candidate>>,
     weights: Vec<Weight>,
     corrected_words: usize,
+    signed_sentences: usize,
 }
 
 impl<'s, 'a> Lookup<'s, 'a> {
@@ -59,17 +70,28 @@ impl<'s, 'a> Lookup<'s, 'a> {
         text: &str,
     ) -> sqlx::Result<(Vec<Candidate>, Vec<Weight>)> {
         let weights = vec![Weight::default(); question.words.len()];
-        let mut lookup = Self { scope, candidates: Vec::new(), weights, corrected_words: 0 };
+        let mut lookup = Self { scope, candidates: Vec::new(), weights, corrected_words: 0, signed_sentences: 0 };
         let phrases = question.words.len()..question.words.len() + question.phrases.len();
         for (at, phrase) in phrases.clone().zip(&question.phrases) {
             let ids = lookup.scope.find(Table::Words, &exactly(phrase)).await?;
             lookup.add(&ids, at, lookup.rarity(ids.len()), Evidence::Phrase);
         }
+        lookup.variants(question).await?;
         lookup.words(question).await?;
         lookup.all_subjects(question).await?;
         lookup.plain_search(text, phrases.end).await?;
         let has_phrases = |one: &Candidate| phrases.clone().all(|at| one.hits.iter().any(|hit| hit.word == at));
         Ok((lookup.candidates.into_iter().flatten().filter(has_phrases).collect(), lookup.weights))
+    }
+
+    async fn variants(&mut self, question: &mut Question) -> sqlx::Result<()> {
+        for word in &mut question.words {
+            let possible = word.possible_variants(&self.scope.grammars);
+            if !possible.is_empty() {
+                word.variants = Terms(self.scope.plausible(possible).await?);
+            }
+        }
+        Ok(())
     }
 
     async fn words(&mut self, question: &mut Question) -> sqlx::Result<()> {
@@ -86,12 +108,14 @@ impl<'s, 'a> Lookup<'s, 'a> {
                 self.weights[at] = Weight { value: share * self.rarity(counts[at]), is_skipped: true };
                 continue;
             }
-            let mut count = self.find(&word.forms, at, FORM, 0).await?;
+            let has_signed = self.signed(word, at, &question.signs).await?;
+            let mut count = self.find(&word.forms, at, if has_signed { OTHER_SIGNS } else { FORM }, 0).await?;
             count += self.find(&word.compounds, at, COMPOUND, count).await?;
             count += self.halves(word, at, count).await?;
             if count == 0 {
                 count = self.guess(word, at).await?;
             }
+            count += self.find(&word.variants, at, VARIANT, count).await?;
             budget = budget.saturating_sub(count);
         }
         Ok(())
@@ -109,6 +133,21 @@ impl<'s, 'a> Lookup<'s, 'a> {
             }
         }
         Ok(counts.into_iter().map(|count| count * self.scope.sentence_count / sample.len().max(1)).collect())
+    }
+
+    /// Finds `C++` among the sentences with `C`. Returns true if there are any.
+    async fn signed(&mut self, word: &Asked, at: usize, signs: &SignedWords) -> sqlx::Result<bool> {
+        if !signs.has_signs(&word.typed) {
+            return Ok(false);
+        }
+        let mut ids = self.scope.find(Table::Terms, &word.forms.expression()).await?;
+        ids.sort_by_key(|id| self.scope.position(*id));
+        ids.truncate(SIGNED_SENTENCES_MAX - self.signed_sentences);
+        self.signed_sentences += ids.len();
+        let lines = self.scope.lines(ids).await?;
+        let signed = lines.iter().filter(|line| signs.agrees_on(&word.typed, &line.text));
+        let ids: Vec<i64> = signed.map(|line| line.id).collect();
+        Ok(self.add_weighted(&ids, at, FORM, 0) > 0)
     }
 
     /// Finds `Kreislauf des Wassers` for `Wasserkreislauf`.
@@ -145,7 +184,7 @@ impl<'s, 'a> Lookup<'s, 'a> {
     async fn all_subjects(&mut self, question: &Question) -> sqlx::Result<()> {
         let is_subject = |at: &usize| !question.words[*at].is_function_word && self.weights[*at].value > 0.0;
         let mut subjects: Vec<usize> = (0..self.weights.len()).filter(is_subject).collect();
-        let terms = |word: &Asked| Terms([&word.forms.0[..], &word.guesses.0].concat()).expression();
+        let terms = |word: &Asked| Terms([&word.forms.0[..], &word.variants.0, &word.guesses.0].concat()).expression();
         let all: Vec<String> = subjects.iter().map(|at| terms(&question.words[*at])).collect();
         subjects.retain(|at| self.weights[*at].is_skipped);
         if !subjects.is_empty() {
@@ -195,10 +234,11 @@ impl<'s, 'a> Lookup<'s, 'a> {
         for (video, _) in self.scope.find_listed(&words).await? {
             self.candidate(video);
         }
-        let typed = word_sequence(text);
+        let signs = SignedWords::of(text);
         for (video, title) in self.scope.find_listed(&format!("title : ({words})")).await? {
-            let is_typed = word_sequence(&title) == typed;
-            self.candidate(video).title = if is_typed { TitleMatch::Typed } else { TitleMatch::AllWords };
+            let candidate = self.candidate(video);
+            candidate.title = title_match(&title, text);
+            candidate.has_other_signs = signs.differs_from(&title);
         }
         Ok(())
     }
@@ -207,7 +247,6 @@ impl<'s, 'a> Lookup<'s, 'a> {
         if terms.0.is_empty() { Ok(0) } else { self.find_expression(&terms.expression(), word, share, better).await }
     }
 
-    /// Adds matches, and returns their number. Counting the `better` ones keeps a rare compound behind the word itself.
     async fn find_expression(
         &mut self,
         terms: &str,
@@ -216,10 +255,15 @@ impl<'s, 'a> Lookup<'s, 'a> {
         better: usize,
     ) -> sqlx::Result<usize> {
         let ids = self.scope.find(Table::Terms, terms).await?;
+        Ok(self.add_weighted(&ids, word, share, better))
+    }
+
+    /// Adds matches, and returns their number. Counting the `better` ones keeps a rare compound behind the word itself.
+    fn add_weighted(&mut self, ids: &[i64], word: usize, share: Certainty, better: usize) -> usize {
         let weight = if ids.is_empty() { 0.0 } else { share.0 * self.rarity(better + ids.len()) };
         self.weights[word].value = self.weights[word].value.max(weight);
-        self.add(&ids, word, weight, share.1);
-        Ok(ids.len())
+        self.add(ids, word, weight, share.1);
+        ids.len()
     }
 
     fn add(&mut self, ids: &[i64], word: usize, weight: f32, evidence: Evidence) {
@@ -237,5 +281,18 @@ impl<'s, 'a> Lookup<'s, 'a> {
 
     fn rarity(&self, count: usize) -> f32 {
         rarity(count, self.scope.sentence_count)
+    }
+}
+
+/// Compares a question with a title that has all its words.
+fn title_match(title: &str, question: &str) -> TitleMatch {
+    let characters = |text| typed_letters(text).replace(|c: char| c.is_whitespace() || QUOTES.contains(&c), "");
+    let words = |text| word_sequence(&with_ordinary_digits(text));
+    if word_sequence(title) != word_sequence(question) && words(title) != words(question) {
+        TitleMatch::AllWords
+    } else if characters(title) == characters(question) {
+        TitleMatch::Exact
+    } else {
+        TitleMatch::Typed
     }
 }

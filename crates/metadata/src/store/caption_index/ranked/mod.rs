@@ -11,6 +11,7 @@ mod passages;
 mod question;
 mod reader;
 mod scope;
+mod signs;
 #[cfg(test)]
 mod tests;
 
@@ -149,6 +150,9 @@ impl Ranking<'_> {
             let found = self.reader.occurrences(&words, &text.languages);
             self.scorer.readings.insert(id, Reading { start_ms, bonus: bonus(&found, words.len(), &self.weights) });
             let Some(video) = videos.iter_mut().find(|video| video.video == text.video) else { continue };
+            if text.source == Source::Details && number(id) == 0 {
+                video.has_other_signs = self.question.signs.differs_from(&line);
+            }
             for word in found.iter().map(|one| one.word).filter(|word| self.weights[*word].is_skipped) {
                 let evidence = if self.question.words[word].is_function_word { Evidence::None } else { Evidence::Word };
                 video.hits.push(Hit { id, word, weight: self.weights[word].value, evidence, source: text.source });

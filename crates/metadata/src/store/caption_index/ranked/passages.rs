@@ -61,7 +61,10 @@ pub(super) enum TitleMatch {
     #[default]
     Other,
     AllWords,
+    /// The same words in the same order.
     Typed,
+    /// The same punctuation and symbols as well.
+    Exact,
 }
 
 /// A video with matches.
@@ -69,6 +72,8 @@ pub(super) enum TitleMatch {
 pub(super) struct Candidate {
     pub(super) video: VideoPlace,
     pub(super) title: TitleMatch,
+    /// True if its title has `C` and the question `C++`, for example. Such a title does not put it first.
+    pub(super) has_other_signs: bool,
     pub(super) hits: Vec<Hit>,
     pub(super) score: f32,
 }
@@ -99,9 +104,9 @@ pub(super) struct Scorer {
 impl Candidate {
     /// The best comes first, and then the newest.
     pub(super) fn order(&self, other: &Self) -> Ordering {
-        other
-            .title
-            .cmp(&self.title)
+        let title = |video: &Self| if video.has_other_signs { TitleMatch::Other } else { video.title };
+        title(other)
+            .cmp(&title(self))
             .then(other.score.total_cmp(&self.score))
             .then(self.video.number.cmp(&other.video.number))
     }

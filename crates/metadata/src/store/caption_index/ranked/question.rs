@@ -2,13 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use super::super::{
-    terms::{Grammar, PART_CHARS_MIN, Token, WORD_BYTES_MAX, part_term, tokens},
-    word_seams,
+use super::{
+    super::{
+        terms::{Grammar, PART_CHARS_MIN, Token, WORD_BYTES_MAX, part_term, tokens},
+        word_seams,
+    },
+    signs::SignedWords,
 };
 use crate::store::{
-    search_words::{is_paired, phrase_expression, word_sequence},
+    search_words::{is_paired, phrase_expression, small_digits::with_other_digits, word_sequence},
     typed_letters::typed_letters,
+    word_forms::with_other_particles,
 };
 
 pub(super) const QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
@@ -52,6 +56,7 @@ pub(super) struct Question {
     /// The different words outside of quotes, in order.
     pub(super) words: Vec<Asked>,
     pub(super) phrases: Vec<String>,
+    pub(super) signs: SignedWords,
 }
 
 /// A word of a question.
@@ -62,6 +67,8 @@ pub(super) struct Asked {
     pub(super) is_function_word: bool,
     /// The terms of its forms.
     pub(super) forms: Terms,
+    /// The terms of its spellings with other digits or particles.
+    pub(super) variants: Terms,
     /// The terms of the compounds that contain it.
     pub(super) compounds: Terms,
     /// The terms of the corrections and the halves that were found.
@@ -74,7 +81,7 @@ pub(super) struct Terms(pub(super) Vec<String>);
 
 impl Question {
     pub(super) fn parse(text: &str, grammars: &[Grammar]) -> Self {
-        let mut question = Self { words: Vec::new(), phrases: Vec::new() };
+        let mut question = Self { words: Vec::new(), phrases: Vec::new(), signs: SignedWords::of(text) };
         let pieces: Vec<&str> = text.split(QUOTES).collect();
         for (at, piece) in pieces.iter().enumerate() {
             if at % 2 == 1 && at + 1 < pieces.len() && question.phrases.len() < PHRASES_MAX {
@@ -84,7 +91,7 @@ impl Question {
             let tokens = tokens(piece);
             for (position, token) in tokens.iter().enumerate() {
                 let mut word = Asked::new(token, grammars);
-                word.is_function_word &= !is_label(&tokens, position);
+                word.is_function_word &= !is_label(&tokens, position) && !question.signs.has_signs(&word.typed);
                 if !word.typed.is_empty() && question.words.iter().all(|other| other.typed != word.typed) {
                     question.words.push(word);
                 }
@@ -126,7 +133,21 @@ impl Asked {
         let stem = token.german_stem(grammars).filter(|stem| stem.len() >= PART_CHARS_MIN && !is_function_word);
         let compounds = stem.map(|stem| part_term(&stem) + if stem.len() > PART_CHARS_MIN { "*" } else { "" });
         let compounds = Terms(compounds.into_iter().collect());
-        Self { typed, is_function_word, forms: Terms(forms), compounds, guesses: Terms::default() }
+        Self {
+            typed,
+            is_function_word,
+            forms: Terms(forms),
+            variants: Terms::default(),
+            compounds,
+            guesses: Terms::default(),
+        }
+    }
+
+    /// The terms of all spellings with other digits or particles. Few of them exist.
+    pub(super) fn possible_variants(&self, grammars: &[Grammar]) -> Vec<String> {
+        let words = with_other_digits(&self.typed).into_iter().chain(with_other_particles(&self.typed));
+        let terms = words.flat_map(|word| grammars.iter().map(move |grammar| grammar.term(&grammar.stem(&word))));
+        terms.filter(|term| !self.forms.0.contains(term)).collect()
     }
 
     /// The terms of all words that differ by one missing, added, wrong or swapped letter.

@@ -31,7 +31,11 @@ type Compared = HashMap<Token, Vec<Occurrence>>;
 impl<'a> Reader<'a> {
     pub(super) fn new(question: &'a Question) -> Self {
         let letters = |term: &'a String, count| term.split_once('_')?.1.as_bytes().chunks(count).next();
-        let stems = question.words.iter().flat_map(|word| word.forms.0.iter().chain(&word.guesses.0));
+        let stems = question
+            .words
+            .iter()
+            .flat_map(|word| [&word.forms, &word.variants, &word.guesses])
+            .flat_map(|terms| &terms.0);
         let mut beginnings: Vec<_> = stems.filter_map(|term| letters(term, 2)).collect();
         beginnings.dedup();
         let parts = question.words.iter().flat_map(|word| &word.compounds.0).filter_map(|term| letters(term, 3));
@@ -63,7 +67,7 @@ impl<'a> Reader<'a> {
     /// The words to mark, as they are written. Function words are marked only if nothing else is. If the text
     /// `is_plain_match`, the rules of the plain search apply, too.
     pub(super) fn marks(&mut self, text: &str, languages: &'a str, is_plain_match: bool) -> Vec<String> {
-        let Question { words, phrases } = self.question;
+        let Question { words, phrases, .. } = self.question;
         let text = tokens(text);
         let mut found = self.occurrences(&text, languages);
         let has_subject = self.question.has_subject();
@@ -89,7 +93,8 @@ fn compare(question: &Question, token: &Token, grammars: &[Grammar]) -> Vec<Occu
     let (stems, parts) = (token.stems(grammars), token.parts(grammars));
     let mut found = Vec::new();
     for (word, asked) in question.words.iter().enumerate() {
-        if asked.forms.matches(&stems) || asked.compounds.matches(&parts) || asked.guesses.matches(&stems) {
+        let is_form = [&asked.forms, &asked.variants, &asked.guesses].iter().any(|terms| terms.matches(&stems));
+        if is_form || asked.compounds.matches(&parts) {
             found.push(Occurrence { at: 0, word, is_as_typed: typed_letters(&token.written) == asked.typed });
         }
     }
