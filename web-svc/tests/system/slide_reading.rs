@@ -103,6 +103,29 @@ async fn long_existing_video_is_read_in_pieces_despite_a_kill_and_its_slides_are
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn titles_are_read_in_any_colour_on_any_band() {
+    let (web, dir) = (WebService::start(ON).await, tempfile::tempdir().unwrap());
+    let (caller, clip) = (Caller::anonymous(&web.origin), dir.path().join("bands.mp4"));
+    let shown = [
+        ("Deserts", "white", "0x5b9bd5", "Dunes wander with the wind"),
+        ("Glaciers", "black", "0x4472c4", "Snow turns into dense ice"),
+        ("Volcanoes", "0xffc000", "white", "Magma rises through cracks"),
+    ];
+    let filters = shown.iter().enumerate().map(|(at, (title, ink, band, line))| {
+        let when = format!("enable='eq(floor(t/4),{at})'");
+        format!(
+            "drawbox=0:0:iw:74:{band}:fill:{when},drawtext=text={title}:fontsize=30:fontcolor={ink}:x=30:y=22:{when},\
+             drawtext=text={line}:fontsize=20:x=30:y=120:{when}"
+        )
+    });
+    let graph = format!("color=white:s=480x360:r=2:d=12,{}", filters.collect::<Vec<_>>().join(","));
+    clips::generate(&clip, &["-f", "lavfi", "-i", &graph, "-pix_fmt", "yuv420p"]);
+    let video = format!("/api/v1/videos/{}", web.ready(web.upload(&clip).await.id, READY_DEADLINE).await.id);
+    let texts: Vec<String> = slides(&caller, &video).await.into_iter().map(|slide| slide.text).collect();
+    assert_eq!(texts, shown.map(|(title, _, _, line)| format!("{title}\n{line}")));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn video_without_slides_keeps_its_etag() {
     let (web, dir) = (WebService::start(ON).await, tempfile::tempdir().unwrap());
     let (caller, clip) = (Caller::anonymous(&web.origin), dir.path().join("bars.mp4"));

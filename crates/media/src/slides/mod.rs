@@ -1,11 +1,12 @@
 //! Finds the slides in the stored renditions of a video, and reads their text with tesseract in the sandbox.
 //!
 //! `still_pictures` looks at small samples of the smallest rendition. Only one frame of each still picture is decoded in full
-//! and read. `deck` keeps those that have text.
+//! and read, twice if `unread_ink` finds more. `deck` keeps those that have text.
 
 mod deck;
 mod recognized_text;
 mod still_pictures;
+mod unread_ink;
 
 use std::{ops::Range, path::Path, time::Duration};
 
@@ -13,7 +14,11 @@ use bytes::Bytes;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
-use self::still_pictures::{HEIGHT, WIDTH, still_pictures};
+use self::{
+    recognized_text::RecognizedText,
+    still_pictures::{HEIGHT, WIDTH, still_pictures},
+    unread_ink::{INK_FILTERS, without_words},
+};
 use crate::{
     Pipeline, PipelineError,
     encode::video_input::InputContext,
@@ -38,6 +43,8 @@ const OPERATION: &str = "read the slides";
 const VIDEO_FILE: &str = "video.mp4";
 const SAMPLES_FILE: &str = "samples.gray";
 const FRAME_FILE: &str = "frame.pgm";
+const INK_FILE: &str = "ink.pgm";
+const REST_FILE: &str = "rest.pgm";
 
 /// The program tesseract, which has run in the sandbox of this machine.
 #[derive(Debug, Clone)]
@@ -129,21 +136,42 @@ impl Pipeline {
         let crop = format!("crop=iw*{}/{WIDTH}:ih", WIDTH - 2 * candidate.bar_pixels);
         let graph = format!(
             "[0:v]{},split[large][small];\
-             [large]scale='iw*clip(max(iw,ih),1280,1920)/max(iw,ih)':-1,{crop},format=gray{negate}[text];\
+             [large]scale='iw*clip(max(iw,ih),1280,1920)/max(iw,ih)':-1,{crop},format=gray{negate},split[text][gray];\
+             [gray]{INK_FILTERS}[ink];\
              [small]scale='iw*480/max(480,max(iw,ih))':-1:out_color_matrix=bt601:out_range=pc,format=yuvj420p[v0]",
             footage.samples_from(candidate.frame_ms)
         );
         let (directory, pipeline) = (footage.write(work_dir).await?, self.in_background());
         let mut arguments = self.ffmpeg_local_input(VIDEO_FILE);
-        arguments
-            .option("-filter_complex", graph)
-            .words("-map [text] -frames:v 1 -f image2 -update 1")
-            .word(FRAME_FILE);
+        arguments.option("-filter_complex", graph);
+        for (output, file) in [("[text]", FRAME_FILE), ("[ink]", INK_FILE)] {
+            arguments.option("-map", output).words("-frames:v 1 -f image2 -update 1").word(file);
+        }
         let picture = pipeline.render_jpeg(arguments, InputContext::default(), directory.path(), 0.0, cancel).await;
         let picture = picture.map_err(|error| error.for_operation(OPERATION))?;
-        let words = format!("{FRAME_FILE} - -l {} --dpi 150 -c tessedit_create_tsv=1", tesseract.languages);
-        let table = pipeline.run_tesseract(&words, Some(directory.path()), cancel).await?;
-        Ok((recognized_text::of_table(&table), picture))
+        Ok((pipeline.read_text(tesseract, directory.path(), cancel).await?, picture))
+    }
+
+    async fn read_text(
+        &self,
+        tesseract: &Tesseract,
+        directory: &Path,
+        cancel: &CancellationToken,
+    ) -> Result<String, PipelineError> {
+        let words = |file| format!("{file} - -l {} --dpi 150 -c tessedit_create_tsv=1", tesseract.languages);
+        let table = self.run_tesseract(&words(FRAME_FILE), Some(directory), cancel).await?;
+        let mut recognized = RecognizedText::of_table(&table);
+        let ink = tokio::fs::read(directory.join(INK_FILE)).await.map_err(failed)?;
+        let areas = recognized.areas();
+        if let Some(rest) = tokio::task::spawn_blocking(move || without_words(ink, &areas)).await.map_err(failed)? {
+            tokio::fs::write(directory.join(REST_FILE), rest).await.map_err(failed)?;
+            match self.run_tesseract(&words(REST_FILE), Some(directory), cancel).await {
+                Ok(table) => recognized.add(RecognizedText::of_table(&table)),
+                Err(PipelineError::Cancelled) => return Err(PipelineError::Cancelled),
+                Err(error) => tracing::info!(%error, "cannot read a slide a second time, so the first reading counts"),
+            }
+        }
+        Ok(recognized.text())
     }
 
     async fn run_tesseract(
