@@ -13,6 +13,7 @@
 //!
 //! A quiet source gets a shorter ladder, and one keyframe per segment.
 
+mod audible_track;
 pub(crate) mod frame_sizes;
 mod slide;
 

@@ -131,7 +131,7 @@ impl Pipeline {
 
 /// Returns the beginning of the first run's graph: the decoded track. If its two sides are separate tracks, they are
 /// merged. Editors export many channels without names, and the first two of them are the usual stereo mix.
-fn decoded_track(info: &SourceInfo, index: u32) -> String {
+pub(crate) fn decoded_track(info: &SourceInfo, index: u32) -> String {
     let is_selected = |track: &&AudioTrack| track.index == index || track.right == Some(index);
     match info.audio.iter().find(is_selected) {
         Some(&AudioTrack { index: left, right: Some(right), .. }) => {

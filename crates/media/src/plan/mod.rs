@@ -26,7 +26,7 @@ use quiet_ladder::quiet_ladder;
 use rendition_name::RenditionName;
 
 /// The maximum number of audio tracks. Later ones are ignored, because the most important tracks come first.
-const AUDIO_TRACKS_MAX: usize = 8;
+pub(crate) const AUDIO_TRACKS_MAX: usize = 8;
 
 /// The renditions to make from a source. Contains every decision, so that all workers produce matching output.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

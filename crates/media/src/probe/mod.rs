@@ -67,11 +67,14 @@ impl Pipeline {
             None => (self.audio_only_video(probe, &report).await?, Sight::Footage),
         };
         let recorded_at = self.stated_time(probe, &report).await?;
-        let info = SourceInfo { recorded_at, middle, ..source_info(probe, &report, video, discontinuities) };
+        let mut info = SourceInfo { recorded_at, middle, ..source_info(probe, &report, video, discontinuities) };
         if info.duration() > self.settings.limits.duration_max {
             return Err(
                 SourceFault::TooLong { duration: info.duration(), max: self.settings.limits.duration_max }.into()
             );
+        }
+        if let Some(position) = Box::pin(self.audible_track(probe, &info)).await? {
+            info.audio[..=position].rotate_right(1);
         }
         Ok(info)
     }

@@ -8,12 +8,17 @@ use super::{
     sniff::Demuxer,
     time_range::VideoSpan,
 };
+use crate::ffmpeg::command::VIDEO_CODECS;
 
 /// Codecs of cover art, as ffprobe names them.
 const COVER_CODECS: [&str; 4] = ["mjpeg", "png", "webp", "bmp"];
 /// A video stream is a still image if it has a single packet, or if another one has more than this many times its
 /// packets.
 const STILL_PACKETS_FACTOR: u64 = 50;
+/// A motion photo has about two stills per second beside its short film. Up to this number of packets, a smaller
+/// factor is enough.
+const FEW_PACKETS_MAX: u64 = 60;
+const FEW_PACKETS_FACTOR: u64 = 5;
 /// If audio begins more than this before the video, its timestamps may be wrong.
 const PLAUSIBLE_LEAD_SECONDS: f64 = 10.0;
 
@@ -25,10 +30,15 @@ impl Report {
 
     /// Drops still images: video streams that have hardly any packets compared with another one.
     pub(crate) fn drop_still_images(&mut self, scan: &PacketScan) {
-        let most = self.video_streams().map(|stream| scan.packets(stream.index).count).max().unwrap_or(0);
+        let packets = |stream: &Stream| scan.packets(stream.index).count;
+        let most = self.video_streams().map(packets).max().unwrap_or(0);
+        let supported = self.video_streams().filter(|stream| VIDEO_CODECS.contains(&stream.codec()));
+        let most_supported = supported.map(packets).max().unwrap_or(0);
         let is_still = |stream: &Stream| {
-            let count = scan.packets(stream.index).count;
-            count.saturating_mul(STILL_PACKETS_FACTOR) < most || (count == 1 && most > 1)
+            let count = packets(stream);
+            count.saturating_mul(STILL_PACKETS_FACTOR) < most
+                || (count == 1 && most > 1)
+                || (count <= FEW_PACKETS_MAX && count * FEW_PACKETS_FACTOR < most_supported)
         };
         let stills = self.video_streams().filter(|stream| is_still(stream)).map(|stream| stream.index);
         let stills: Vec<u32> = stills.collect();

@@ -139,3 +139,27 @@ async fn audio_tracks_without_packets_are_left_out() {
         assert_eq!(info.audio.iter().map(|track| track.index).collect::<Vec<_>>(), expected, "{name}");
     }
 }
+
+#[tokio::test]
+async fn track_with_sound_comes_before_a_silent_one() {
+    const SILENCE: &str = "anullsrc=d=6";
+    const VOICE: &str = "sine=d=6";
+    let bench = TestBench::start().await;
+    let description = "-disposition:a:1 visual_impaired";
+    for (name, tracks, options, expected) in [
+        ("microphone.mp4", &[SILENCE, VOICE][..], "", &[2, 1][..]),
+        ("signal.mp4", &["sine=d=0.3,apad=whole_dur=6", VOICE], "", &[2, 1]),
+        ("hiss.mkv", &["anoisesrc=d=6:a=0.0003:seed=1", SILENCE, "sine=d=6,volume=-25dB"], "", &[3, 1, 2]),
+        ("pauses.mkv", &["sine=d=2.5,apad=whole_dur=6", VOICE], "", &[1, 2]),
+        ("silent.mkv", &[SILENCE, SILENCE], "", &[1, 2]),
+        ("described.mkv", &[SILENCE, VOICE], description, &[1, 2]),
+    ] {
+        let sources = ["color=s=64x36:r=5:d=6"].iter().chain(tracks);
+        let inputs: Vec<String> = sources.flat_map(|source| ["-f", "lavfi", "-i", source]).map(Into::into).collect();
+        let maps: Vec<String> = (0..=tracks.len()).map(|input| format!("-map {input}")).collect();
+        let options = format!("{} -c:v libx264 -preset ultrafast -c:a aac -ac 2 {options}", maps.join(" "));
+        make(&bench.path(name), &inputs, &options);
+        let info = bench.probe(name).await.unwrap();
+        assert_eq!(info.audio.iter().map(|track| track.index).collect::<Vec<_>>(), expected, "{name}");
+    }
+}

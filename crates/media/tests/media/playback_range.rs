@@ -329,6 +329,17 @@ async fn larger_still_image_does_not_replace_the_video() {
     }
 }
 
+#[tokio::test]
+async fn larger_track_is_passed_over_only_if_it_has_a_few_stills() {
+    let bench = TestBench::start().await;
+    for (name, rate, frames, expected) in [("motion-photo.mp4", "2", 6, 0), ("screen.mp4", "10", 30, 1)] {
+        let inputs = [numbered("30", 90, "64:36"), numbered(rate, frames, "128:72")];
+        let options = "-map 0 -map 1 -c:v libx264 -preset ultrafast -disposition:v default";
+        make(&bench.path(name), &inputs.concat(), options);
+        assert_eq!(bench.probe(name).await.unwrap().video.index, expected, "{name}");
+    }
+}
+
 /// Returns the offset of the last box of an MP4.
 fn last_box(mp4: &[u8]) -> usize {
     let (mut at, mut last) = (0, 0);
