@@ -4,15 +4,13 @@
 use std::{fs, path::Path};
 
 use console::Term;
-use triton_api::password_file;
 
 use crate::failure::Failure;
 
 /// Reads a password: the first line of the file, or what the user types after `prompt`.
 pub(crate) fn read(file: Option<&Path>, prompt: &str) -> Result<String, Failure> {
     let Some(path) = file else { return ask(prompt) };
-    let text = fs::read(path)
-        .and_then(|content| password_file::decode(&content))
+    let text = fs::read_to_string(path)
         .map_err(|error| Failure::Usage(format!("--password-file: cannot read {}: {error}.", path.display())))?;
     Ok(text.lines().next().unwrap_or_default().to_owned())
 }
