@@ -9,8 +9,8 @@ const CAUSE_CHARS_MAX: usize = 500;
 /// Words with which servers describe a limit of the sender.
 const LIMIT_WORDS: [&str; 4] = ["limit", "quota", "too many", "exceed"];
 /// Words with which servers blame something other than the recipient.
-const SENDER_WORDS: [&str; 8] =
-    ["sender", "relay", "authenticat", "client host", "helo", "blocked", "blacklist", "try again"];
+const SENDER_WORDS: [&str; 9] =
+    ["sender", "sending", "relay", "authenticat", "client host", "helo", "blocked", "blacklist", "try again"];
 
 #[derive(Debug)]
 pub(super) struct Failure {
@@ -45,6 +45,8 @@ pub(super) enum FailureKind {
     Limit,
     /// The server cannot take any mail for a moment.
     Busy,
+    /// The server cannot take this content now. Some filters of spam say so to every first attempt.
+    Deferred,
     /// The server refuses the sender or the content.
     Rejected,
     /// The recipient cannot get mail now.
@@ -84,18 +86,25 @@ fn judge(step: Step, code: u16, reply: &str) -> FailureKind {
         Some([1, 7 | 8]) => false,
         Some([1 | 2, _]) => !mentions(&["sender"]),
         // 552 is a full mailbox.
-        _ => code == 552,
+        _ => (code == 552 || mentions(&["mailbox", "over quota"])) && !mentions(&SENDER_WORDS),
     };
     let is_of_recipient = step == Step::Recipient && code != 421;
-    let is_limit = extended == Some([4, 5]) || mentions(&LIMIT_WORDS);
+    let is_limit = match extended {
+        Some([4, 5]) => true,
+        // Microsoft 365 says this about the sender's mailbox.
+        Some([2, 0 | 2]) if step != Step::Recipient => true,
+        // This mail is too large.
+        Some([3, 4]) => false,
+        _ => mentions(&LIMIT_WORDS),
+    };
     match code {
         _ if demands_oauth(&text) => FailureKind::NeedsOauth,
         530 => FailureKind::SignIn,
         ..500 if is_of_recipient && (names_recipient || !is_limit) => FailureKind::RecipientBusy,
+        ..500 if step == Step::Content && code != 421 && !is_limit => FailureKind::Deferred,
         ..500 => FailureKind::Busy,
         _ if is_of_recipient && names_recipient => FailureKind::RecipientRefused,
-        // After the content, a full mailbox is that of the sender.
-        _ if is_limit || extended == Some([2, 2]) => FailureKind::Limit,
+        _ if is_limit => FailureKind::Limit,
         // The subject 7 is a rule of the server, which an operator can change.
         _ if !is_of_recipient || matches!(extended, Some([1 | 7, _])) || mentions(&SENDER_WORDS) => {
             FailureKind::Rejected
@@ -126,7 +135,7 @@ impl FailureKind {
             Self::Oauth => "oauth",
             Self::Limit => "limit",
             Self::Rejected | Self::RecipientRefused => "refused",
-            Self::Busy | Self::RecipientBusy => "deferred",
+            Self::Busy | Self::Deferred | Self::RecipientBusy => "deferred",
         }
     }
 
@@ -158,7 +167,9 @@ impl FailureKind {
             }
             Self::Rejected => "The mail server has refused the mail. Check that this user may send as --mail-from.",
             Self::RecipientRefused => "The mail server has refused the recipient. Check the address.",
-            Self::Busy | Self::RecipientBusy => "The mail server cannot take the mail now. Try again later.",
+            Self::Busy | Self::Deferred | Self::RecipientBusy => {
+                "The mail server cannot take the mail now. Try again later."
+            }
         }
     }
 }
@@ -166,7 +177,7 @@ impl FailureKind {
 #[cfg(test)]
 mod tests {
     use super::{
-        FailureKind::{Busy, Limit, NeedsOauth, RecipientBusy, RecipientRefused, Rejected, SignIn},
+        FailureKind::{Busy, Deferred, Limit, NeedsOauth, RecipientBusy, RecipientRefused, Rejected, SignIn},
         Step::{Content, Recipient, Sender},
         *,
     };
@@ -179,6 +190,8 @@ mod tests {
             (Recipient, 550, "5.1.1 <a@b.example>: User unknown in relay recipient table", RecipientRefused),
             (Recipient, 550, "5.4.1 Recipient address rejected: Access denied", RecipientRefused),
             (Recipient, 552, "5.2.2 The mailbox is over quota", RecipientRefused),
+            (Recipient, 550, "Mailbox quota exceeded", RecipientRefused),
+            (Recipient, 554, "5.7.1 Recipient address rejected: over quota", RecipientRefused),
             (Recipient, 451, "4.7.1 Greylisted, try again later", RecipientBusy),
             (Recipient, 452, "4.2.2 The mailbox is over quota", RecipientBusy),
             (Recipient, 450, "4.7.1 Error: too much mail, quota exceeded", Busy),
@@ -187,13 +200,16 @@ mod tests {
             (Recipient, 553, "<tube@b.example>: Sender address rejected: not owned by user", Rejected),
             (Recipient, 550, "5.1.0 <tube@b.example>: Sender address rejected: User unknown", Rejected),
             (Recipient, 550, "5.1.8 Access denied", Rejected),
-            (Recipient, 550, "Requested action not taken. Try again later", Rejected),
+            (Recipient, 550, "Mailbox unavailable. Try again later", Rejected),
             (Recipient, 550, "5.4.5 Daily maximum reached", Limit),
             (Sender, 550, "5.4.5 Daily user sending limit exceeded", Limit),
             (Sender, 550, "No such user", Rejected),
             (Sender, 530, "5.7.0 Must issue a STARTTLS command first", SignIn),
             (Sender, 550, "5.7.30 Not supported for Client Submission", NeedsOauth),
             (Content, 554, "5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException", Limit),
+            (Content, 554, "5.2.0 STOREDRV.Submission.Exception:OutboundSpamException", Limit),
+            (Content, 552, "5.3.4 Message size exceeds fixed limit", Rejected),
+            (Content, 451, "4.7.1 Try again later", Deferred),
             (Content, 554, "5.2.2 mailbox full", Limit),
             (Content, 554, "5.2.252 SendAsDenied", Rejected),
             (Content, 452, "4.4.5 Maximum number of messages per session exceeded", Busy),

@@ -55,8 +55,10 @@ async fn test(
     if let Err(failure) = smtp.send_alone(&message, TEST_TIMEOUT).await {
         return Ok(Json(failed(failure)));
     }
-    if Trouble::read(&app.store).await?.is_some() {
-        app.journal.commit(Trouble::end()).await?;
+    if let Ok(Some(_)) = Trouble::read(&app.store).await
+        && let Err(error) = app.journal.commit(Trouble::end()).await
+    {
+        tracing::warn!(%error, "cannot end the pause of the mails, so it takes its full time");
     }
     let (problem, detail) = match app.public_url {
         Some(_) => (None, "The mail server has accepted the mail."),

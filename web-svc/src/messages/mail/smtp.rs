@@ -14,6 +14,7 @@ use lettre::{
         client::{AsyncSmtpConnection, TlsParameters},
         commands::{Data, Mail, Rcpt, Rset},
         extension::{ClientId, MailBodyParameter, MailParameter},
+        response::{Response, Severity},
     },
 };
 use tokio::time::{Instant, timeout};
@@ -55,26 +56,29 @@ impl Smtp {
     /// Sends a mail of the queue, on the connection of the previous one if that is still open.
     pub(super) async fn send(&self, message: &Message, time_max: Duration) -> Result<(), Failure> {
         let idle = self.idle().take();
+        let mut step = Step::Connection;
         let sending = async {
             if let Some(IdleConnection { connection, .. }) = idle {
-                match self.send_on(connection, message).await {
+                match self.send_on(connection, message, &mut step).await {
                     // Servers close idle connections, and limit the mails of one connection.
                     Err(failure) if failure.step == Step::Sender || failure.kind == FailureKind::Busy => {}
                     result => return result,
                 }
             }
-            self.send_on(self.connect().await?, message).await
+            self.send_on(self.connect().await?, message, &mut step).await
         };
-        within(time_max, sending).await
+        let result = timeout(time_max, Box::pin(sending)).await;
+        result.unwrap_or(Err(Failure { kind: FailureKind::Timeout, step, cause: None }))
     }
 
     /// Sends a mail on a connection of its own, so that it also tests the sign-in.
     pub(super) async fn send_alone(&self, message: &Message, time_max: Duration) -> Result<(), Failure> {
         let sending = async {
             let mut connection = self.connect().await?;
-            transfer(&mut connection, message).await.map(|()| connection)
+            transfer(&mut connection, message, &mut Step::Connection).await.map(|()| connection)
         };
-        let mut connection = within(time_max, sending).await?;
+        let late = |_| Failure::early(FailureKind::Timeout, None);
+        let mut connection = timeout(time_max, Box::pin(sending)).await.map_err(late)??;
         timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
         Ok(())
     }
@@ -87,13 +91,21 @@ impl Smtp {
         }
     }
 
-    async fn send_on(&self, mut connection: AsyncSmtpConnection, message: &Message) -> Result<(), Failure> {
-        let result = transfer(&mut connection, message).await;
+    async fn send_on(
+        &self,
+        mut connection: AsyncSmtpConnection,
+        message: &Message,
+        step: &mut Step,
+    ) -> Result<(), Failure> {
+        let result = transfer(&mut connection, message, step).await;
         let is_reusable = match result.as_ref().map_err(|failure| failure.kind) {
             Ok(()) => true,
-            Err(FailureKind::RecipientBusy | FailureKind::RecipientRefused | FailureKind::Rejected) => {
-                connection.command(Rset).await.is_ok()
-            }
+            Err(
+                FailureKind::RecipientBusy
+                | FailureKind::RecipientRefused
+                | FailureKind::Rejected
+                | FailureKind::Deferred,
+            ) => connection.command(Rset).await.is_ok(),
             Err(_) => false,
         };
         if is_reusable {
@@ -129,12 +141,8 @@ impl Smtp {
     }
 }
 
-async fn within<T>(time_max: Duration, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
-    timeout(time_max, Box::pin(work)).await.unwrap_or_else(|_| Err(Failure::early(FailureKind::Timeout, None)))
-}
-
-/// Sends the commands one by one, because lettre's `send` does not say which of them has failed.
-async fn transfer(connection: &mut AsyncSmtpConnection, message: &Message) -> Result<(), Failure> {
+/// Sends the commands one by one, because lettre's `send` does not say which of them has failed. `step` follows them.
+async fn transfer(connection: &mut AsyncSmtpConnection, message: &Message, step: &mut Step) -> Result<(), Failure> {
     let envelope = message.envelope();
     let content = message.formatted();
     // Recipients are in ASCII, and lettre encodes all texts. So only the sender's address can need these.
@@ -142,14 +150,26 @@ async fn transfer(connection: &mut AsyncSmtpConnection, message: &Message) -> Re
     if !content.is_ascii() {
         options = vec![MailParameter::SmtpUtfEight, MailParameter::Body(MailBodyParameter::EightBitMime)];
     }
-    let at = |step| move |error: Error| Failure::at(step, &error);
-    connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(at(Step::Sender))?;
+    *step = Step::Sender;
+    let mail = Mail::new(envelope.from().cloned(), options);
+    check(connection.command(mail).await, Severity::PositiveCompletion, *step)?;
+    *step = Step::Recipient;
     for recipient in envelope.to() {
-        connection.command(Rcpt::new(recipient.clone(), Vec::new())).await.map_err(at(Step::Recipient))?;
+        let rcpt = Rcpt::new(recipient.clone(), Vec::new());
+        check(connection.command(rcpt).await, Severity::PositiveCompletion, *step)?;
     }
-    connection.command(Data).await.map_err(at(Step::Content))?;
-    connection.message(&content).await.map_err(at(Step::Content))?;
-    Ok(())
+    *step = Step::Content;
+    check(connection.command(Data).await, Severity::PositiveIntermediate, *step)?;
+    check(connection.message(&content).await, Severity::PositiveCompletion, *step)
+}
+
+/// A positive reply of another kind belongs to another command, so the connection is unusable.
+fn check(reply: Result<Response, Error>, expected: Severity, step: Step) -> Result<(), Failure> {
+    let code = reply.map_err(|error| Failure::at(step, &error))?.code();
+    if code.severity == expected {
+        return Ok(());
+    }
+    Err(Failure { kind: FailureKind::Unreachable, step, cause: Some(format!("the unexpected reply {code}")) })
 }
 
 fn failure_of_connection(error: &Error) -> Failure {

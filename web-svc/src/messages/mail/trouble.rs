@@ -11,7 +11,11 @@ use triton_metadata::{
     store::{Store, StoreError},
 };
 
-use super::failure::{Failure, FailureKind, Step};
+use super::failure::{
+    Failure,
+    FailureKind::{Busy, Deferred, Rejected, Timeout, Unreachable},
+    Step,
+};
 
 /// The pauses after failures in a row that usually end by themselves.
 const SHORT_PAUSE_SECONDS: [i64; 5] = [5, 15, 45, 120, 300];
@@ -19,7 +23,7 @@ const SHORT_PAUSE_SECONDS: [i64; 5] = [5, 15, 45, 120, 300];
 const LONG_PAUSE_SECONDS: [i64; 4] = [60, 180, 600, 1800];
 /// Administrators hear of a failure that usually ends by itself only after this time.
 const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
-/// A failure that comes so long after the last pause begins a new series.
+/// Every waiting mail is tried again within this time. So trouble without a further failure is over.
 const FORGOTTEN_AFTER: SignedDuration = SignedDuration::from_hours(3);
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -40,7 +44,9 @@ impl Trouble {
 
     /// The trouble that administrators need to know, with the number of waiting mails.
     pub(crate) async fn shown(store: &Store) -> Result<Option<(Self, u32)>, StoreError> {
-        let Some(trouble) = Self::read(store).await?.filter(|trouble| trouble.shown_from <= clock::now()) else {
+        let now = clock::now();
+        let is_shown = |trouble: &Self| trouble.shown_from <= now && trouble.is_recent(now);
+        let Some(trouble) = Self::read(store).await?.filter(is_shown) else {
             return Ok(None);
         };
         let (waiting, _) = store.waiting_messages(OutboxRecord::MAIL).await?;
@@ -49,15 +55,16 @@ impl Trouble {
 
     /// The trouble after one more failure. `is_repeated` is true if the server has refused this mail before.
     pub(super) fn after(earlier: Option<&Self>, failure: &Failure, is_repeated: bool, now: Timestamp) -> Self {
-        let earlier = earlier.filter(|earlier| now < earlier.next_attempt_at + FORGOTTEN_AFTER);
+        let earlier = earlier.filter(|earlier| earlier.is_recent(now));
         let failures = earlier.map_or(0, |earlier| earlier.failures);
-        let is_passing = matches!(failure.kind, FailureKind::Unreachable | FailureKind::Timeout | FailureKind::Busy);
-        // The server may refuse only this mail, which must not hold up the others for days.
-        let may_be_alone = failure.kind == FailureKind::Rejected && failure.step >= Step::Recipient;
+        let is_passing = matches!(failure.kind, Unreachable | Timeout | Busy | Deferred);
+        // The server may fail only with this mail, which must not hold up the others.
+        let may_be_alone = matches!(failure.kind, Rejected | Deferred) && failure.step >= Step::Recipient;
         let pauses: &[i64] = match (is_passing, may_be_alone) {
             (_, true) if is_repeated => &[0],
+            (_, true) => &SHORT_PAUSE_SECONDS[..1],
+            (true, false) => &SHORT_PAUSE_SECONDS,
             (false, false) => &LONG_PAUSE_SECONDS,
-            _ => &SHORT_PAUSE_SECONDS,
         };
         let shown_from = if is_passing { now + PATIENCE } else { now };
         let answer = failure.cause.as_ref().map(|cause| format!(" The cause: \"{}\".", without_addresses(cause)));
@@ -67,6 +74,10 @@ impl Trouble {
             failures: failures + 1,
             shown_from: earlier.map_or(shown_from, |earlier| earlier.shown_from.min(shown_from)),
         }
+    }
+
+    fn is_recent(&self, now: Timestamp) -> bool {
+        now < self.next_attempt_at + FORGOTTEN_AFTER
     }
 
     pub(super) fn save(&self) -> Result<Change, JournalError> {
@@ -97,7 +108,7 @@ fn without_addresses(cause: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{super::failure::FailureKind, *};
 
     /// The pauses in seconds, if each attempt fails as soon as it may begin.
     fn pauses(kind: FailureKind, step: Step, is_repeated: bool) -> Vec<i64> {
@@ -119,7 +130,7 @@ mod tests {
 
     #[test]
     fn one_rejected_mail_pauses_the_others_only_once() {
-        assert_eq!(pauses(FailureKind::Rejected, Step::Content, false)[0], 5);
+        assert_eq!(pauses(FailureKind::Rejected, Step::Content, false), [5; 6]);
         assert_eq!(pauses(FailureKind::Rejected, Step::Content, true), [0; 6]);
         assert_eq!(pauses(FailureKind::Limit, Step::Content, true)[0], 60);
     }

@@ -5,6 +5,7 @@ use std::{collections::HashMap, fs, time::Duration};
 use axum::{Json, Router, body::Bytes, routing::post};
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
+use triton_metadata::journal::RecordKey;
 use triton_testkit::{EtcdCertificates, WebService, eventually};
 
 use super::{FROM, MailServer, address, invite, until_outbox_is_empty};
@@ -49,13 +50,21 @@ async fn successful_test_mail_ends_the_pause() {
     let test = async || admin.send(Method::POST, "/api/v1/mail/test", json!({"to": address("ida")}), 200).await;
     fs::write(&trouble, "554 5.2.2 mailbox full").unwrap();
     invite(&admin, "ben").await;
-    eventually(SETTLE_DEADLINE, async || pause(&admin).await.is_some()).await;
+    // The third pause is longer than this test waits.
+    eventually(SETTLE_DEADLINE, async || {
+        web.pass(Duration::from_secs(10)).await;
+        let stored = web.running().store().get::<Value>(&RecordKey::mail_trouble()).await.unwrap();
+        stored.is_some_and(|trouble| trouble.value["failures"] == 3)
+    })
+    .await;
     assert_eq!(test().await["problem"], "limit");
     assert!(pause(&admin).await.is_some());
 
     fs::remove_file(&trouble).unwrap();
     assert_eq!(test().await["sent"], true);
     assert_eq!(pause(&admin).await, None);
+    // The mail has a pause of its own, too.
+    web.pass(Duration::from_secs(60)).await;
     until_outbox_is_empty(&web).await;
     assert_eq!(server.mails_to("ben").len(), 1);
 }
