@@ -76,8 +76,6 @@ groups:
         annotations:
           summary: The last complete backup is too old. Check why the backups fail.
 
-      # Automatic renewal begins when a third of the lifetime is left, which is 15 days or more at Let's Encrypt.
-      # Lower the bound if your authority issues for less than 30 days.
       - alert: TritonTubeCertificateEnding
         # A certificate for an IP address lasts only six days. It is renewed with a third of its life left.
         expr: >-

@@ -104,6 +104,15 @@ pub(crate) async fn order_now(
     .await
 }
 
+/// The time from one attempt to the next. A certificate that is about to end gets further attempts before it does.
+fn pause(earlier_attempts: usize, remaining: Option<SignedDuration>) -> SignedDuration {
+    let usual = SignedDuration::from_mins(PAUSE_MINUTES[earlier_attempts.min(PAUSE_MINUTES.len() - 1)]);
+    match remaining.filter(SignedDuration::is_positive) {
+        Some(remaining) => usual.min((remaining / 4).max(SignedDuration::from_hours(1))),
+        None => usual,
+    }
+}
+
 fn key(directory: &Url, name: &str) -> RecordKey {
     RecordKey::acme(name, &blake3::hash(directory.as_str().as_bytes()).to_hex())
 }
@@ -180,8 +189,9 @@ impl Acme {
         let claimed = self.change(|record| {
             let now = clock::now();
             (now >= record.order_at).then(|| {
-                let minutes = PAUSE_MINUTES[record.attempts.min(PAUSE_MINUTES.len() - 1)];
-                (record.order_at, record.attempts) = (now + SignedDuration::from_mins(minutes), record.attempts + 1);
+                let end = record.issued.as_ref().and_then(|issued| issued.parse().ok()).map(|own| own.expires_at);
+                record.order_at = now + pause(record.attempts, end.map(|end| end.duration_since(now)));
+                record.attempts += 1;
                 record.running_until = now + ORDER_TIMEOUT;
                 (record.account.clone(), record.issued.clone())
             })
@@ -227,5 +237,17 @@ impl Acme {
             Ok((Some(result), Some(Change::new().put(key, expect, &record)?)))
         })
         .await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pauses_grow_to_a_day_unless_the_certificate_is_about_to_end() {
+        for (hours_left, expected_hours) in [(None, 24), (Some(700), 24), (Some(20), 5), (Some(2), 1), (Some(-1), 24)] {
+            assert_eq!(pause(50, hours_left.map(SignedDuration::from_hours)).as_hours(), expected_hours);
+        }
     }
 }
