@@ -42,7 +42,9 @@ impl Pipeline {
         }
         let first = self.audible_seconds(probe, info, 0, ENOUGH_SECONDS).await?;
         let Some(first) = first.filter(|seconds| *seconds < ENOUGH_SECONDS) else { return Ok(None) };
-        let needed = (first * SOUND_FACTOR).max(1);
+        // One signal in another track is not enough.
+        let quarter = usize::try_from(info.duration().as_secs() / 4).unwrap_or(usize::MAX);
+        let needed = (first * SOUND_FACTOR).max(quarter.clamp(1, ENOUGH_SECONDS));
         for position in 1..count {
             if self.audible_seconds(probe, info, position, needed).await?.is_some_and(|seconds| seconds >= needed) {
                 return Ok(Some(position));
