@@ -68,7 +68,7 @@ pub(crate) enum Command {
     /// attendance, delete
     #[command(subcommand)]
     Collection(CollectionCommand),
-    /// Manage live streams: create, list, show, edit, new-key, end, share, delete
+    /// Manage live streams: create, list, show, edit, new-key, end, reopen, share, delete
     #[command(subcommand)]
     Stream(StreamCommand),
     /// Find the videos and moments that answer a question

@@ -37,7 +37,7 @@ pub(crate) enum StreamCommand {
         #[arg(long)]
         all: bool,
     },
-    /// Show a stream, and the state of its broadcast
+    /// Show a stream, the state of its broadcast, and why it last refused an encoder
     Show(Chosen),
     /// Change the title, the audience or the collection of the next broadcasts
     Edit {
@@ -56,6 +56,8 @@ pub(crate) enum StreamCommand {
     NewKey(Chosen),
     /// End the running broadcast. Its video stays
     End(Chosen),
+    /// Let encoders in at once after the end of a broadcast. One that is still running begins a new broadcast
+    Reopen(Chosen),
     /// Delete a stream and end its links. Its videos stay
     Delete(Chosen),
     /// Create a link with which people without an account can watch the running or the next broadcast
@@ -141,6 +143,9 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
         }
         StreamCommand::NewKey(Chosen { id }) => show_with_key(session, &client.replace_stream_key(id).await?),
         StreamCommand::End(Chosen { id }) => end(session, id).await,
+        StreamCommand::Reopen(Chosen { id }) => {
+            session.output.show(&client.reopen_stream(id).await?, |stream| render(stream, None))
+        }
         StreamCommand::Delete(Chosen { id }) => {
             client.delete_stream(id).await?;
             session.output.note(&format!("Deleted {id}. Its videos stay."));
@@ -205,6 +210,8 @@ fn render(stream: &Stream, status: Option<&LiveStatus>) -> String {
         ("Server with TLS", text(stream.rtmps_url.as_ref())),
         ("Key", text(stream.key.as_ref().map(StreamKey::expose))),
         ("State", state(stream)),
+        ("Closed until", text(stream.closed_until.map(utc))),
+        ("Last refusal", text(stream.last_refusal.as_ref().map(|last| format!("{}: {}", utc(last.at), last.message)))),
         ("Video", text(stream.video)),
         ("Viewers", text(status.map(|status| status.viewers))),
         ("Received", text(status.map(|status| bytes(status.received_bytes)))),
@@ -240,6 +247,10 @@ fn render_links(page: &Page<StreamLink>) -> String {
 
 fn state(stream: &Stream) -> String {
     if stream.is_live { "live" } else { "idle" }.to_owned()
+}
+
+fn utc(time: Timestamp) -> String {
+    time.strftime("%F %T UTC").to_string()
 }
 
 fn text(value: Option<impl ToString>) -> String {

@@ -27,3 +27,21 @@ async fn new_stream_shows_its_key_and_only_a_running_broadcast_ends() {
     let again = run(&server.url, &["stream", "end", &id]).await;
     assert_eq!((again.code, server.changes().len()), (1, 2), "{}", again.stderr);
 }
+
+#[tokio::test]
+async fn closed_stream_shows_its_last_refusal_and_reopens() {
+    let (server, id) = (Server::start().await, StreamId::generate());
+    let mut stream = json!({
+        "id": id, "title": "Hall", "visibility": "private", "can_manage": true, "url": "http://a/live/x", "is_live": false,
+        "created_at": "2026-11-23T02:30:00Z",
+    });
+    server.on(&format!("POST /api/v1/streams/{id}/reopen"), 200, &stream);
+    stream["closed_until"] = json!("2026-11-23T09:01:00Z");
+    stream["last_refusal"] = json!({"kind": "ended", "message": "It was ended.", "at": "2026-11-23T09:00:00Z"});
+    server.on(&format!("GET /api/v1/streams/{id}"), 200, &stream);
+
+    let shown = run(&server.url, &["stream", "show", &id.to_string()]).await.stdout;
+    assert!(shown.contains("2026-11-23 09:01:00 UTC") && shown.contains("09:00:00 UTC: It was ended."), "{shown}");
+    let reopened = run(&server.url, &["stream", "reopen", &id.to_string()]).await;
+    assert_eq!((reopened.code, server.changes().len()), (0, 1), "{}", reopened.stderr);
+}

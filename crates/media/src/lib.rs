@@ -16,7 +16,8 @@
 //! Only ffmpeg and ffprobe decode uploaded media. This crate parses the beginning of a file, the index of an MP4, the
 //! chunks and the orientation of a picture, and captions. All of these are bounded. It reads whole files only for the
 //! timestamps in MPEG streams and Ogg files, and for the lengths of the units that passthrough copies. Of a broadcast, it
-//! reads the heads of FLV tags and the list of parameter sets, and searches for the start of a cluster or a fragment.
+//! reads the heads of FLV tags, the lengths of units, the configurations of both decoders and the first fields of each frame.
+//! It also searches for the start of a cluster or a fragment.
 
 use std::path::PathBuf;
 use std::time::Duration;

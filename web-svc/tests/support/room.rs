@@ -9,11 +9,12 @@ use std::{
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use triton_media::live::Place;
 use triton_testkit::{Process, Program, eventually};
 
 use super::{
     callers::Caller,
-    fixture::{click_times, clicks, frame_numbers, make, numbered, words},
+    fixture::{click_times, clicks, frame_numbers, frame_numbers_through, make, numbered, words},
 };
 use crate::{READY_DEADLINE, SETTLE_DEADLINE};
 
@@ -102,8 +103,16 @@ impl Room {
         format!("{}{generation}/{rendition}/", master.strip_suffix("master.m3u8").unwrap())
     }
 
+    /// The place of the last live segment.
+    pub(crate) async fn edge(&self, folder: &str) -> Place {
+        let number = self.text(&format!("{folder}index.m3u8")).await.matches("\nseg-").count();
+        let (_, audio) = self.owner.get(&format!("{folder}../audio-0/seg-{number:05}.m4s")).await;
+        Place::of(number.try_into().unwrap(), &audio)
+    }
+
+    /// The number of live segments, without fillers.
     pub(crate) async fn segments(&self, folder: &str) -> usize {
-        self.text(&format!("{folder}index.m3u8")).await.matches("\nseg-").count()
+        self.edge(folder).await.recorded as usize
     }
 
     pub(crate) async fn wait_for_segments(&self, folder: &str, count: usize) {
@@ -124,7 +133,24 @@ impl Room {
     }
 
     pub(crate) async fn frames(&self, video: &Value, rendition: &str) -> Vec<u32> {
-        frame_numbers(&self.save(&self.folder(video, rendition).await).await)
+        let file = self.save(&self.folder(video, rendition).await).await;
+        // The frames of fillers last longer.
+        if video["live"].is_null() { frame_numbers(&file) } else { frame_numbers_through(&file, "fps=25") }
+    }
+
+    /// Checks that every live segment repeats the parameter sets of its init segment.
+    pub(crate) async fn assert_fits_init(&self, folder: &str) {
+        let init = self.owner.get(&format!("{folder}init.mp4")).await.1;
+        let mut lists = &init[init.windows(4).position(|name| name == b"avcC").unwrap() + 9..];
+        let sets = [(); 2].map(|()| {
+            let (set, rest) = lists[3..].split_at(lists[2].into());
+            lists = rest;
+            set
+        });
+        for number in 1..=self.edge(folder).await.number {
+            let segment = self.owner.get(&format!("{folder}seg-{number:05}.m4s")).await.1;
+            assert!(sets.iter().all(|set| segment.windows(set.len()).any(|bytes| bytes == *set)), "segment {number}");
+        }
     }
 
     /// Checks that the clicks of these seconds are heard with their frames.

@@ -40,6 +40,11 @@ impl WebClient {
         self.post(&path(route::KEY, id)).await
     }
 
+    /// Lets encoders in again at once.
+    pub async fn reopen_stream(&self, id: StreamId) -> Result<Stream, ClientError> {
+        self.post(&path(route::REOPEN, id)).await
+    }
+
     /// Deletes a stream, but none of its videos.
     pub async fn delete_stream(&self, id: StreamId) -> Result<(), ClientError> {
         self.send_delete(&path(route::STREAM, id)).await

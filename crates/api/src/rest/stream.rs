@@ -21,6 +21,8 @@ pub mod route {
     pub const STREAM: &str = "/api/v1/streams/{id}";
     /// Replace the key of a stream.
     pub const KEY: &str = "/api/v1/streams/{id}/key";
+    /// Let encoders in again after a broadcast was ended.
+    pub const REOPEN: &str = "/api/v1/streams/{id}/reopen";
     /// List or create the guest links of a stream.
     pub const LINKS: &str = "/api/v1/streams/{id}/links";
     /// One guest link.
@@ -73,8 +75,29 @@ pub struct Stream {
     pub video: Option<VideoId>,
     /// True if `video` is being sent.
     pub is_live: bool,
+    /// The time until which encoders are refused, because a broadcast was ended while one was sending. Each attempt postpones
+    /// it. Null if the stream is open, or if the caller may not manage it.
+    #[schema(required)]
+    pub closed_until: Option<Timestamp>,
+    /// The latest refusal of an encoder that had the right key. Null if an encoder has begun a broadcast since, or if the
+    /// caller may not manage the stream.
+    #[schema(required)]
+    pub last_refusal: Option<SenderRefusal>,
     /// The time at which the stream was created.
     pub created_at: Timestamp,
+}
+
+/// The reason why an encoder was refused. Most encoders do not show it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SenderRefusal {
+    /// A stable name for programs: `ended`, `busy`, `video-codec`, `audio-codec`, `no-media`, `unreadable`, `bitrate`, `quota`,
+    /// `not-allowed`, `server-limit` or `other`. Later versions may add more.
+    #[schema(example = "video-codec")]
+    pub kind: String,
+    /// The fact and the next step, in English.
+    pub message: String,
+    /// The time of the refusal. It is updated at most every ten seconds while the reason stays the same.
+    pub at: Timestamp,
 }
 
 /// The secret with which senders broadcast on a stream. It has only letters and digits.

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use crate::{
+    Demuxer,
     cut::cut_audio_graph,
     extract::{small_poster::BOTH_SIZES, storyboard::Storyboard},
     plan::{Plan, ladder::Rung},
@@ -95,8 +96,9 @@ pub(crate) fn source_frames(info: &SourceInfo) -> String {
     let VideoStream { index, start, .. } = video;
     let has_square_pixels = video.read_size == Some([video.width, video.height]);
     // Broadcasts and video calls may change their frame size midway. Other sources are not scaled here.
+    let may_change_shape = info.demuxer == Demuxer::Flv || info.demuxer.may_change_size(&video.codec);
     let size = match video.read_size {
-        Some(size) if has_square_pixels && info.demuxer.may_change_size(&video.codec) => fit(size),
+        Some(size) if has_square_pixels && may_change_shape => fit(size),
         Some([width, height]) => format!(",scale={width}:{height}"),
         None => String::new(),
     };

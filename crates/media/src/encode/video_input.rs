@@ -55,7 +55,7 @@ impl Pipeline {
     ) -> Result<VideoInput<'a>, RunError> {
         let video = &info.video;
         if video.is_symbol() {
-            let graph = symbol_frames(video);
+            let graph = symbol_frames([video.width, video.height], video.frame_rate, video.frames);
             return Ok(VideoInput { input: self.common_arguments(), graph, context: InputContext::default() });
         }
         if video.is_waveform {

@@ -6,6 +6,10 @@ use bytes::{BufMut as _, Bytes};
 pub(super) const HEADER: [u8; 13] = *b"FLV\x01\x05\0\0\0\x09\0\0\0\0";
 /// The bytes of a tag before and after its body.
 pub(super) const TAG_OVERHEAD_BYTES: usize = 15;
+/// The bytes of a video tag's body before its units or its parameter sets.
+pub(super) const VIDEO_HEAD_BYTES: usize = 5;
+/// The largest sequence header. Real ones have less than a hundred bytes.
+pub(super) const CONFIG_BYTES_MAX: usize = 1024;
 pub(super) const AVC: u8 = 7;
 pub(super) const AAC: u8 = 10;
 pub(super) const MP3: u8 = 2;
@@ -33,6 +37,16 @@ impl Tag {
 
     pub(super) fn is_keyframe(&self) -> bool {
         self.is_video && !self.is_config() && self.body.first().is_some_and(|first| first >> 4 == 1)
+    }
+
+    /// The presentation time.
+    pub(super) fn shown_ms(&self) -> u32 {
+        match self.body[..] {
+            [_, _, high, middle, low, ..] if self.is_video => {
+                self.time_ms.saturating_add_signed(i32::from_be_bytes([high, middle, low, 0]) >> 8)
+            }
+            _ => self.time_ms,
+        }
     }
 
     pub(super) fn write(&self, out: &mut Vec<u8>) {

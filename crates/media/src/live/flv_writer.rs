@@ -2,27 +2,29 @@
 //!
 //! Senders omit and misstate metadata, so only the packets count.
 
-use super::flv::{AAC, AVC, HEADER, MP3, Tag};
+use super::{
+    flv::{HEADER, MP3, Tag},
+    repair::{Repair, UnsupportedCodec},
+};
 
 /// A larger step of the time is a fault of the sender's clock, and is left out.
 const STEP_MS_MAX: i64 = 10_000;
-/// The largest sequence header. Real ones have less than a hundred bytes.
-pub(super) const CONFIG_BYTES_MAX: usize = 1024;
-
-/// The sender uses a codec that ffmpeg cannot read from FLV in all supported versions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum UnsupportedCodec {
-    #[error("The video is not H.264. Choose H.264 (x264) in the settings of your encoder; HEVC and AV1 do not work.")]
-    Video,
-    #[error("The sound is neither AAC nor MP3. Choose AAC in the settings of your encoder.")]
-    Audio,
-}
+/// A broadcast begins without a picture after this much sound. It waits longer if the sender has sent any video.
+const SOUND_ALONE_MS: u32 = 5000;
+const KEYFRAME_WAIT_MS: u32 = 15_000;
+/// It also begins when this much sound waits, which takes a clock that stands still.
+const EARLY_BYTES_MAX: usize = 1 << 20;
 
 /// The state of one connection.
 #[derive(Debug, Default)]
 pub struct FlvWriter {
+    repair: Repair,
     /// Audio, then video.
     tracks: [Track; 2],
+    /// The audio that has arrived before the beginning, and its size.
+    early: Vec<Tag>,
+    early_bytes: usize,
+    has_sent_video: bool,
     /// The time of the broadcast at which this connection begins.
     pub start_ms: u32,
 }
@@ -36,38 +38,67 @@ struct Track {
 }
 
 impl FlvWriter {
-    /// Takes a message with the sender's time. Returns it with the time since the first keyframe, unless it is of no use.
-    pub fn take(&mut self, mut tag: Tag) -> Result<Option<Tag>, UnsupportedCodec> {
-        if !is_media(&tag)? {
-            return Ok(None);
+    /// Takes a message with the sender's time. Returns the tags that are now due, with the time since the beginning.
+    pub fn take(&mut self, message: Tag) -> Result<Vec<Tag>, UnsupportedCodec> {
+        self.has_sent_video |= message.is_video;
+        let mut due = Vec::new();
+        for tag in self.repair.take(message)? {
+            let has_begun = self.has_begun();
+            let track = &mut self.tracks[usize::from(tag.is_video)];
+            if tag.is_config() {
+                let config = track.config.insert(Tag { time_ms: track.last_ms, ..tag });
+                due.extend(has_begun.then(|| config.clone()));
+            } else if tag.is_video {
+                if track.config.is_some() && (track.origin_ms.is_some() || tag.is_keyframe()) {
+                    self.early = Vec::new();
+                    due.extend(self.timed(tag));
+                }
+            } else if track.config.is_some() || tag.codec() == MP3 {
+                let blocks = if has_begun { vec![tag] } else { self.wait_for_picture(tag) };
+                due.extend(blocks.into_iter().filter_map(|block| self.timed(block)));
+            }
         }
-        let (own, has_begun) = (usize::from(tag.is_video), self.tracks[1].origin_ms.is_some());
-        if tag.is_config() {
-            tag.time_ms = self.tracks[own].last_ms;
-            self.tracks[own].config = Some(tag.clone());
-            return Ok(has_begun.then_some(tag));
+        Ok(due)
+    }
+
+    fn has_begun(&self) -> bool {
+        self.tracks.iter().any(|track| track.origin_ms.is_some())
+    }
+
+    /// Returns all audio so far if the broadcast has to begin without a picture.
+    fn wait_for_picture(&mut self, block: Tag) -> Vec<Tag> {
+        let first_ms = self.early.first().unwrap_or(&block).time_ms;
+        let waited_ms = block.time_ms.wrapping_sub(first_ms);
+        // Some senders stamp their first block with 0, and the others with the time of their clock.
+        if i64::from(waited_ms) > i64::from(KEYFRAME_WAIT_MS) + STEP_MS_MAX {
+            self.early.clear();
         }
-        let is_decodable = self.tracks[own].config.is_some() || (!tag.is_video && tag.codec() == MP3);
-        if !is_decodable || !(has_begun || tag.is_keyframe()) {
-            return Ok(None);
-        }
+        self.early_bytes += block.body.len();
+        self.early.push(block);
+        let wait_ms = if self.has_sent_video { KEYFRAME_WAIT_MS } else { SOUND_ALONE_MS };
+        let has_waited = self.early.len() > 1 && waited_ms >= wait_ms;
+        if has_waited || self.early_bytes > EARLY_BYTES_MAX { std::mem::take(&mut self.early) } else { Vec::new() }
+    }
+
+    fn timed(&mut self, tag: Tag) -> Option<Tag> {
+        let own = usize::from(tag.is_video);
         // Both tracks keep one origin as long as possible, also after a jump, so that they stay in sync.
         let (now_ms, sent_ms) = (self.elapsed_ms(), tag.time_ms);
         let since = |origin: u32| i64::from(sent_ms.wrapping_sub(origin).cast_signed());
         let origins = [self.tracks[own].origin_ms, self.tracks[1 - own].origin_ms];
         let last_ms = i64::from(self.tracks[own].last_ms);
         let fits = |origin: &u32| (last_ms - 1000..=i64::from(now_ms) + STEP_MS_MAX).contains(&since(*origin));
-        let next_ms = if has_begun { now_ms + 20 } else { 0 };
+        let next_ms = if self.has_begun() { now_ms + 20 } else { 0 };
         let origin = origins.into_iter().flatten().find(fits).unwrap_or(sent_ms.wrapping_sub(next_ms));
         let track = &mut self.tracks[own];
         track.origin_ms = Some(origin);
         // Audio from before the first picture is dropped.
-        let Ok(time_ms) = u32::try_from(since(origin)) else { return Ok(None) };
+        let time_ms = u32::try_from(since(origin)).ok()?;
         track.last_ms = track.last_ms.max(time_ms);
-        Ok(Some(Tag { time_ms: track.last_ms, ..tag }))
+        Some(Tag { time_ms: track.last_ms, ..tag })
     }
 
-    /// The time since the first keyframe.
+    /// The time since the beginning.
     pub fn elapsed_ms(&self) -> u32 {
         self.tracks[0].last_ms.max(self.tracks[1].last_ms)
     }
@@ -82,18 +113,4 @@ impl FlvWriter {
         }
         Tag { time_ms, ..tag.clone() }.write(slice);
     }
-}
-
-/// Returns false for empty messages, commands to players and the end of a sequence.
-fn is_media(tag: &Tag) -> Result<bool, UnsupportedCodec> {
-    let [first, second, _, ..] = tag.body[..] else { return Ok(false) };
-    let is_oversized = tag.is_config() && tag.body.len() > CONFIG_BYTES_MAX;
-    if !tag.is_video {
-        return if matches!(tag.codec(), AAC | MP3) && !is_oversized { Ok(true) } else { Err(UnsupportedCodec::Audio) };
-    }
-    // The highest bit marks Enhanced RTMP.
-    if first & 0x80 != 0 || tag.codec() != AVC || is_oversized {
-        return Err(UnsupportedCodec::Video);
-    }
-    Ok(first >> 4 != 5 && second <= 1 && tag.body.len() > 5)
 }

@@ -3,15 +3,18 @@
 //! The original of a broadcast arrives in *slices* of about a second. Together they are one file with one clock.
 //!
 //! - [`FlvWriter`] makes slices of what RTMP senders send. Browsers send pieces of a `WebM` or MP4 file.
-//! - [`Feed`] prepares slices for an encoder that begins at any of them.
-//! - [`Pipeline::encode_live`] makes segments on the fixed grid of a [`LiveFormat`].
+//! - [`Feed`] prepares slices for an encoder that begins at any of them, and fills in for a missing track.
+//! - [`Pipeline::encode_live`] makes segments on the fixed grid of a [`LiveFormat`], and [`Pipeline::encode_filler`] one for gaps.
 //! - [`Joiner`] makes an ordinary file of all slices.
 
+mod bits;
 mod encoder;
 mod feed;
 mod flv;
 mod flv_writer;
+mod h264;
 mod joiner;
+mod repair;
 mod segments;
 #[cfg(test)]
 mod tests;
@@ -20,12 +23,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::{FrameRate, Pipeline, RenditionName, Rung, ladder};
 
-pub use encoder::{Glimpse, LiveTask};
-pub use feed::{Container, Feed, Sound};
+pub use encoder::{Glimpse, LiveTask, Pictures};
+pub use feed::{Container, Feed, Picture, Sound, Tracks};
 pub use flv::{Tag, end_ms};
-pub use flv_writer::{FlvWriter, UnsupportedCodec};
+pub use flv_writer::FlvWriter;
 pub use joiner::Joiner;
-pub use segments::{LiveSegment, TrackInit};
+pub(crate) use joiner::largest_size;
+pub use repair::UnsupportedCodec;
+pub use segments::{LiveSegment, Place, TrackInit};
 
 pub(crate) const SAMPLE_RATE: u32 = 48_000;
 /// The number of samples in a block of AAC.

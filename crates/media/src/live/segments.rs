@@ -7,23 +7,81 @@ use mp4_atom::{Decode as _, Encode as _, Moof, Moov};
 use tracing::subscriber::{NoSubscriber, with_default};
 
 use super::{BLOCK_SAMPLES, LiveFormat};
-use crate::package::{
-    cmaf::{TRACK_ID, segment_head},
-    fragment::{FragmentError, Sample, append_samples, describe, unexpected},
+use crate::{
+    PipelineError,
+    package::{
+        cmaf::{TRACK_ID, segment_head},
+        fragment::{FragmentError, Sample, append_samples, describe, unexpected},
+    },
 };
 
 /// The most output that may wait for the rest of its segment.
 const WAITING_BYTES_MAX: usize = 64 << 20;
+/// The beginning of the box that ends an audio segment after a gap. Players skip boxes of the kind `free`.
+const PLACE_BOX: &[u8] = b"\0\0\0\x11freelive";
 
 /// One segment of all renditions.
 #[derive(Debug)]
 pub struct LiveSegment {
-    /// The number, from 1.
+    /// The number in the time of the original, from 1.
     pub number: u32,
-    /// The encoded rungs, and then the audio.
-    pub tracks: Vec<Bytes>,
+    /// The rungs, and then the audio.
+    tracks: Vec<TrackPart>,
     /// Their init segments. Only segment 1 has them.
     pub inits: Vec<TrackInit>,
+}
+
+#[derive(Debug)]
+struct TrackPart {
+    samples: Vec<Sample>,
+    sample_ticks: u32,
+    media: Vec<u8>,
+}
+
+/// The place of a segment in a broadcast. *Fillers* stand for the time in which nothing has arrived, which the original lacks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Place {
+    /// The number in the manifests.
+    pub number: u32,
+    /// The number of segments up to this one that are not fillers.
+    pub recorded: u32,
+    pub is_filler: bool,
+}
+
+impl Place {
+    /// The place of the audio segment with this number.
+    pub fn of(number: u32, audio: &[u8]) -> Self {
+        match audio.last_chunk::<17>().and_then(|end| end.strip_prefix(PLACE_BOX)) {
+            Some(&[a, b, c, d, flag]) => {
+                Self { number, recorded: u32::from_be_bytes([a, b, c, d]).min(number), is_filler: flag == 1 }
+            }
+            _ => Self { number, recorded: number, is_filler: false },
+        }
+    }
+
+    /// The place after this one.
+    #[must_use]
+    pub fn next(self, is_filler: bool) -> Self {
+        Self { number: self.number + 1, recorded: self.recorded + u32::from(!is_filler), is_filler }
+    }
+}
+
+impl LiveSegment {
+    /// The files of the rungs and of the audio. The audio states the place, so that the storage alone tells it to the next run.
+    pub fn files(&self, place: Place) -> Result<Vec<Bytes>, PipelineError> {
+        let mut files = Vec::new();
+        for TrackPart { samples, sample_ticks, media } in &self.tracks {
+            let start_ticks = u64::from(place.number - 1) * samples.len() as u64 * u64::from(*sample_ticks);
+            let head = segment_head(TRACK_ID, samples, place.number, start_ticks, *sample_ticks, media.len() as u64);
+            let mut file = head.map_err(|error| PipelineError::transient("write a live segment", error))?;
+            file.extend_from_slice(media);
+            files.push(file);
+        }
+        if let Some(audio) = files.last_mut().filter(|_| place.recorded != place.number) {
+            audio.extend([PLACE_BOX, &place.recorded.to_be_bytes(), &[place.is_filler.into()]].concat());
+        }
+        Ok(files.into_iter().map(Bytes::from).collect())
+    }
 }
 
 /// The init segment of a rendition.
@@ -37,6 +95,7 @@ pub struct TrackInit {
 pub(super) struct Splitter<'a> {
     format: &'a LiveFormat,
     number: u32,
+    frame_step: u32,
     buffer: BytesMut,
     file_type: Bytes,
     movie: Option<Moov>,
@@ -46,9 +105,19 @@ pub(super) struct Splitter<'a> {
 }
 
 impl<'a> Splitter<'a> {
-    pub(super) fn new(format: &'a LiveFormat, number: u32) -> Self {
+    pub(super) fn new(format: &'a LiveFormat, number: u32, frame_step: u32) -> Self {
         let (buffer, file_type, tracks) = (BytesMut::new(), Bytes::new(), Vec::new());
-        Self { format, number, buffer, file_type, movie: None, tracks, waiting_bytes: 0, has_skipped_priming: false }
+        Self {
+            format,
+            number,
+            frame_step,
+            buffer,
+            file_type,
+            movie: None,
+            tracks,
+            waiting_bytes: 0,
+            has_skipped_priming: false,
+        }
     }
 
     pub(super) fn push(&mut self, piece: &[u8]) -> Result<(), FragmentError> {
@@ -80,8 +149,15 @@ impl<'a> Splitter<'a> {
         self.tracks.last().is_some_and(|audio| audio.len() > 4 * self.format.segment_blocks() as usize)
     }
 
+    /// Returns true if much more video than audio has arrived.
+    pub(super) fn is_video_ahead(&self) -> bool {
+        let frames = self.format.segment_frames() / self.frame_step;
+        self.tracks.first().is_some_and(|video| video.len() > 4 * frames as usize)
+    }
+
     pub(super) fn next_segment(&mut self) -> Result<Option<LiveSegment>, FragmentError> {
-        let video = (self.format.segment_frames(), self.format.frame_rate.frame_ticks());
+        let video =
+            (self.format.segment_frames() / self.frame_step, self.format.frame_rate.frame_ticks() * self.frame_step);
         let mut shapes = vec![video; self.tracks.len().saturating_sub(1)];
         shapes.push((self.format.segment_blocks(), BLOCK_SAMPLES));
         let is_short = |(track, (count, _)): (&VecDeque<_>, &(u32, u32))| track.len() < *count as usize;
@@ -89,15 +165,14 @@ impl<'a> Splitter<'a> {
             return Ok(None);
         }
         let (number, mut tracks) = (self.number, Vec::new());
-        for (track, (count, ticks)) in self.tracks.iter_mut().zip(shapes) {
+        for (track, (count, sample_ticks)) in self.tracks.iter_mut().zip(shapes) {
             let (samples, media): (Vec<_>, Vec<_>) = track.drain(..count as usize).unzip();
             if !samples[0].is_sync {
                 return Err(unexpected(format!("segment {number} does not begin with a keyframe")));
             }
-            let (media, start_ticks) = (media.concat(), u64::from(number - 1) * u64::from(count * ticks));
+            let media = media.concat();
             self.waiting_bytes -= media.len();
-            let head = segment_head(TRACK_ID, &samples, number, start_ticks, ticks, media.len() as u64)?;
-            tracks.push([head, media].concat().into());
+            tracks.push(TrackPart { samples, sample_ticks, media });
         }
         self.number += 1;
         Ok(Some(LiveSegment { number, tracks, inits: if number == 1 { self.inits()? } else { Vec::new() } }))

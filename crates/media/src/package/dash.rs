@@ -17,6 +17,8 @@ const EXTRA_SET_ID: usize = 50;
 const UPDATE_SECONDS: f64 = 2.0;
 /// Names the seconds of the ladder that exist. The page reads it.
 const ENCODED_SCHEME: &str = "urn:tritontube:encoded-seconds";
+/// Says that nothing arrives from the sender of a broadcast. The page reads it.
+const GAP_SCHEME: &str = "urn:tritontube:gap";
 /// The bit rate declared for captions. The attribute is required, but captions are tiny compared with video.
 const TEXT_BANDWIDTH_BPS: u64 = 1000;
 
@@ -46,7 +48,7 @@ struct Mpd {
     #[serde(rename = "Period")]
     period: Period,
     #[serde(rename = "SupplementalProperty", skip_serializing_if = "Option::is_none")]
-    encoded: Option<Property>,
+    for_page: Option<Property>,
     /// The time of the server. Players of a dynamic manifest compute from it which segments exist.
     #[serde(rename = "UTCTiming", skip_serializing_if = "Option::is_none")]
     clock: Option<Property>,
@@ -202,7 +204,7 @@ impl Presentation {
     }
 
     /// The manifest of a broadcast: every track has `count` segments like its only one.
-    pub(super) fn repeated_dash_manifest(&self, count: u32) -> String {
+    pub(super) fn repeated_dash_manifest(&self, count: u32, is_in_gap: bool) -> String {
         let (mut mpd, seconds) = (self.mpd(), self.tracks().map(Track::seconds).fold(0.0, f64::max));
         let representations = mpd.period.adaptation_sets.iter_mut().flat_map(|set| &mut set.representations);
         for entry in representations.flat_map(|one| &mut one.template).flat_map(|one| &mut one.timeline.entries) {
@@ -214,6 +216,7 @@ impl Presentation {
             // Some players ignore an update that seems no newer than their manifest.
             mpd.published = Some(format!("{now:.3}"));
             mpd.location = Some(format!("manifest.mpd?{}", LiveFormat::DASH_QUERY));
+            mpd.for_page = is_in_gap.then(|| Property { scheme: GAP_SCHEME, value: "true".to_owned() });
         }
         mpd.text()
     }
@@ -248,7 +251,7 @@ impl Presentation {
                 base_url: format!("{}/", self.generation),
                 adaptation_sets: video.into_iter().chain(audio).chain(captions).chain(extra).collect(),
             },
-            encoded: self
+            for_page: self
                 .encoded
                 .map(|length| Property { scheme: ENCODED_SCHEME, value: format!("{:.3}", length.as_secs_f64()) }),
             // The manifest itself contains the time, so players need no further request.

@@ -20,7 +20,7 @@ const DELTA_SEGMENTS: u32 = 16;
 pub struct LiveEdge {
     /// The number of complete segments.
     pub segments: u32,
-    /// The time at which it would have begun without its interruptions. `None` after its end.
+    /// The time at which it began. `None` after its end.
     pub since: Option<Timestamp>,
 }
 
@@ -51,10 +51,10 @@ impl LiveFormat {
         Presentation::new(generation, Growth::Complete, self.rungs.iter().enumerate().map(video).collect(), vec![audio])
     }
 
-    /// The MPEG-DASH manifest.
-    pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, now: Timestamp) -> String {
+    /// The MPEG-DASH manifest. `is_in_gap` is true if the last segment is a filler.
+    pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, is_in_gap: bool, now: Timestamp) -> String {
         let growth = edge.since.map_or(Growth::Complete, |since| Growth::Growing { since, now });
-        Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments)
+        Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments, is_in_gap)
     }
 
     /// The HLS media playlist, which is the same for all renditions. A delta update skips the older segments.

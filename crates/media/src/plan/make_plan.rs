@@ -10,8 +10,9 @@ use super::{
     passthrough::{Rejection, begins_with_idr},
 };
 use crate::{
-    Pipeline,
+    Demuxer, Pipeline,
     error::PipelineError,
+    live::largest_size,
     probe::source_info::{Source, SourceInfo},
 };
 
@@ -34,7 +35,8 @@ impl Pipeline {
         source: &Source,
         cancel: &CancellationToken,
     ) -> Result<Plan, PipelineError> {
-        let plan = self.plan_without_passthrough(info);
+        let info = cancel.run_until_cancelled(Box::pin(self.with_largest_size(info, source))).await;
+        let plan = self.plan_without_passthrough(info.ok_or(PipelineError::Cancelled)??);
         let examine = async {
             tokio::join!(self.passthrough_boundaries(&plan, source), Box::pin(self.quiet(&plan.info, source, cancel)))
         };
@@ -60,6 +62,22 @@ impl Pipeline {
         let preset = if info.video.is_symbol() { SYMBOL_PRESET } else { &self.settings.preset };
         let plan = Plan { preset: Some(preset.to_owned()), ..Plan::new(info) };
         if self.settings.av1 { plan.with_extra() } else { plan }
+    }
+
+    /// Gives the recording of a broadcast the size of its largest part, which its first bytes state.
+    async fn with_largest_size(&self, mut info: SourceInfo, source: &Source) -> Result<SourceInfo, PipelineError> {
+        let video = &mut info.video;
+        let has_square_pixels = video.read_size == Some([video.width, video.height]);
+        if info.demuxer == Demuxer::Flv
+            && has_square_pixels
+            && let Some([width, height]) = largest_size(&self.read_head(source, 0).await?)
+            && width * height <= self.settings.limits.pixels_max
+        {
+            video.width = width;
+            video.height = height;
+            video.read_size = Some([width, height]);
+        }
+        Ok(info)
     }
 
     /// Returns the frames at which the segments of a conforming source begin, or the reason why it does not conform.

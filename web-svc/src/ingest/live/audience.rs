@@ -5,20 +5,17 @@
 use std::{collections::BTreeMap, sync::Mutex, time::Duration};
 
 use bytes::Bytes;
-use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, timeout};
 use triton_api::{VideoId, clock};
-use triton_media::{LiveEdge, poster_size};
+use triton_media::{LiveEdge, live::Place, poster_size};
 use triton_metadata::records::BroadcastRecord;
 
-use super::{SLICE_BYTES_MAX, claim, run::lock};
+use super::{SLICE_BYTES_MAX, claim, read_place, run::lock};
 use crate::app::App;
 
 /// The time for which an answer of the storage serves all viewers.
 const EDGE_AGE_MAX: Duration = Duration::from_millis(100);
 const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
-/// The start of the presentation follows interruptions of more than this. Smaller changes would only confuse players.
-const DRIFT_MAX: SignedDuration = SignedDuration::from_secs(3);
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
 /// The segments whose requests count as viewers.
 const RECENT_SEGMENTS: usize = 8;
@@ -37,7 +34,8 @@ pub(crate) struct Audience {
 struct State {
     segments: u32,
     checked_at: Option<Instant>,
-    since: Option<Timestamp>,
+    /// The newest segment that a DASH player has asked about.
+    place: Place,
     /// By their form, each with the edge that it shows.
     playlists: BTreeMap<PlaylistForm, (LiveEdge, Bytes)>,
 }
@@ -57,9 +55,16 @@ impl Audience {
     }
 
     pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> String {
-        let edge = self.edge(app, broadcast, &mut *self.state.lock().await).await;
-        let format = broadcast.format.as_ref();
-        format.map(|format| format.dash_manifest(BroadcastRecord::GENERATION, edge, clock::now())).unwrap_or_default()
+        let Some(format) = &broadcast.format else { return String::new() };
+        let mut state = self.state.lock().await;
+        let edge = self.edge(app, broadcast, &mut state).await;
+        if edge.since.is_some() && state.place.number != edge.segments {
+            let place = timeout(STORAGE_WAIT_MAX, read_place(app, self.id, broadcast, edge.segments)).await;
+            state.place = place.ok().and_then(Result::ok).unwrap_or(Place::of(edge.segments, &[]));
+        }
+        let is_in_gap = state.place.is_filler;
+        drop(state);
+        format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, clock::now())
     }
 
     /// Each form is built once per segment, however many viewers ask.
@@ -132,11 +137,7 @@ impl Audience {
             timeout(STORAGE_WAIT_MAX, counted).await.ok();
             state.checked_at = Some(Instant::now());
         }
-        let listed_ms = broadcast.format.as_ref().map_or(0, |format| format.duration_ms(state.segments));
-        let seen = clock::now() - SignedDuration::from_millis(listed_ms.cast_signed());
-        let known = state.since.unwrap_or(broadcast.started_at);
-        state.since = Some(if seen.duration_since(known).abs() > DRIFT_MAX { seen } else { known });
-        LiveEdge { segments: state.segments, since: state.since }
+        LiveEdge { segments: state.segments, since: Some(broadcast.started_at) }
     }
 }
 

@@ -105,7 +105,7 @@ pub(super) async fn begin(
     let former = stream.and_then(|stream| stream.value.video);
     let slot = app.live.reserve(video.id, former)?;
     let change = match stream {
-        Some(stream) => streams::begin_broadcast(app, stream, &mut video).await?,
+        Some(stream) => streams::begin_broadcast(app, stream, &mut video, is_over_http).await?,
         None => Change::new(),
     };
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());

@@ -8,15 +8,18 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{ProblemType, VideoId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, RecordKey},
     records::{BroadcastEvent, BroadcastRecord, EndReason, StreamRecord, VideoRecord},
     store::{Stored, wait_for_change},
 };
 
-use super::{claim, commit, report};
-use crate::{app::App, library::videos::find};
+use super::{claim, commit, refusal::Refused, report};
+use crate::{
+    app::App,
+    library::{streams, videos::find},
+};
 
-/// The time for which a broadcast waits for its sender. A stopped sender has to stay away just as long.
+/// The time for which a broadcast waits for its sender.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(60);
 /// The time for which an ended broadcast waits for a silent run.
 const CLOSE_WAIT: Duration = Duration::from_secs(8);
@@ -45,35 +48,42 @@ pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<Vid
     // The stream comes first, so that the sender cannot slip in between.
     let would_return = |one: &&BroadcastRecord| one.end.is_none() && !one.is_over_http && reason.stops_sender();
     if let Some(stream) = video.arriving().filter(would_return).and_then(|one| one.stream) {
-        decide(&*app.journal, || async {
-            let stream = app.store.stream(stream).await?.filter(|stream| stream.value.video == Some(id));
-            Ok::<_, ApiError>(((), stream.as_ref().map(stop_sender).transpose()?))
-        })
-        .await?;
+        let close = |stream: &mut StreamRecord| {
+            if stream.video == Some(id) {
+                stream.close(clock::now());
+            }
+        };
+        streams::rewrite(app, stream, close).await?;
     }
     commit(app, id, BroadcastEvent::Ended(reason)).await
 }
 
-/// Refuses the automatic reconnects of a sender that was stopped. A sender that had said goodbye makes none.
-pub(super) async fn check_not_stopped(app: &App, stream: &Stored<StreamRecord>) -> Result<(), ApiError> {
-    let Some(away) = stream.value.sender_stopped_at.map(|at| clock::now().duration_since(at)) else { return Ok(()) };
+/// Refuses the automatic reconnects of a sender that was stopped.
+pub(super) async fn check_not_closed(app: &App, stream: &Stored<StreamRecord>) -> Result<(), Refused> {
+    let Some(last_attempt) = stream.value.sender_stopped_at else { return Ok(()) };
     let video = if let Some(id) = stream.value.video { app.store.video(id).await? } else { None };
-    let broadcast = video.as_ref().and_then(|video| video.value.broadcast.as_ref());
-    if away.unsigned_abs() >= SILENCE_MAX || broadcast.is_some_and(|broadcast| broadcast.has_left) {
+    let video = video.as_ref().map(|video| &video.value);
+    let now = clock::now();
+    if stream.value.closed_until(video, now).is_none() {
         return Ok(());
     }
-    if away >= ATTEMPT_INTERVAL {
-        // A conflict comes from another attempt, or from a new key.
-        app.journal.commit(stop_sender(stream)?).await.ok();
+    let mut after = stream.value.clone();
+    if now.duration_since(last_attempt) >= ATTEMPT_INTERVAL {
+        after.note_retry(now);
+        let change = Change::new().put(RecordKey::stream(after.id), Expect::At(stream.revision), &after)?;
+        // A conflict comes from another attempt, or from the owner.
+        app.journal.commit(change).await.ok();
     }
-    let reason = broadcast.and_then(|broadcast| broadcast.end).map_or(EndReason::Ended, |(reason, _)| reason);
-    let detail = format!("{} To begin a new broadcast, stop your encoder for a minute.", reason.message());
-    Err(ApiError::new(ProblemType::Conflict, detail))
-}
-
-fn stop_sender(Stored { value, revision }: &Stored<StreamRecord>) -> Result<Change, ApiError> {
-    let stream = StreamRecord { sender_stopped_at: Some(clock::now()), ..value.clone() };
-    Ok(Change::new().put(RecordKey::stream(stream.id), Expect::At(*revision), &stream)?)
+    let closed_for = after.closed_until(video, now).map_or(SignedDuration::ZERO, |until| until.duration_since(now));
+    let wait = match closed_for.as_secs().unsigned_abs().div_ceil(60) {
+        ..=1 => "a minute".to_owned(),
+        minutes => format!("{minutes} minutes"),
+    };
+    let end = video.and_then(|video| video.broadcast.as_ref()?.end);
+    let reason = end.map(|(reason, _)| reason).filter(|reason| reason.stops_sender()).unwrap_or(EndReason::Ended);
+    let detail =
+        format!("{} To send again, reopen the stream on its page, or stop your encoder for {wait}.", reason.message());
+    Err(Refused::new(&reason.view().kind, ApiError::new(ProblemType::Conflict, detail)))
 }
 
 /// Commits what a dead run has stored.

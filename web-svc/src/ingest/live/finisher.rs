@@ -12,7 +12,11 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use triton_api::{RecordKind, VideoId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_media::{Demuxer, live::Joiner, sniff};
+use triton_media::{
+    Demuxer,
+    live::{Joiner, Picture},
+    sniff,
+};
 use triton_metadata::{
     records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRecord},
     store::{Changed, Stored, wait_for_change},
@@ -113,7 +117,8 @@ async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> 
 /// Returns the length of the original, and its extension. The first part comes last, because its index is known only then.
 async fn join(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<(u64, &'static str), ApiError> {
     let part_bytes = usize::try_from(PART_BYTES).map_err(ApiError::internal)?;
-    let mut joiner = (!broadcast.is_over_http).then(Joiner::default);
+    let mut joiner =
+        if broadcast.is_over_http { None } else { Some(Joiner::new(first_picture(app, id, broadcast).await?)) };
     let mut buffer = BytesMut::zeroed(joiner.as_ref().map_or(0, |_| Joiner::HEAD_BYTES));
     let (mut first, mut parts) = (None, 0);
     let read = |number| async move { read_slice(app, &broadcast.slice(id, number)).await };
@@ -145,4 +150,13 @@ async fn join(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<(u6
     };
     put(0, first.freeze()).await?;
     Ok((len_bytes, extension))
+}
+
+async fn first_picture(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Option<Picture>, ApiError> {
+    for number in 0..broadcast.reached().slices {
+        if let Some(picture) = Picture::in_slice(&read_slice(app, &broadcast.slice(id, number)).await?) {
+            return Ok(Some(picture));
+        }
+    }
+    Ok(None)
 }

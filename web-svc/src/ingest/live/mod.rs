@@ -1,7 +1,8 @@
 //! Broadcasts: videos that are still being sent. `crate::library::streams` has the rooms in which they take place.
 //!
 //! 1. A sender arrives by RTMP or HTTP, and `claim` commits a *run* for it.
-//! 2. The `run` stores the input as slices, and its `encoder` stores segments. Neither commits anything while it goes on.
+//! 2. The `run` stores the input as slices, and its `encoder` stores segments, also during gaps. Neither commits anything
+//!    while it goes on.
 //! 3. Any web service finds the newest segment in the storage, and serves its `audience`.
 //! 4. After the `ending`, the `finisher` joins the slices, and the video is encoded like an upload.
 
@@ -12,6 +13,7 @@ mod ending;
 mod finisher;
 mod http_sender;
 pub(crate) mod listener;
+mod refusal;
 mod report;
 pub(crate) mod routes;
 mod rtmp_sender;
@@ -29,7 +31,11 @@ use moka::future::Cache;
 use tokio::sync::Notify;
 use triton_api::{BlobKey, ProblemType, VideoId};
 use triton_http::ApiError;
-use triton_metadata::records::{BroadcastEvent, Event, VideoRecord};
+use triton_media::{
+    RenditionName,
+    live::{LiveFormat, Place},
+};
+use triton_metadata::records::{BroadcastEvent, BroadcastRecord, Event, VideoRecord};
 use triton_ring::RingError;
 
 use self::{
@@ -156,6 +162,40 @@ impl Drop for Slot {
 
 async fn commit(app: &App, id: VideoId, event: BroadcastEvent) -> Result<VideoRecord, ApiError> {
     apply_to(app, id, Event::Broadcast(event)).await
+}
+
+/// Converts a time in the video that viewers get now to the time in its recording, which lacks the gaps of a broadcast.
+pub(crate) async fn recorded_ms(app: &App, video: &VideoRecord, shown_ms: u64) -> u64 {
+    let Some(broadcast) = video.shown_broadcast().filter(|_| video.plays_broadcast()) else { return shown_ms };
+    let Some(format) = &broadcast.format else { return shown_ms };
+    let Ok(number) = u32::try_from((shown_ms.saturating_mul(3) / format.duration_ms(3)).saturating_add(1)) else {
+        return shown_ms;
+    };
+    match read_place(app, video.id, broadcast, number).await {
+        Ok(place) if place.is_filler => format.duration_ms(place.recorded),
+        Ok(place) => shown_ms.saturating_sub(format.duration_ms(number - place.recorded)),
+        Err(_) => shown_ms,
+    }
+}
+
+async fn read_place(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) -> Result<Place, ApiError> {
+    Ok(Place::of(number, &read_segment(app, id, broadcast, &LiveFormat::audio(), number).await?))
+}
+
+/// Reads through the cache, because viewers want the same segments.
+async fn read_segment(
+    app: &App,
+    id: VideoId,
+    broadcast: &BroadcastRecord,
+    rendition: &RenditionName,
+    number: u32,
+) -> Result<Bytes, ApiError> {
+    let key = broadcast.segment(id, rendition.as_str(), number);
+    let key = key.ok_or_else(|| ApiError::not_found("The broadcast has no such rendition."))?;
+    match app.hot_cache.get(&key).await? {
+        Some(blob) => Ok(blob.content.clone()),
+        None => Ok(app.ring.read_all(&key, SLICE_BYTES_MAX).await?),
+    }
 }
 
 /// A lost slice is empty, so that the rest of the broadcast survives it.

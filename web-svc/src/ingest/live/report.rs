@@ -63,7 +63,7 @@ impl Problem {
             Self::SlowLine => {
                 "The picture arrives too slowly. Lower the bit rate in your encoder, or use a better line."
             }
-            Self::SlowMachine => "The server is too slow, so viewers get a lower quality. The recording loses nothing.",
+            Self::SlowMachine => "The server is too slow, so viewers get fewer frames. The recording loses nothing.",
             Self::SlowStorage => "The storage of the server is slow or away. Tell an administrator.",
         };
         LiveReason {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep_until, timeout};
 use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
@@ -10,10 +11,11 @@ use triton_metadata::{
     records::{BroadcastRecord, EndReason, StreamRecord, VideoRecord},
     store::Stored,
 };
-use triton_rtmp::{Kind, Message, Publisher};
+use triton_rtmp::{Kind, Message, Publisher, RtmpError};
 
 use super::{
     Slot, claim, ending, read_slice,
+    refusal::Refused,
     run::{Run, Stop},
 };
 use crate::{app::App, library::streams};
@@ -21,48 +23,49 @@ use crate::{app::App, library::streams};
 /// A slice ends after this time, of the media or of the clock, or at this size.
 const SLICE_TIME: Duration = Duration::from_secs(1);
 const SLICE_BYTES: usize = 2 << 20;
-/// The time from the admission to the first keyframe.
-const FIRST_PICTURE_WAIT: Duration = Duration::from_secs(20);
+/// The time from the admission to the first keyframe, or to enough sound.
+const FIRST_MEDIA_WAIT: Duration = Duration::from_secs(20);
 
 /// Serves a sender that has named its key.
 pub(crate) async fn receive(app: &App, mut publisher: Publisher) {
     let mut writer = FlvWriter::default();
     let begun = app.shutdown.run_until_cancelled(Box::pin(begin(app, &mut publisher, &mut writer))).await;
     match begun {
-        Some(Ok(Some((run, first)))) => Box::pin(run.drive(record(&run, publisher, writer, first))).await,
-        Some(Err(error)) => {
-            tracing::info!(?error, "refused the sender of a broadcast");
-            let is_explained = error.kind() != ProblemType::Internal;
-            publisher.refuse(if is_explained { error.detail() } else { "The server has failed. Try again." }).await;
+        Some(Ok(Some((run, first)))) => {
+            Box::pin(run.drive(record(&run, publisher, writer, first))).await;
+            app.tasks.spawn(run.into_output().fill_after_run().boxed());
         }
+        Some(Err(refused)) => Box::pin(refused.tell(app, publisher)).await,
         Some(Ok(None)) | None => {}
     }
 }
 
-/// The video begins only with a usable picture. `None` if the sender has left before it.
+/// The video begins only with a usable picture or sound. `None` if the sender has left before it.
 async fn begin(
     app: &App,
     publisher: &mut Publisher,
     writer: &mut FlvWriter,
-) -> Result<Option<(Run, Vec<Tag>)>, ApiError> {
+) -> Result<Option<(Run, Vec<Tag>)>, Refused> {
     let (stream, open) = admit(app, publisher.key()).await?;
     app.live.check_room(stream.value.video)?;
     if let Some(open) = &open {
-        claim::wait_for_turn(app, open.id).await?;
+        claim::wait_for_turn(app, open.id).await.map_err(Refused::after_waiting)?;
     }
     if publisher.admit().await.is_err() {
         return Ok(None);
     }
-    let no_picture = |_| ApiError::bad_request("No picture has arrived. Send H.264 video; sound alone does not work.");
-    let Some(picture) = timeout(FIRST_PICTURE_WAIT, next_tag(publisher, writer)).await.map_err(no_picture)?? else {
+    let no_media = |_| {
+        let detail = "Neither a keyframe nor sound has arrived. Send H.264 with a keyframe every two seconds, or AAC.";
+        Refused::new("no-media", ApiError::bad_request(detail))
+    };
+    let Some(mut first) = timeout(FIRST_MEDIA_WAIT, next_tags(publisher, writer)).await.map_err(no_media)?? else {
         return Ok(None);
     };
-    let mut first = vec![picture];
     timeout(SLICE_TIME / 2, read_until_sound(publisher, writer, &mut first)).await.unwrap_or(Ok(()))?;
     let (key, sound) = (publisher.key(), first.last().filter(|tag| !tag.is_video));
     let (video, slot, key_hash) = match claim_run(app, key, sound, open.as_ref()).await {
         // The broadcast has ended just now, or the stream has changed.
-        Err(error) if error.kind() == ProblemType::Conflict => claim_run(app, key, sound, None).await?,
+        Err(refused) if refused.error.kind() == ProblemType::Conflict => claim_run(app, key, sound, None).await?,
         claimed => claimed?,
     };
     let Some(run) = Run::new(app, &video, Some(key_hash), slot) else { return Ok(None) };
@@ -78,11 +81,11 @@ async fn claim_run(
     key: &str,
     sound: Option<&Tag>,
     silent: Option<&VideoRecord>,
-) -> Result<(VideoRecord, Slot, String), ApiError> {
+) -> Result<(VideoRecord, Slot, String), Refused> {
     let (stream, open) = admit(app, key).await?;
     let run_of = |video: &VideoRecord| (video.id, video.arriving().map(BroadcastRecord::run));
     if let Some(open) = open.as_ref().filter(|open| silent.map(run_of) != Some(run_of(open))) {
-        claim::wait_for_turn(app, open.id).await?;
+        claim::wait_for_turn(app, open.id).await.map_err(Refused::after_waiting)?;
     }
     let fits = |one: &&BroadcastRecord| !one.is_over_http && one.run() < BroadcastRecord::RUNS_MAX;
     let former = open.as_ref().and_then(|video| Some((video.id, video.arriving().filter(fits)?)));
@@ -108,11 +111,11 @@ async fn has_same_codec(
 }
 
 /// The stream of a key that may send now, and its open broadcast.
-async fn admit(app: &App, key: &str) -> Result<(Stored<StreamRecord>, Option<VideoRecord>), ApiError> {
+async fn admit(app: &App, key: &str) -> Result<(Stored<StreamRecord>, Option<VideoRecord>), Refused> {
     let wrong =
         || ApiError::new(ProblemType::Unauthorized, "The stream key is wrong. Copy it again, or make a new one.");
     let stream = streams::of_key(app, key).await?.ok_or_else(wrong)?;
-    ending::check_not_stopped(app, &stream).await?;
+    ending::check_not_closed(app, &stream).await?;
     let open = claim::open_broadcast(app, &stream.value).await?;
     claim::check(app, (stream.value.access.owner, stream.value.collection), open.as_ref().map(|video| video.id))
         .await?;
@@ -123,32 +126,34 @@ async fn read_until_sound(
     publisher: &mut Publisher,
     writer: &mut FlvWriter,
     tags: &mut Vec<Tag>,
-) -> Result<(), ApiError> {
+) -> Result<(), Refused> {
     let mut len_bytes = 0;
     while len_bytes < SLICE_BYTES
         && writer.elapsed_ms() < 500
         && tags.last().is_some_and(|tag| tag.is_video)
-        && let Some(tag) = next_tag(publisher, writer).await?
+        && let Some(next) = next_tags(publisher, writer).await?
     {
-        len_bytes += tag.body.len();
-        tags.push(tag);
+        len_bytes += next.iter().map(|tag| tag.body.len()).sum::<usize>();
+        tags.extend(next);
     }
     Ok(())
 }
 
-async fn next_tag(publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<Option<Tag>, ApiError> {
-    while let Ok(Some(message)) = publisher.next().await {
-        if let Some(tag) = writer.take(tag_of(message)).map_err(|error| ApiError::bad_request(error.to_string()))? {
-            return Ok(Some(tag));
+/// `None` if the sender has left.
+async fn next_tags(publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<Option<Vec<Tag>>, Refused> {
+    loop {
+        match take(publisher.next().await, writer)? {
+            Input::Tags(tags) if tags.is_empty() => {}
+            Input::Tags(tags) => return Ok(Some(tags)),
+            Input::Gone { .. } => return Ok(None),
         }
     }
-    Ok(None)
 }
 
 /// Fills the tape until the sender leaves or the run stops it. Returns true if it has said goodbye.
 async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, first: Vec<Tag>) -> bool {
     let started = Instant::now();
-    let (mut slice_start, mut last_picture) = ((started, Duration::ZERO), started);
+    let (mut slice_start, mut last_media) = ((started, Duration::ZERO), started);
     let media_time = |writer: &FlvWriter| Duration::from_millis(writer.elapsed_ms().into());
     let close_slice = |writer: &FlvWriter, (opened, media_start): (Instant, Duration)| {
         let (len_bytes, media_end) = (run.tape.close_slice() as u64, media_time(writer));
@@ -165,26 +170,26 @@ async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, firs
             () = run.stopped.cancelled() => break false,
             () = sleep_until(slice_start.0 + SLICE_TIME) => {
                 slice_start = close_slice(&writer, slice_start);
-                if last_picture.elapsed() > ending::SILENCE_MAX && run.tape.waiting() < 2 {
+                if last_media.elapsed() > ending::SILENCE_MAX && run.tape.waiting() < 2 {
                     run.stop(Stop::End(EndReason::SenderLeft));
                 }
                 continue;
             }
             message = async { run.tape.room().await; publisher.next().await } => message,
         };
-        let tag = match message.map(|message| message.map(|message| writer.take(tag_of(message)))) {
-            Ok(Some(Ok(Some(tag)))) => tag,
-            Ok(Some(Ok(None))) => continue,
-            Ok(Some(Err(codec))) => {
+        let tags = match take(message, &mut writer) {
+            Ok(Input::Tags(tags)) if tags.is_empty() => continue,
+            Ok(Input::Tags(tags)) => tags,
+            Ok(Input::Gone { has_left }) => break has_left,
+            Err(refused) => {
                 close_slice(&writer, slice_start);
                 run.stop(Stop::End(EndReason::Unreadable));
-                publisher.refuse(&codec.to_string()).await;
+                Box::pin(refused.tell(&run.app, publisher)).await;
                 return false;
             }
-            ended => break ended.is_ok(),
         };
-        last_picture = if tag.is_video { Instant::now() } else { last_picture };
-        let len_bytes = run.tape.append(|slice| writer.write(&tag, slice));
+        last_media = Instant::now();
+        let len_bytes = run.tape.append(|slice| tags.iter().for_each(|tag| writer.write(tag, slice)));
         if len_bytes >= SLICE_BYTES || media_time(&writer) >= slice_start.1 + SLICE_TIME {
             slice_start = close_slice(&writer, slice_start);
         }
@@ -197,6 +202,18 @@ async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, firs
     has_left
 }
 
-fn tag_of(Message { kind, timestamp_ms, payload }: Message) -> Tag {
-    Tag { is_video: kind == Kind::Video, time_ms: timestamp_ms, body: payload }
+enum Input {
+    Tags(Vec<Tag>),
+    /// The connection has ended, with or without a goodbye.
+    Gone {
+        has_left: bool,
+    },
+}
+
+fn take(next: Result<Option<Message>, RtmpError>, writer: &mut FlvWriter) -> Result<Input, Refused> {
+    let Ok(Some(Message { kind, timestamp_ms, payload })) = next else {
+        return Ok(Input::Gone { has_left: next.is_ok() });
+    };
+    let tag = Tag { is_video: kind == Kind::Video, time_ms: timestamp_ms, body: payload };
+    writer.take(tag).map(Input::Tags).map_err(Refused::for_codec)
 }

@@ -10,6 +10,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
+use triton_media::live::Place;
 use triton_metadata::{
     journal::RecordKey,
     records::{BroadcastEvent, BroadcastRecord, EndReason, Mark, VideoRecord},
@@ -17,7 +18,9 @@ use triton_metadata::{
 };
 
 use super::{
-    Slot, claim, commit, encoder, ending,
+    Slot, claim, commit,
+    encoder::{self, Output},
+    ending,
     report::{Problem, RunReport},
     tape::Tape,
 };
@@ -41,6 +44,7 @@ pub(super) struct Run {
     /// The record at the start of the run. It knows the keys of all slices and segments up to the end of the run.
     pub(super) broadcast: BroadcastRecord,
     pub(super) tape: Tape,
+    pub(super) output: Output,
     /// The key with which the sender has come, as the stream's record has it.
     key_hash: Option<String>,
     slot: Slot,
@@ -63,9 +67,10 @@ pub(super) enum Stop {
 #[derive(Debug, Default)]
 pub(super) struct Figures {
     pub(super) report: RunReport,
-    pub(super) segments: u32,
+    /// The last stored segment.
+    pub(super) place: Place,
     pub(super) segment_ms: u64,
-    /// True if the encoder leaves out qualities, or cannot keep up.
+    /// True if the encoder leaves out frames, or cannot keep up.
     pub(super) is_machine_slow: bool,
     quota_bytes: Option<u64>,
     /// The bytes beyond the bit rate.
@@ -78,14 +83,21 @@ impl Run {
         let broadcast = video.broadcast.clone()?;
         let (start, stopped, abandoned) = (broadcast.reached(), CancellationToken::new(), CancellationToken::new());
         let (tape, stop) = (Tape::new(start.slices), OnceLock::new());
-        let run = Self { app: app.clone(), id: video.id, broadcast, tape, key_hash, slot, stop, stopped, abandoned };
+        let output = Output::new(app, video.id, &broadcast);
+        let run =
+            Self { app: app.clone(), id: video.id, broadcast, tape, output, key_hash, slot, stop, stopped, abandoned };
         let report = RunReport { run: run.broadcast.run(), bytes: start.bytes, ..RunReport::default() };
-        *run.figures() = Figures { report, segments: start.segments, ..Figures::default() };
+        *run.figures() = Figures { report, place: Place::of(start.segments, &[]), ..Figures::default() };
         Some(run)
     }
 
     pub(super) fn figures(&self) -> MutexGuard<'_, Figures> {
         lock(&self.slot.figures)
+    }
+
+    /// Frees the slot of a run that has stopped.
+    pub(super) fn into_output(self) -> Output {
+        self.output
     }
 
     /// The first reason counts.
@@ -229,14 +241,14 @@ impl Run {
     fn measure(&self, recent: &mut VecDeque<(Instant, Mark)>) {
         let mut figures = self.figures();
         let now @ Mark { slices, segments, bytes } =
-            Mark { slices: self.tape.stored(), segments: figures.segments, bytes: figures.report.bytes };
+            Mark { slices: self.tape.stored(), segments: figures.place.recorded, bytes: figures.report.bytes };
         let is_silent = recent.iter().rev().nth(1).is_some_and(|(_, before)| before.bytes == bytes);
         let is_stalled = recent.back().is_some_and(|(_, before)| before.slices == slices && before.bytes > 0);
         recent.push_back((Instant::now(), now));
         recent.drain(..recent.len().saturating_sub(RECENT_CHECKS));
         let (since, Mark { bytes: bytes_before, segments: segments_before, .. }) = recent[0];
         let elapsed_ms = u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX).max(1);
-        let encoded_ms = u64::from(segments - segments_before) * figures.segment_ms;
+        let encoded_ms = u64::from(segments.saturating_sub(segments_before)) * figures.segment_ms;
         let is_late = recent.len() == RECENT_CHECKS && segments_before > 0 && encoded_ms < elapsed_ms * 3 / 4;
         let is_storage_slow = self.tape.waiting() > if is_stalled { 0 } else { 5 };
         let problems = [
@@ -253,7 +265,7 @@ impl Run {
     async fn close(&self, has_left: bool) {
         let reason = self.stop.get().and_then(|stop| if let Stop::End(reason) = stop { Some(*reason) } else { None });
         let bytes = self.figures().report.bytes;
-        let segments = self.figures().segments;
+        let segments = self.figures().place.number;
         let (run, stop) = (self.broadcast.run(), Mark { slices: self.tape.stored(), segments, bytes });
         tracing::info!(video.id = %self.id, run, ?reason, stop.slices, "no longer receiving a broadcast");
         if self.abandoned.is_cancelled() {

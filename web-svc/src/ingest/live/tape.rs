@@ -1,9 +1,9 @@
 //! The slices of a run on their way to the storage. The encoder reads them from here, so neither waits for the other.
 
-use std::collections::VecDeque;
+use std::{collections::VecDeque, time::Duration};
 
 use bytes::Bytes;
-use tokio::sync::watch;
+use tokio::{sync::watch, time::Instant};
 
 /// The sender has to wait if this much is not stored yet.
 const WAITING_BYTES_MAX: usize = 64 << 20;
@@ -18,6 +18,7 @@ struct State {
     waiting: VecDeque<Bytes>,
     open: Vec<u8>,
     is_finished: bool,
+    arrived_at: Option<Instant>,
 }
 
 /// The answer to a reader.
@@ -33,12 +34,15 @@ pub(super) enum Reading {
 
 impl Tape {
     pub(super) fn new(stored: u32) -> Self {
-        Self(watch::Sender::new(State { stored, ..State::default() }))
+        Self(watch::Sender::new(State { stored, arrived_at: Some(Instant::now()), ..State::default() }))
     }
 
     /// Appends to the open slice, and returns its length.
     pub(super) fn append(&self, write: impl FnOnce(&mut Vec<u8>)) -> usize {
-        self.0.send_modify(|state| write(&mut state.open));
+        self.0.send_modify(|state| {
+            write(&mut state.open);
+            state.arrived_at = Some(Instant::now());
+        });
         self.0.borrow().open.len()
     }
 
@@ -63,6 +67,11 @@ impl Tape {
         self.0.borrow().stored
     }
 
+    /// The time since anything has arrived.
+    pub(super) fn silence(&self) -> Duration {
+        self.0.borrow().arrived_at.map_or(Duration::ZERO, |at| at.elapsed())
+    }
+
     /// The number of slices that wait for the storage.
     pub(super) fn waiting(&self) -> usize {
         self.0.borrow().waiting.len()
@@ -71,7 +80,10 @@ impl Tape {
     /// Notes that the next slice is in the storage.
     pub(super) fn advance(&self) {
         self.0.send_modify(|state| {
-            state.waiting.pop_front();
+            // A browser's slices go to the storage directly.
+            if state.waiting.pop_front().is_none() {
+                state.arrived_at = Some(Instant::now());
+            }
             state.stored += 1;
         });
     }

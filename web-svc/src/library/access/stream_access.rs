@@ -4,7 +4,7 @@ use axum::extract::FromRequestParts;
 use http::{HeaderMap, request::Parts, uri::Uri};
 use triton_accounts::{Action, Identity, finds, may, may_manage_stream};
 use triton_api::{
-    StreamId,
+    StreamId, clock,
     rest::stream::{Stream, StreamKey},
 };
 use triton_http::{
@@ -76,6 +76,11 @@ pub(crate) async fn view(
         Some(id) => visible_video(app, caller, id).await?,
         None => None,
     };
+    // The broadcast may be in the trash.
+    let last = match stream.video.filter(|_| can_manage && stream.sender_stopped_at.is_some()) {
+        Some(id) => app.store.video(id).await?.map(|video| video.value),
+        None => None,
+    };
     let ports = app.live.ports();
     // An API token that may only upload gets a key, too, and needs the server for it.
     let host = ports.host.or_else(|| own_host(app, headers)).filter(|_| can_manage || key.is_some());
@@ -94,6 +99,8 @@ pub(crate) async fn view(
         key,
         is_live: video.as_ref().is_some_and(|video| video.is_on_air()),
         video: video.map(|video| video.id),
+        closed_until: stream.closed_until(last.as_ref(), clock::now()).filter(|_| can_manage),
+        last_refusal: stream.last_refusal.clone().filter(|_| can_manage),
         created_at: stream.created_at,
     })
 }

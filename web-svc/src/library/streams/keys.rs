@@ -22,7 +22,7 @@ pub(super) fn replace(stream: &mut StreamRecord) -> StreamKey {
     let key = format!("{}{}", hex::encode(stream.id.as_bytes()), new_secret());
     // A fast hash is enough, because nobody can guess the secret.
     stream.key_hash = blake3::hash(key.as_bytes()).to_hex().to_string();
-    stream.sender_stopped_at = None;
+    stream.reopen();
     StreamKey::new(key)
 }
 

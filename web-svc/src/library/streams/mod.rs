@@ -94,6 +94,17 @@ pub(crate) async fn replace_key(
     Ok(replaced)
 }
 
+/// Lets encoders in at once, also one that was stopped and is still retrying.
+pub(crate) async fn reopen(app: &App, caller: &Identity, id: StreamId) -> Result<StreamRecord, ApiError> {
+    decide(&*app.journal, || async {
+        let Stored { value: mut stream, revision } = find_managed(app, caller, id).await?;
+        stream.reopen();
+        let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &stream)?;
+        Ok::<_, ApiError>((stream, Some(change)))
+    })
+    .await
+}
+
 /// Deletes a stream and ends its links. Its videos stay.
 pub(crate) async fn delete(app: &App, caller: &Identity, id: StreamId) -> Result<(), ApiError> {
     let links: Vec<LinkId> = decide(&*app.journal, || async {
@@ -113,6 +124,7 @@ pub(crate) async fn begin_broadcast(
     app: &App,
     stream: &Stored<StreamRecord>,
     video: &mut VideoRecord,
+    is_over_http: bool,
 ) -> Result<Change, ApiError> {
     let (mut after, expect) = (stream.value.clone(), Expect::At(stream.revision));
     after.describe(video);
@@ -120,7 +132,11 @@ pub(crate) async fn begin_broadcast(
         entries::check_room(app, &home, 1).await??;
     }
     let change = stream_links::copy_to_new(app, &mut after, video).await?;
-    (after.video, after.has_changed, after.sender_stopped_at) = (Some(video.id), false, None);
+    (after.video, after.has_changed) = (Some(video.id), false);
+    // A stopped encoder may still be retrying when a broadcast from a browser ends.
+    if !is_over_http {
+        after.reopen();
+    }
     Ok(change.put(RecordKey::stream(after.id), expect, &after)?)
 }
 
@@ -173,7 +189,7 @@ fn noted_audience(event: &'static str, stream: &StreamRecord) -> NotedChange {
 }
 
 /// Edits a stream, unless it has been deleted.
-async fn rewrite(app: &App, id: StreamId, edit: impl Fn(&mut StreamRecord)) -> Result<(), ApiError> {
+pub(crate) async fn rewrite(app: &App, id: StreamId, edit: impl Fn(&mut StreamRecord)) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
         let Some(Stored { mut value, revision }) = app.store.stream(id).await? else { return Ok(((), None)) };
         let before = value.clone();

@@ -29,7 +29,11 @@ use crate::{
 const PAGE: usize = 200;
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(show, edit, delete)).routes(routes!(replace_key))
+    OpenApiRouter::new()
+        .routes(routes!(list, create))
+        .routes(routes!(show, edit, delete))
+        .routes(routes!(replace_key))
+        .routes(routes!(reopen))
 }
 
 /// List streams.
@@ -165,6 +169,27 @@ async fn replace_key(
 ) -> Result<(Extension<Unaudited>, Json<Stream>), ApiError> {
     let (stream, key) = streams::replace_key(&app, &caller, stream.id).await?;
     Ok((Extension(Unaudited), Json(view(&app, &caller, &headers, &stream, Some(key)).await?)))
+}
+
+/// Reopen a stream.
+///
+/// After the end of a broadcast, a stream refuses its encoder's automatic reconnects. This lets encoders in at once, so one that
+/// is still running begins a new broadcast. It also clears `last_refusal`. Reopening an open stream is harmless.
+#[utoipa::path(
+    post, path = route::REOPEN, tag = "live", operation_id = "reopenStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    responses(
+        (status = 200, description = "The stream.", body = Stream),
+        (status = 403, description = "You do not manage the stream."),
+        (status = 404, description = "The stream does not exist."),
+    )
+)]
+async fn reopen(
+    State(app): State<App>,
+    ManagedStream { stream, caller }: ManagedStream,
+    headers: HeaderMap,
+) -> Result<Json<Stream>, ApiError> {
+    let stream = streams::reopen(&app, &caller, stream.id).await?;
+    Ok(Json(view(&app, &caller, &headers, &stream, None).await?))
 }
 
 /// Delete a stream.

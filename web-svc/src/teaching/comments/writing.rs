@@ -22,7 +22,10 @@ use super::{
     discussion::{Discussion, Found, Visit},
     pages,
 };
-use crate::base::events::{self, Event};
+use crate::{
+    base::events::{self, Event},
+    ingest::live,
+};
 
 /// A thread with all its replies fits into one change.
 pub(super) const REPLIES_MAX: u32 = 100;
@@ -43,7 +46,7 @@ pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Commen
     let mut record = CommentRecord::new(discussion.id, visit.person, text);
     (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
     if new.reply_to.is_none() {
-        begin_thread(visit, &discussion, new, &mut record)?;
+        begin_thread(visit, &discussion, new, &mut record).await?;
     }
     visit.app.comment_rates.spend(visit.person, discussion.is_managed()).await?;
     let comment = ListedComment { id, record, author_name: name_of(visit.caller) };
@@ -59,7 +62,7 @@ pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Commen
     .await
 }
 
-fn begin_thread(
+async fn begin_thread(
     visit: &Visit<'_>,
     discussion: &Discussion,
     new: &NewComment,
@@ -71,7 +74,7 @@ fn begin_thread(
         if at_ms > complete.map_or(MOMENT_MS_MAX, |published| published.duration_ms) {
             return Err(ApiError::new(ProblemType::Unprocessable, "`at_ms` is after the end of the video."));
         }
-        record.set_moment(video, at_ms);
+        record.set_moment(video, Box::pin(live::recorded_ms(visit.app, video, at_ms)).await);
     }
     record.private = new.private || visit.is_only_private(discussion);
     let is_at_home = discussion.id.collection_id.is_none_or(|id| Some(id) == video.collection);

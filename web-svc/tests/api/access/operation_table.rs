@@ -157,6 +157,7 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "editStream"
         | "deleteStream"
         | "replaceStreamKey"
+        | "reopenStream"
         | "listStreamLinks"
         | "createStreamLink"
         | "deleteStreamLink" => Access::OfCollection,

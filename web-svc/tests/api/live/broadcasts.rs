@@ -55,9 +55,12 @@ async fn broadcast_plays_at_once_and_becomes_a_video_with_every_frame() {
     assert_eq!(frames, (0..200).collect::<Vec<_>>());
     room.assert_in_sync(&video, &frames, &[1, 4, 7]).await;
     // Open players watch on.
-    assert!(room.text(&format!("{live}index.m3u8")).await.ends_with("seg-00009.m4s\n#EXT-X-ENDLIST\n"));
+    assert!(room.text(&format!("{live}index.m3u8")).await.ends_with(".m4s\n#EXT-X-ENDLIST\n"));
+    let edge = room.edge(&live).await;
+    assert_eq!(edge.recorded, 9);
     let pinned = room.text(&format!("{dash}?broadcast")).await;
-    assert!(pinned.contains(r#"mediaPresentationDuration="PT8.64S""#) && pinned.contains("<BaseURL>1/"), "{pinned}");
+    let length = format!(r#"mediaPresentationDuration="PT{}S""#, f64::from(edge.number * 96) / 100.0);
+    assert!(pinned.contains(&length) && pinned.contains("<BaseURL>1/"), "{pinned}");
     assert_eq!(frame_numbers(&room.save(&live).await).last(), Some(&199));
 
     let keep = json!({"keep": [{"start_ms": 2000, "end_ms": 4000}]});
@@ -86,6 +89,7 @@ async fn returning_sender_continues_with_another_size_and_sound() {
     let frames = room.frames(&video, "144p").await;
     assert!(frames.is_sorted() && frames.last() == Some(&299), "{frames:?}");
     room.assert_in_sync(&video, &frames, &[6, 11]).await;
+    room.assert_fits_init(&live).await;
 
     // Nobody returns.
     eventually(SETTLE_DEADLINE, || async {
@@ -97,6 +101,7 @@ async fn returning_sender_continues_with_another_size_and_sound() {
     let video = room.ready(&path).await;
     let mut frames = room.frames(&video, "144p").await;
     room.assert_in_sync(&video, &frames, &[5, 7, 9, 11]).await;
+    assert_eq!(video["height"], 288, "the size of the largest part");
     assert!(frames.len() < 310, "the time between two connections is left out");
     frames.dedup();
     assert_eq!(frames, (0..300).collect::<Vec<_>>());

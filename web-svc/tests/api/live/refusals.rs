@@ -1,9 +1,12 @@
 //! Senders that are refused or stopped.
 
-use std::{path::PathBuf, time::Duration};
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use reqwest::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 use triton_api::clock;
 use triton_testkit::{eventually, rtmp_argument};
 
@@ -28,6 +31,13 @@ async fn start(arguments: &[&str]) -> (TestApp, People, Room) {
     (web, people, room)
 }
 
+/// Checks that a sender is refused with these words, and that its stream keeps the reason.
+async fn assert_refused_as(room: &Room, clip: &Path, words: &str, kind: &str) {
+    room.assert_refused(clip, words).await;
+    let refusal = room.owner.json(&room.path()).await["last_refusal"].take();
+    assert!(refusal["kind"] == kind && refusal["message"].as_str().unwrap().contains(words), "{refusal}");
+}
+
 /// Checks that a broadcast has ended for this reason, and that its video has a file.
 async fn assert_kept(room: &Room, path: &str, reason: &str) {
     let video = room.wait(path, |video| video["download"].is_string()).await;
@@ -39,27 +49,27 @@ async fn assert_kept(room: &Room, path: &str, reason: &str) {
 async fn one_sender_has_a_stream_until_somebody_ends_it() {
     let (web, people, mut room) = start(&["--broadcasts-max=1"]).await;
     let clip = room.clip(2, "128:72", "");
-    room.assert_refused(&room.clip(2, "128:72", "-c:v flv"), "not H.264").await;
-    room.assert_refused(&room.clip(2, "128:72", "-c:a pcm_s16le -ar 44100"), "neither AAC nor MP3").await;
+    assert_refused_as(&room, &room.clip(2, "128:72", "-c:v flv"), "not H.264", "video-codec").await;
+    assert_refused_as(&room, &room.clip(2, "128:72", "-c:a pcm_s16le -ar 44100"), "neither AAC nor MP3", "audio-codec")
+        .await;
     let key = room.stream["key"].take();
     room.stream["key"] = json!(format!("{}{}", &key.as_str().unwrap()[..32], "0".repeat(32)));
     room.assert_refused(&clip, "key is wrong").await;
     room.stream["key"] = key;
+    assert_eq!(room.owner.json(&room.path()).await["last_refusal"]["kind"], "audio-codec", "strangers leave no trace");
 
     assert!(room.owner.json(&room.path()).await["video"].is_null(), "a refused sender leaves no video");
 
     let sender = room.send(ENDLESS, &clip, "").await;
     let path = room.next_video("").await;
-    room.assert_refused(&clip, "already sending").await;
-    Room::of(&people.creator, json!({"title": "Gym"})).await.assert_refused(&clip, "its limit").await;
+    assert_refused_as(&room, &clip, "already sending", "busy").await;
+    assert_refused_as(&Room::of(&people.creator, json!({"title": "Gym"})).await, &clip, "its limit", "server-limit")
+        .await;
     room.end(&path).await;
     assert_stopped(sender, "was ended");
-    // Each attempt begins the minute anew.
-    for _ in 0..2 {
-        clock::advance(Duration::from_secs(40));
-        room.assert_refused(&clip, "for a minute").await;
-    }
-    clock::advance(Duration::from_secs(60));
+    clock::advance(Duration::from_secs(20));
+    room.assert_refused(&clip, "was ended").await;
+    clock::advance(Duration::from_secs(180));
     let sender = room.send(ENDLESS, &clip, "").await;
     let next = room.next_video(&path).await;
     assert_kept(&room, &path, "ended").await;
@@ -70,6 +80,34 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
     let is_original =
         |file: &PathBuf| ["0,live-", "0,original-"].iter().any(|name| file.to_str().unwrap().contains(name));
     web.tidy_until(|| async { !walk(&web.data_dir().join("node/blobs")).iter().any(is_original) }).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn stream_stays_closed_to_a_retrying_encoder_until_its_owner_reopens_it() {
+    let (_web, people, room) = start(&[]).await;
+    room.owner.send(Method::PATCH, &room.path(), json!({"visibility": "public"}), 200).await;
+    let clip = room.clip(2, "128:72", "");
+    let sender = room.send(ENDLESS, &clip, "").await;
+    let path = room.next_video("").await;
+    room.end(&path).await;
+    assert_stopped(sender, "was ended");
+    // A broadcast from a browser does not let the encoder in.
+    let other = room.owner.send(Method::POST, "/api/v1/broadcasts", json!({"stream": room.stream["id"]}), 201).await;
+    let other = format!("/api/v1/videos/{}", other["id"].as_str().unwrap());
+    room.end(&other).await;
+    for pause_seconds in [30, 55, 90, 140] {
+        clock::advance(Duration::from_secs(pause_seconds));
+        assert_refused_as(&room, &clip, "reopen the stream", "ended").await;
+    }
+
+    let is_open = |stream: Value| stream["closed_until"].is_null() && stream["last_refusal"].is_null();
+    assert!(room.owner.json(&room.path()).await["closed_until"].is_string());
+    assert!(is_open(people.viewer.json(&room.path()).await), "only managers learn of refusals");
+    let reopen = format!("{}/reopen", room.path());
+    people.viewer.send(Method::POST, &reopen, json!({}), 403).await;
+    assert!(is_open(room.owner.send(Method::POST, &reopen, json!({}), 200).await));
+    room.send_all("", &clip, "").await;
+    assert_ne!(room.next_video(&other).await, path);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -99,7 +137,7 @@ async fn broadcast_follows_the_audience_the_key_and_the_rights_of_its_stream() {
     people.admin.send(Method::PATCH, &owner, json!({"role": "viewer"}), 200).await;
     assert_stopped(sender, "may no longer upload");
     room.owner = people.admin;
-    room.assert_refused(&clip, "may no longer upload").await;
+    assert_refused_as(&room, &clip, "may no longer upload", "not-allowed").await;
     assert_kept(&room, &second, "not-allowed").await;
 }
 
@@ -122,7 +160,7 @@ async fn limits_end_a_broadcast_and_keep_its_video() {
     assert_stopped(room.send("-readrate 10 -stream_loop -1", &small, "").await, "space is full");
     assert_kept(&room, &room.next_video("").await, "quota").await;
     clock::advance(Duration::from_secs(60));
-    room.assert_refused(&small, "space is full").await;
+    assert_refused_as(&room, &small, "space is full", "quota").await;
 
     // A broadcast without any slice leaves nothing behind.
     let empty = people.owner.send(Method::POST, "/api/v1/broadcasts", json!({}), 201).await;

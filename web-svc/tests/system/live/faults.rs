@@ -102,7 +102,7 @@ async fn broadcast_is_recovered_without_any_catalog_and_backed_up() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn slow_machine_drops_a_quality_and_keeps_the_original() {
+async fn slow_machine_drops_frames_and_keeps_the_original() {
     let web = WebService::start(&[NO_ENCODING, &[RTMP]].concat()).await;
     let room = public_room(&web).await;
     let (clip, picture) = (room.file("flv"), ["-f", "lavfi", "-i", "testsrc2=s=854x480:r=25:d=2"].map(str::to_owned));
@@ -136,10 +136,10 @@ async fn slow_machine_drops_a_quality_and_keeps_the_original() {
         assert_eq!(errors, "");
         String::from_utf8(output).unwrap().lines().map(|line| line.parse().unwrap()).collect::<Vec<u32>>()
     };
-    let mut shown = heights(&room.save(&live).await);
-    let (count, original) = (shown.len(), room.file("flv"));
-    shown.dedup();
-    assert_eq!(shown, [480, 360], "players of the best quality play on");
+    let (shown, original) = (heights(&room.save(&live).await), room.file("flv"));
+    let count = 24 * room.segments(&live).await;
+    assert!(shown.len() < count && shown.iter().all(|height| *height == 480), "{} of {count} frames", shown.len());
+    room.assert_fits_init(&live).await;
     room.wait(&path, |video| video["download"].is_string()).await;
     fs::write(&original, room.owner.get(&format!("{path}/download")).await.1).unwrap();
     let kept = heights(original.to_str().unwrap());

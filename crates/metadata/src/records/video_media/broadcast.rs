@@ -1,8 +1,8 @@
 //! The broadcast from which a video comes: its slices, its live generation, and its end.
 //!
 //! A *run* is one process that receives and encodes. Reads trust any replica, so two runs must never write one key: the keys
-//! contain the number of the run, and the record tells where each run begins. Between two runs nothing is committed, so only
-//! the storage knows how far the current one has come.
+//! contain the number of the run, and the record tells where each run begins. A run commits nothing until it stops, so only
+//! the storage knows how far it has come.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -77,6 +77,11 @@ pub enum BroadcastEvent {
         run: u32,
         stop: Mark,
         has_left: bool,
+    },
+    /// A stopped run has stored one more segment while the broadcast waits for its sender.
+    Filled {
+        run: u32,
+        segment: u32,
     },
     Ended(EndReason),
     /// The original is stored.
@@ -229,6 +234,11 @@ impl Media {
             BroadcastEvent::Stopped { run, stop, has_left } => {
                 require(is_current(run), LATE)?;
                 (broadcast.stop, broadcast.has_left) = (Some(stop), has_left);
+            }
+            BroadcastEvent::Filled { run, segment } => {
+                let is_next = broadcast.stop.is_some_and(|stop| stop.segments + 1 == segment);
+                require(is_next && run == broadcast.run() && broadcast.end.is_none(), LATE)?;
+                broadcast.stop = broadcast.stop.map(|stop| Mark { segments: segment, ..stop });
             }
             BroadcastEvent::Ended(reason) => broadcast.end = broadcast.end.or(Some((reason, now))),
             BroadcastEvent::Joined { len_bytes, file_name } => {

@@ -116,7 +116,7 @@ async fn status(
 /// End a broadcast.
 ///
 /// The video keeps everything that has arrived, and plays on. The sender is disconnected, and its reconnects are refused until
-/// it has been away for a minute. Ending it again is harmless.
+/// it stops trying or the stream is reopened. Ending it again is harmless.
 #[utoipa::path(
     post, path = route::END, tag = "live", operation_id = "endBroadcast", params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(

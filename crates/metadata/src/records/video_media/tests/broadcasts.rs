@@ -95,6 +95,20 @@ fn broadcast_refuses_late_runs_and_everything_that_needs_a_file() {
 }
 
 #[test]
+fn fillers_extend_a_stopped_run_until_the_sender_returns_or_the_broadcast_ends() {
+    let stopped = BroadcastEvent::Stopped { run: 3, stop: mark(20, 19), has_left: false };
+    let filled = |segment| Event::Broadcast(BroadcastEvent::Filled { run: 3, segment });
+    let returned = BroadcastEvent::Continued { run: 4, start: mark(20, 19), process: String::new() };
+    for next in [returned, BroadcastEvent::Ended(EndReason::Ended)] {
+        let mut video = video_after(three_runs().into_iter().chain([stopped.clone()]));
+        assert_eq!([21, 20, 20].map(|segment| video.apply(filled(segment)).is_ok()), [false, true, false]);
+        video.apply(Event::Broadcast(next)).unwrap();
+        assert!(video.apply(filled(21)).is_err());
+        assert_eq!(video.arriving().unwrap().reached(), mark(20, 20));
+    }
+}
+
+#[test]
 fn recovery_ends_a_broadcast_with_the_slices_or_the_parts_that_exist() {
     let complete = video_after(three_runs());
     let id = complete.id;

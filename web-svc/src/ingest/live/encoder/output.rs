@@ -1,0 +1,235 @@
+//! Stores the segments of a run, and fillers while nothing arrives.
+//!
+//! Other people's players give up if a playlist stands still, or if it falls behind the clock. A filler shows the last picture
+//! without sound. It shifts all later segments, so the encoder and the original know nothing of it.
+
+use std::{sync::Arc, time::Duration};
+
+use bytes::Bytes;
+use futures_util::future::try_join_all;
+use tokio::{
+    sync::Mutex,
+    time::{Instant, sleep},
+};
+use triton_api::{ProblemType, VideoId, clock};
+use triton_http::ApiError;
+use triton_media::live::{LiveFormat, LiveSegment, Place};
+use triton_metadata::records::{BroadcastEvent, BroadcastRecord};
+
+use super::rhythm::Rhythm;
+use crate::{
+    app::App,
+    ingest::live::{commit, read_place, read_segment, run::Run},
+};
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// A gap begins only after this time without input. A slow encoder catches up by itself.
+const SILENCE: Duration = Duration::from_secs(1);
+/// The time that a sender who has returned may need for the next segment.
+const RETURN_TIME_MAX: Duration = Duration::from_secs(10);
+/// In a gap, fillers keep the end of the manifests at most this far behind the clock.
+const LAG_MAX: Duration = Duration::from_millis(2600);
+/// The most fillers in a row. They last three times as long as a broadcast waits for its sender.
+const FILLERS_MAX: u32 = 180;
+
+pub(in crate::ingest::live) struct Output {
+    app: App,
+    id: VideoId,
+    broadcast: BroadcastRecord,
+    /// Locked while a segment is stored, because a key must never get two contents.
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// The last stored segment.
+    place: Place,
+    /// Set as soon as viewers get the broadcast.
+    aired: Option<Arc<LiveFormat>>,
+    rhythm: Rhythm,
+    /// The number of fillers in a row. `None` outside of gaps.
+    fillers: Option<u32>,
+    filler: Option<Arc<LiveSegment>>,
+}
+
+impl Output {
+    pub(in crate::ingest::live) fn new(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Self {
+        Self { app: app.clone(), id, broadcast: broadcast.clone(), state: Mutex::default() }
+    }
+
+    /// Finds the place at which the former run has stopped.
+    pub(super) async fn resume(&self) -> Place {
+        let Some(format) = &self.broadcast.format else { return Place::default() };
+        let number = self.broadcast.reached().segments;
+        let place = loop {
+            match read_place(&self.app, self.id, &self.broadcast, number).await {
+                Ok(place) => break place,
+                // Live viewers then miss as much as the earlier gaps have lasted.
+                Err(error) if error.kind() == ProblemType::NotFound => break Place::of(number, &[]),
+                Err(error) => self.pause_after(&error).await,
+            }
+        };
+        let aired = Some(Arc::new(format.clone()));
+        let rhythm = Rhythm::resumed(Instant::now());
+        *self.state.lock().await = State { place, aired, rhythm, fillers: Some(0), filler: None };
+        place
+    }
+
+    /// Stores the encoder's next segment, however long that takes.
+    pub(super) async fn store(&self, format: &LiveFormat, segment: &LiveSegment) -> Place {
+        let mut state = self.state.lock().await;
+        let place = state.place.next(false);
+        while let Err(error) = self.put(format, segment, place).await {
+            self.pause_after(&error).await;
+        }
+        state.place = place;
+        state.rhythm.note_segment(Instant::now(), length(format, 1));
+        state.fillers = None;
+        state.filler = None;
+        place
+    }
+
+    /// Shows the broadcast to viewers, unless they have it.
+    pub(super) async fn air(&self, format: &LiveFormat) {
+        let mut state = self.state.lock().await;
+        while state.aired.is_none() {
+            let event = BroadcastEvent::Aired { run: self.broadcast.run(), format: format.clone() };
+            match commit(&self.app, self.id, event).await {
+                Ok(_) => state.aired = Some(Arc::new(format.clone())),
+                Err(error) => self.pause_after(&error).await,
+            }
+        }
+    }
+
+    /// Returns when no segment is half stored.
+    pub(super) async fn settle(&self) {
+        drop(self.state.lock().await);
+    }
+
+    /// Fills the gaps in the input of a run.
+    pub(super) async fn fill_gaps<T>(&self, run: &Run) -> T {
+        let mut silent_at = Instant::now();
+        loop {
+            let is_silent = run.tape.silence() >= SILENCE;
+            if is_silent {
+                silent_at = Instant::now();
+            }
+            let is_returning = silent_at.elapsed() < RETURN_TIME_MAX && self.state.lock().await.fillers.is_some();
+            let filled = if is_silent || is_returning { self.fill_if_due().await } else { Ok(None) };
+            match filled {
+                Ok(Some(place)) => run.figures().place = place,
+                Ok(None) => sleep(CHECK_INTERVAL).await,
+                Err(error) => self.pause_after(&error).await,
+            }
+        }
+    }
+
+    /// Fills the gap after the run has stopped, until another one begins or the broadcast ends.
+    pub(in crate::ingest::live) async fn fill_after_run(self) {
+        let run = self.broadcast.run();
+        let fill = async {
+            while self.is_waiting_for_sender().await? {
+                match self.fill_if_due().await? {
+                    Some(Place { number: segment, .. }) => {
+                        commit(&self.app, self.id, BroadcastEvent::Filled { run, segment }).await?;
+                    }
+                    None => sleep(CHECK_INTERVAL).await,
+                }
+            }
+            Ok::<_, ApiError>(())
+        };
+        if let Some(Err(error)) = self.app.shutdown.run_until_cancelled(fill).await {
+            tracing::debug!(video.id = %self.id, ?error, "no longer filling the gap of a broadcast");
+        }
+    }
+
+    async fn is_waiting_for_sender(&self) -> Result<bool, ApiError> {
+        let video = self.app.store.video(self.id).await?.map(|video| video.value);
+        let broadcast = video.as_ref().filter(|video| video.deleted_at.is_none()).and_then(|video| video.arriving());
+        Ok(broadcast.is_some_and(|now| now.run() == self.broadcast.run() && now.stop.is_some() && now.end.is_none()))
+    }
+
+    /// Returns the place of the filler if it has stored one.
+    async fn fill_if_due(&self) -> Result<Option<Place>, ApiError> {
+        let (format, last, known) = {
+            let state = self.state.lock().await;
+            let Some(format) = state.aired.clone().filter(|format| self.is_due(&state, format)) else {
+                return Ok(None);
+            };
+            (format, state.place, state.filler.clone())
+        };
+        let filler = match known {
+            Some(filler) => filler,
+            None => Arc::new(Box::pin(self.make_filler(&format, last.number)).await?),
+        };
+        let mut state = self.state.lock().await;
+        if state.place != last {
+            return Ok(None);
+        }
+        let place = last.next(true);
+        while let Err(error) = self.put(&format, &filler, place).await {
+            // After a run that was cut off, the key may have another content.
+            if !self.is_current().await {
+                return Err(error);
+            }
+            self.pause_after(&error).await;
+        }
+        state.place = place;
+        state.rhythm.note_filler(Instant::now(), length(&format, 1));
+        state.fillers = Some(state.fillers.unwrap_or(0) + 1);
+        state.filler = Some(filler);
+        Ok(Some(place))
+    }
+
+    /// Returns false once the run has stopped, and its encoder can write nothing more.
+    async fn is_current(&self) -> bool {
+        let Ok(video) = self.app.store.video(self.id).await else { return true };
+        let broadcast = video.as_ref().and_then(|video| video.value.arriving());
+        broadcast.is_some_and(|now| now.run() == self.broadcast.run() && now.stop.is_none())
+    }
+
+    fn is_due(&self, state: &State, format: &LiveFormat) -> bool {
+        let age = Duration::try_from(clock::now().duration_since(self.broadcast.started_at)).unwrap_or_default();
+        let is_behind = age > length(format, state.place.number) + LAG_MAX;
+        match state.fillers {
+            Some(FILLERS_MAX..) => false,
+            Some(1..) if is_behind => true,
+            _ => state.rhythm.is_overdue(Instant::now()),
+        }
+    }
+
+    async fn make_filler(&self, format: &LiveFormat, last: u32) -> Result<LiveSegment, ApiError> {
+        let best = &format.names()[0];
+        let read = |number| read_segment(&self.app, self.id, &self.broadcast, best, number);
+        let input = Bytes::from([read(0).await?, read(last).await?].concat());
+        let filler = self.app.pipeline.encode_filler(format, input, &self.app.shutdown).await;
+        filler.map_err(ApiError::internal)
+    }
+
+    async fn put(&self, format: &LiveFormat, segment: &LiveSegment, place: Place) -> Result<(), ApiError> {
+        let names = format.names();
+        let put = async |position: usize, number: u32, content: &Bytes| {
+            let key = names.get(position).and_then(|name| self.broadcast.segment(self.id, name.as_str(), number));
+            let Some(key) = key else { return Ok(()) };
+            self.app.ring.put(&key, content.clone()).await.map(drop)
+        };
+        if place.number == 1 {
+            try_join_all((0..segment.inits.len()).map(|at| put(at, 0, &segment.inits[at].content))).await?;
+        }
+        let files = segment.files(place).map_err(ApiError::internal)?;
+        let Some((audio, rungs)) = files.split_last() else { return Ok(()) };
+        try_join_all((0..rungs.len()).map(|at| put(at, place.number, &rungs[at]))).await?;
+        // The audio comes last, so it proves that the whole segment exists.
+        Ok(put(rungs.len(), place.number, audio).await?)
+    }
+
+    async fn pause_after(&self, error: &ApiError) {
+        tracing::warn!(video.id = %self.id, ?error, "cannot store a segment of a broadcast yet");
+        sleep(RETRY_INTERVAL).await;
+    }
+}
+
+fn length(format: &LiveFormat, segments: u32) -> Duration {
+    Duration::from_millis(format.duration_ms(segments))
+}
