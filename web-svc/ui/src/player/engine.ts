@@ -19,8 +19,8 @@ export interface EngineEvents {
   onFailure(failure: Failure): void;
   /** The browser allows playback only without sound. */
   onSilenced(): void;
-  /** The length of a broadcast so far. It is infinite after the end. */
-  onListed(listed_s: number): void;
+  /** The length of a broadcast so far. It is infinite after the end. In a gap, it grows by still pictures. */
+  onListed(listed_s: number, isInGap?: boolean): void;
   /** Playback waits this long for a server that encodes too slowly. Null when it continues. */
   onWait(left_s: number | null): void;
 }

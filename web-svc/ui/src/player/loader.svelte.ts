@@ -84,7 +84,7 @@ export class Loader {
         },
         onFailure: (failure) => void (this.#engine === engine && this.#fail(failure, media)),
         onSilenced: () => (this.silenced = true),
-        onListed: (listed_s) => this.edge.update(listed_s),
+        onListed: (listed_s, isInGap) => this.edge.update(listed_s, isInGap),
         onWait: (left_s) => (this.wait_s = left_s),
       });
       this.#engine = engine;

@@ -131,6 +131,14 @@ describe('a live player', () => {
     expect(edge.interruption).toBeNull();
   });
 
+  it('reports a missing signal while the server repeats the last picture', () => {
+    edge.update(edge.listed_s + SEGMENT_S, true);
+    vi.advanceTimersByTime(1000);
+    expect(edge.interruption).toBe('signal');
+    pass(2);
+    expect(edge.interruption).toBeNull();
+  });
+
   it('plays the rest at normal speed after the end', () => {
     pass(2, true);
     edge.update(Infinity);

@@ -25,6 +25,8 @@ export class LiveEdge {
   #stalled_ms: number | null = null;
   #answered_ms = performance.now();
   #grown_ms = performance.now();
+  /** Nothing reaches the server, which repeats the last picture. */
+  #isInGap = false;
 
   /** Follows a media element until the returned function is called. */
   attach(media: HTMLVideoElement): () => void {
@@ -52,7 +54,8 @@ export class LiveEdge {
   }
 
   /** Call it with each manifest. `listed_s` is infinite after the end. */
-  update(listed_s: number): void {
+  update(listed_s: number, isInGap = false): void {
+    this.#isInGap = isInGap;
     this.#answered_ms = performance.now();
     this.hasEnded = listed_s === Infinity;
     if (this.hasEnded || listed_s <= this.listed_s) return;
@@ -113,7 +116,8 @@ export class LiveEdge {
   #checkSilence(media: HTMLVideoElement): void {
     const now_ms = performance.now();
     const isWaiting = media.readyState === 0 || (!media.paused && media.readyState < media.HAVE_FUTURE_DATA);
-    if (!isWaiting || now_ms - this.#grown_ms < SILENCE_MS) this.interruption = null;
+    const isStalled = isWaiting && now_ms - this.#grown_ms >= SILENCE_MS;
+    if (!isStalled) this.interruption = this.#isInGap && this.isFollowing ? 'signal' : null;
     else if (now_ms - this.#answered_ms > SILENCE_MS - CHECK_MS) this.interruption = 'connection';
     else this.interruption = this.#isNear(media) ? 'signal' : null;
   }

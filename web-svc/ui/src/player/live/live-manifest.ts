@@ -1,4 +1,4 @@
-/** Makes shaka take the live edge from the manifest. It would use the clock, but media time lags that after a sender has returned. */
+/** Makes shaka take the live edge from the manifest. It would use the clock, from which a slow or uneven sender strays. */
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { listed_s } from '../growing-manifest';
@@ -8,6 +8,8 @@ export const LIVE_TYPE = 'application/x-live-dash';
 
 /** Half of the server's period. Each wait for a manifest adds to the delay. */
 const UPDATE_S = 0.5;
+/** Marks a manifest while nothing arrives from the sender. */
+const GAP_SCHEME = 'urn:tritontube:gap';
 
 shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
   const parser = new shaka.dash.DashParser() as unknown as shaka.extern.ManifestParser;
@@ -29,11 +31,11 @@ shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
 });
 
 /** Prepares a player for a broadcast. `onListed` gets its length with each manifest, and infinity after its end. */
-export function configureLive(player: shaka.Player, onListed: (listed_s: number) => void): void {
+export function configureLive(player: shaka.Player, onListed: (listed_s: number, isInGap: boolean) => void): void {
   const manifestPreprocessorTXml = (mpd: shaka.extern.xml.Node): void => {
     const isDynamic = mpd.attributes.type === 'dynamic';
     if (isDynamic) Object.assign(mpd.attributes, { availabilityStartTime: '2000-01-01T00:00:00Z', suggestedPresentationDelay: 'PT0S' });
-    onListed(isDynamic ? listed_s(mpd) : Infinity);
+    onListed(isDynamic ? listed_s(mpd) : Infinity, mpd.children.some(marksGap));
   };
   player.configure({
     // The next update follows anyway. After long retries, shaka would ask less often.
@@ -43,6 +45,10 @@ export function configureLive(player: shaka.Player, onListed: (listed_s: number)
     // When the length becomes known, shaka would wait for ever for an event that browsers send only if media is removed.
     mediaSource: { durationReductionEmitsUpdateEnd: false },
   });
+}
+
+function marksGap(node: shaka.extern.xml.Node | string): boolean {
+  return typeof node !== 'string' && node.attributes.schemeIdUri === GAP_SCHEME;
 }
 
 /** Moves the start of the clock so that the edge is the end of the last segment. */
