@@ -36,6 +36,10 @@ export function replaceStreamKey(id: string): Promise<Stream> {
   return bodyOf(api.POST('/api/v1/streams/{id}/key', { params: { path: { id } } }));
 }
 
+export function reopenStream(id: string): Promise<Stream> {
+  return bodyOf(api.POST('/api/v1/streams/{id}/reopen', { params: { path: { id } } }));
+}
+
 export async function deleteStream(id: string): Promise<void> {
   await api.DELETE('/api/v1/streams/{id}', { params: { path: { id } } });
 }

@@ -1,4 +1,4 @@
-/** The problems of a broadcast and the reasons for its end, in the person's language. Newer servers may know more kinds. */
+/** The problems of a broadcast, and the reasons for its end or its refusal, in the person's language. Newer servers may know more kinds. */
 
 import type { BroadcastReason } from '../api/broadcasts';
 import { m } from '../paraglide/messages';
@@ -24,6 +24,23 @@ const ENDS: Texts = {
   storage: m.live_end_storage,
   unreadable: m.live_end_unreadable,
 };
+
+const REFUSALS: Texts = {
+  ended: m.live_refusal_ended,
+  busy: m.live_refusal_busy,
+  'video-codec': m.live_refusal_video_codec,
+  'audio-codec': m.live_refusal_audio_codec,
+  'no-media': m.live_refusal_no_media,
+  'not-allowed': m.live_refusal_not_allowed,
+  'server-limit': m.live_refusal_server_limit,
+  quota: m.live_refusal_quota,
+  bitrate: m.live_end_bitrate,
+  unreadable: m.live_end_unreadable,
+};
+
+export function refusalText({ kind, message }: BroadcastReason): string {
+  return REFUSALS[kind]?.() ?? message;
+}
 
 export function problemText({ kind, message }: BroadcastReason): string {
   return PROBLEMS[kind]?.() ?? message;

@@ -16,6 +16,7 @@
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
   import { pageTitle } from '../site/site.svelte';
+  import Refusal from './Refusal.svelte';
   import Sending from './Sending.svelte';
   import StreamForm from './StreamForm.svelte';
   import StreamLinks from './StreamLinks.svelte';
@@ -77,6 +78,7 @@
     </div>
     <div class="parts">
       <div>
+        <Refusal {stream} onReopened={(reopened) => (stream = reopened)} />
         <Sending {stream} />
         <StreamLinks {stream} />
       </div>

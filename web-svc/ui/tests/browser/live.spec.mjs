@@ -79,6 +79,18 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await expect(page.locator(`[data-video="${video}"]`).getByText('Live', { exact: true })).toBeVisible();
     await expectHlsJsToPlay(page, playback.hls);
   });
+
+  await test.step('the end closes the stream until its owner reopens it', async () => {
+    const { video } = await owner.send('GET', `/streams/${stream.id}`);
+    await owner.send('POST', `/videos/${video}/end`);
+    await sender.stop();
+    sender.start(stream.address);
+    await owner.visit(`/streams/${stream.id}`);
+    await expect(page.getByText('It tried to go on after its broadcast was ended')).toBeVisible();
+    await owner.picture('stream-closed');
+    await button(page, 'Reopen stream').click();
+    await expect(button(page, 'Reopen stream')).toHaveCount(0);
+  });
 });
 
 test('a viewer goes back, returns to live, and watches through an interruption and the end', async ({ sender, openSession }) => {
@@ -123,8 +135,8 @@ test('a viewer goes back, returns to live, and watches through an interruption a
     await expect(note).toBeVisible();
     await guest.screenshot('stream-interrupted');
     sender.start(stream.address);
-    await expectProgress(page, 2);
     await expect(note).toHaveCount(0);
+    await expectProgress(page, 2);
     const lead_s = () => page.evaluate(() => window.triton.player.seekRange().end - window.triton.video.currentTime);
     await expect.poll(lead_s).toBeLessThan(LEAD_MAX_S);
     expect((await owner.send('GET', `/streams/${stream.id}`)).video).toBe(video);

@@ -14,6 +14,7 @@
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../site/site.svelte';
   import FileNotices from '../../watch/FileNotices.svelte';
+  import Refusal from '../Refusal.svelte';
   import Room from './Room.svelte';
   import { WaitingAudience } from './waiting';
 
@@ -56,6 +57,7 @@
     {#snippet below(shown, player)}
       {#if session.user}<Comments video={shown} {player} onChange={() => waiting.renew()} />{/if}
     {/snippet}
+    {#if !video?.live}<Refusal {stream} onReopened={() => void waiting.renew()} />{/if}
     {#if video?.live && video.can_manage}
       {#key video.id}<BroadcastPanel id={video.id} onEnded={() => void waiting.renew()} />{/key}
     {:else if video}
