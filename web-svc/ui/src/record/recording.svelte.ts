@@ -12,6 +12,7 @@ import { m } from '../paraglide/messages';
 import type { VideoDraft } from '../upload/video-draft.svelte';
 import { startClock } from './capture/clock';
 import { explanation } from './capture/devices';
+import { chooseType } from './container';
 import { hasStatus, LiveUpload, type UploadEvents } from './live-upload.svelte';
 
 /** `finishing` sends the rest. A `refused` recording has ended early, and stays until the person has read why. */
@@ -241,12 +242,6 @@ async function requireDraft(id: string): Promise<void> {
     await deleteUpload(id).catch(() => undefined);
     throw error;
   }
-}
-
-/** VP8 needs little processor time. Firefox records nothing if the type names audio that the stream lacks. Older Safari has only MP4. */
-function chooseType(stream: MediaStream): string | undefined {
-  const webm = stream.getAudioTracks().length > 0 ? 'video/webm;codecs=vp8,opus' : 'video/webm;codecs=vp8';
-  return [webm, 'video/mp4'].find((type) => MediaRecorder.isTypeSupported(type));
 }
 
 function explainRefusal(error: unknown): Explanation {
