@@ -44,7 +44,7 @@ impl Accounts {
     pub(crate) async fn identity(&self, parts: &Parts, body: &mut Body) -> Result<Identity, ApiError> {
         if let Some(token) = bearer_token(&parts.headers, LAUNCH_TOKEN_PREFIX) {
             let person = self.person_of_launch(token).await?;
-            return check_route(&parts.method, parts.uri.path()).map(|()| signed_in(person));
+            return check_route(&person, &parts.method, parts.uri.path()).map(|()| signed_in(person));
         }
         if let Some(token) = bearer_token(&parts.headers, TOKEN_PREFIX) {
             return self.person_of_token(token).await.map(signed_in);

@@ -77,6 +77,11 @@ impl Person {
         Self { id, name, display_name, role, groups, scopes, credential, learning, memberships, access_epoch }
     }
 
+    /// Returns true for a guest of a learning platform. All its guests share one account, so they only watch.
+    pub fn is_platform_guest(&self) -> bool {
+        self.learning.only.is_some() && self.scopes == [Scope::Read]
+    }
+
     /// Returns true for a learner in the session of a launch, who does not even reach their own videos.
     pub(crate) fn is_launched_learner(&self) -> bool {
         self.learning.only.is_some() && self.role == Role::Viewer

@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use serde::de::IgnoredAny;
 use serde_json::json;
 use triton_api::{
-    CollectionId, UnknownFields, clock,
+    CollectionId, UserId,
     rest::{account::Role, lti::LAUNCH_TOKEN_PREFIX, video::TITLE_CHARS_MAX},
 };
 use triton_metadata::{
@@ -15,7 +15,7 @@ use triton_metadata::{
     records::{CollectionRecord, CourseRecord, Enrolment, Title},
 };
 
-use super::{LaunchMessage, LaunchState, PlatformIdentity, Refusal, sessions};
+use super::{Launch, LaunchMessage, LaunchState, PlatformIdentity, Refusal, message::is_name, sessions};
 use crate::{
     Accounts,
     people::{names::usable_name, users},
@@ -27,15 +27,15 @@ use crate::{
 const NONCE_MARGIN: SignedDuration = SignedDuration::from_mins(10);
 
 impl Accounts {
-    /// Begins the session of a launch, once. Returns its token and the collection of its course.
+    /// Begins the session of a launch, once. Returns its token, its person and the launch.
     pub async fn admit(
         &self,
         state: &LaunchState,
         message: &LaunchMessage,
         request: &HeaderMap,
-    ) -> Result<(String, CollectionId), Refusal> {
+    ) -> Result<(String, UserId, Launch), Refusal> {
         let collection = decide(self.journal(), || self.course_of(state, message)).await?;
-        let (token, name) = decide(self.journal(), || async {
+        let (token, user) = decide(self.journal(), || async {
             self.check_unused(state).await?;
             let used = json!({"v": 1, "expires_at": state.expires_at + NONCE_MARGIN});
             let change = Change::new().put(RecordKey::used_nonce(&state.nonce), Expect::Absent, &used)?;
@@ -44,12 +44,12 @@ impl Accounts {
             let session = SessionRecord { launch, ..SessionRecord::new(user.id, SessionKind::Launch, request) };
             let secret = secrets::generate_with_time();
             let change = self.with_session(change, &sessions::hash(&secret), &session).await?;
-            Ok::<_, Refusal>(((format!("{LAUNCH_TOKEN_PREFIX}{}{secret}", user.id), user.name), Some(change)))
+            Ok::<_, Refusal>(((format!("{LAUNCH_TOKEN_PREFIX}{}{secret}", user.id), user), Some(change)))
         })
         .await?;
         // The course is left out, because the log must not tell who has watched what.
-        tracing::info!(target: "audit", who = name, platform = %state.platform, "signed in with a learning platform");
-        Ok((token, collection))
+        tracing::info!(target: "audit", who = user.name, platform = %state.platform, "signed in with a learning platform");
+        Ok((token, user.id, message.launch(collection)))
     }
 
     async fn check_unused(&self, state: &LaunchState) -> Result<(), Refusal> {
@@ -75,20 +75,28 @@ impl Accounts {
             None => None,
         };
         let expect = Expect::unchanged(found.as_ref());
-        let mut collection = found.map_or_else(|| new_collection(message), |found| found.value);
+        let title = title_of(message);
+        let before = stored.as_ref().map(|stored| &stored.value);
+        let found = found.map(|found| found.value);
+        let mut collection = found.clone().unwrap_or_else(|| new_collection(title.clone()));
+        collection.course.get_or_insert_with(|| message.course.clone());
+        let mut course = before.cloned().unwrap_or_else(|| CourseRecord::new(collection.id));
+        course.collection = collection.id;
+        course.members_url = message.members_url.clone().or(course.members_url);
+        if let Some(title) = title {
+            if course.title.as_ref() == Some(&collection.title) {
+                collection.title.clone_from(&title);
+            }
+            course.title = Some(title);
+        }
+        let launch = message.launch(collection.id);
+        if launch.line_item.is_some() {
+            course.add_graded(launch.video.as_slice());
+        }
         let mut change = None::<Change>;
-        if collection.course.is_none() {
-            collection.course = Some(message.course.clone());
+        if found.as_ref() != Some(&collection) {
             change = Some(Change::new().put(RecordKey::collection(collection.id), expect, &collection)?);
         }
-        let before = stored.as_ref().map(|stored| &stored.value);
-        let course = CourseRecord {
-            v: 1,
-            collection: collection.id,
-            members_url: message.members_url.clone().or_else(|| before?.members_url.clone()),
-            checked_at: before.map_or_else(clock::now, |before| before.checked_at),
-            rest: before.map(|before| before.rest.clone()).unwrap_or_default(),
-        };
         if before != Some(&course) {
             change = Some(change.unwrap_or_default().put(key, Expect::unchanged(stored.as_ref()), &course)?);
         }
@@ -123,7 +131,9 @@ impl Accounts {
         let mut user = before.value.clone();
         enrol(&mut user, message, collection);
         if user.is_only_of(identity.platform) {
-            user.display_name = message.name.as_deref().and_then(usable_name).unwrap_or(user.display_name);
+            let known = Some(user.display_name).filter(|name| is_name(name));
+            let name = message.name.as_deref().and_then(usable_name).or(known);
+            user.display_name = name.unwrap_or_else(|| format!("{} {}", unnamed(message), random_end()));
         }
         let change = if user == before.value {
             change.require(RecordKey::user(user.id), Expect::At(before.revision))
@@ -136,21 +146,32 @@ impl Accounts {
 
 /// A launch never takes a right. Moodle lets instructors switch to the role of a learner, which must not end their loans.
 fn enrol(user: &mut UserRecord, message: &LaunchMessage, collection: CollectionId) {
-    let LaunchMessage { teaches, administers, .. } = *message;
-    let (platform, since, rest) = (message.course.platform, clock::now(), UnknownFields::new());
-    user.enrol(Enrolment { collection, platform, teaches, administers, since, rest });
+    let new = Enrolment::new(collection, message.course.platform, message.teaches);
+    user.enrol(Enrolment { administers: message.administers, ..new });
 }
 
-fn new_collection(message: &LaunchMessage) -> CollectionRecord {
-    let short: String = message.title.as_deref().unwrap_or_default().chars().take(TITLE_CHARS_MAX).collect();
-    let title = Title::parse(&short).map_or_else(|_| "Course".to_owned(), Title::into_string);
+fn title_of(message: &LaunchMessage) -> Option<String> {
+    let short: String = message.title.as_deref()?.chars().take(TITLE_CHARS_MAX).collect();
+    Title::parse(&short).ok().map(Title::into_string)
+}
+
+fn new_collection(title: Option<String>) -> CollectionRecord {
+    let title = title.unwrap_or_else(|| "Course".to_owned());
     CollectionRecord { title, allow_comments: true, ..CollectionRecord::new(CollectionId::generate(), None) }
+}
+
+fn unnamed(message: &LaunchMessage) -> &'static str {
+    if message.teaches { "Instructor" } else { "Learner" }
+}
+
+fn random_end() -> String {
+    secrets::generate().chars().take(6).collect()
 }
 
 /// The user name has a random end. So namesakes do not collide, and nobody takes the name that a school will give out later.
 fn new_user(message: &LaunchMessage, identity: &PlatformIdentity) -> UserRecord {
-    let end: String = secrets::generate().chars().take(6).collect();
-    let unnamed = if message.teaches { "Instructor" } else { "Learner" };
+    let end = random_end();
+    let unnamed = unnamed(message);
     let given = message.name.as_deref().and_then(usable_name);
     let start = given.as_deref().unwrap_or(unnamed).replace(' ', ".").to_ascii_lowercase();
     let display_name = given.unwrap_or_else(|| format!("{unnamed} {end}"));

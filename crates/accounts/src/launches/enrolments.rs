@@ -14,11 +14,11 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, Enrolment},
-    store::Stored,
+    records::{CollectionRecord, Enrolment, VideoRecord},
+    store::{LoanScope, Stored},
 };
 
-use super::PlatformIdentity;
+use super::{PlatformIdentity, message::is_instructor};
 use crate::{
     Accounts, Identity,
     people::users,
@@ -35,8 +35,28 @@ const PEOPLE_PER_CHANGE: usize = 10;
 pub struct MemberList {
     /// The time before its first page was requested. It cannot know who has joined since.
     pub requested_at: Timestamp,
-    /// The platform's id of each member, with true unless their roles show that they do not teach.
-    pub members: HashMap<String, bool>,
+    /// The role of each member, by the platform's id.
+    pub members: HashMap<String, ListedRole>,
+}
+
+/// The role of a person in a list of members, from the fewest rights to the most.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ListedRole {
+    Learner,
+    /// Moodle's short role `Learner`. It includes non-editing teachers, whose launches say `Instructor`.
+    LearnerOrAssistant,
+    Instructor,
+}
+
+impl ListedRole {
+    /// A list without roles takes no right.
+    pub fn of(roles: &[&str]) -> Self {
+        match roles {
+            ["Learner"] => Self::LearnerOrAssistant,
+            _ if roles.is_empty() || roles.iter().any(|role| is_instructor(role)) => Self::Instructor,
+            _ => Self::Learner,
+        }
+    }
 }
 
 impl UserRecord {
@@ -58,7 +78,8 @@ impl UserRecord {
         }
         match known {
             Some(known) if new.teaches && (!known.teaches || known.administers != new.administers) => *known = new,
-            Some(_) => {}
+            // Assistants always launch as instructors.
+            Some(known) => known.may_assist &= new.teaches,
             None => self.courses.push(new),
         }
         self.courses.drain(..self.courses.len().saturating_sub(COURSES_MAX));
@@ -68,25 +89,35 @@ impl UserRecord {
         let is_covered =
             |one: &Enrolment| one.collection == collection && one.since < list.requested_at && !one.administers;
         let Some((place, course)) = self.courses.iter().enumerate().find(|(_, one)| is_covered(one)) else { return };
-        match self.subject_at(course.platform).and_then(|subject| list.members.get(subject)).copied() {
-            Some(may_teach) => self.courses[place].teaches &= may_teach,
-            None => drop(self.courses.remove(place)),
-        }
+        let Some(role) = self.subject_at(course.platform).and_then(|subject| list.members.get(subject)).copied() else {
+            self.courses.remove(place);
+            return;
+        };
+        let course = &mut self.courses[place];
+        course.is_unlisted = false;
+        course.may_assist &= role == ListedRole::LearnerOrAssistant;
+        course.teaches &= role == ListedRole::Instructor || course.may_assist;
     }
 }
 
 impl Accounts {
     /// Takes the course from the people who have left it, and the role from former instructors. Returns how many have left.
     pub async fn follow_member_list(&self, collection: CollectionId, list: &MemberList) -> Result<usize, ApiError> {
-        let (mut changed, mut removed) = (Vec::new(), 0);
+        let (mut changed, mut removed, mut demoted) = (Vec::new(), 0, 0);
         for mut user in self.people_of_course(collection).await? {
             let before = user.courses.clone();
             user.follow(collection, list);
-            removed += before.len() - user.courses.len();
-            changed.extend((user.courses != before).then_some(user.id));
-        }
-        if changed.is_empty() {
-            return Ok(0);
+            let [old, new] =
+                [&before, &user.courses].map(|courses| courses.iter().find(|one| one.collection == collection));
+            let Some(old) = old.filter(|old| new != Some(*old)) else { continue };
+            changed.push(user.id);
+            match new {
+                Some(new) => demoted += usize::from(new.teaches != old.teaches),
+                None => removed += 1,
+            }
+            if new.is_none() && old.is_unlisted {
+                self.keep_loans(user.id, collection).await?;
+            }
         }
         for ids in changed.chunks(PEOPLE_PER_CHANGE) {
             let follow = |user: &mut UserRecord| {
@@ -95,7 +126,26 @@ impl Accounts {
             };
             users::edit_many(self, ids, follow).await?;
         }
-        self.after_leaving(collection).await.map(|()| removed)
+        if removed + demoted > 0 {
+            self.after_leaving(collection).await?;
+        }
+        Ok(removed)
+    }
+
+    /// Lets a person's loans to a course outlast their enrolment. No list will ever name a manager who has set up a course.
+    async fn keep_loans(&self, lender: UserId, course: CollectionId) -> Result<(), ApiError> {
+        let release = |video: &mut VideoRecord| {
+            for loan in video.loans.iter_mut().filter(|loan| loan.collection == course && loan.lender == Some(lender)) {
+                loan.lender = None;
+            }
+            Ok(())
+        };
+        for loans in self.store().loans(LoanScope::By(lender)).await? {
+            if loans.collection == course {
+                self.edit_loans(&loans.videos, release).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Ends the loans and links of the people who have left a course. Beside an older process, grants name no person, so those of
@@ -146,6 +196,9 @@ impl Accounts {
             Err(error) if error.kind() == ProblemType::Unauthorized => return Err(conflict(error.detail())),
             launched => launched?,
         };
+        if launched.is_platform_guest() {
+            return Err(conflict("All guests of the platform share this account. Sign in at the platform first."));
+        }
         let other = self.user(launched.id).await?.ok_or_else(|| users::not_found(launched.id))?;
         let take_courses = |user: &mut UserRecord| {
             joinable(user, &other)?;

@@ -4,19 +4,25 @@ use openidconnect::ClaimsVerificationError as Invalid;
 use serde_json::Value;
 use triton_metadata::records::CourseId;
 
-use super::{EditorRequest, Launch, PlatformRecord, Refusal, platform::is_foreign_id, quoted};
+use super::{EditorRequest, Grading, Launch, PlatformRecord, Refusal, platform::is_foreign_id, quoted};
 use crate::single_sign_on::id_token;
 
 const CLAIM: &str = "https://purl.imsglobal.org/spec/lti/claim/";
 const EDITOR_CLAIM: &str = "https://purl.imsglobal.org/spec/lti-dl/claim/deep_linking_settings";
 const GRADES_CLAIM: &str = "https://purl.imsglobal.org/spec/lti-ags/claim/endpoint";
 const MEMBERS_CLAIM: &str = "https://purl.imsglobal.org/spec/lti-nrps/claim/namesroleservice";
+const RESULTS_SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly";
 const ROLES: &str = "http://purl.imsglobal.org/vocab/lis/v2/";
 /// The maximum size of the data that an editor wants back. The session stores it.
 const EDITOR_DATA_BYTES_MAX: usize = 8 * 1024;
+/// A longer language tag is ignored.
+const LOCALE_BYTES_MAX: usize = 35;
+/// Replaces the id of Moodle's guest. Under that id, guests could write comments with earlier releases.
+const GUEST_SUBJECT: &str = "guest of Moodle";
 
 /// A launch that a platform has signed for this installation.
 #[derive(Debug, Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "these facts are independent")]
 pub struct LaunchMessage {
     pub(super) subject: String,
     pub(super) name: Option<String>,
@@ -25,9 +31,12 @@ pub struct LaunchMessage {
     pub(super) members_url: Option<String>,
     pub(super) teaches: bool,
     pub(super) administers: bool,
+    is_guest: bool,
+    locale: Option<String>,
     custom: Value,
     editor: Option<EditorRequest>,
     line_item: Option<String>,
+    offers_results: bool,
 }
 
 impl LaunchMessage {
@@ -68,10 +77,14 @@ impl LaunchMessage {
             }
             _ => None,
         };
-        let parts: Vec<String> = ["given_name", "family_name"].iter().filter_map(|part| text(&claims[part])).collect();
+        let is_guest = !teaches && is_guest(claim("ext"), &subject);
+        let scopes = claims[GRADES_CLAIM]["scope"].as_array();
         Ok(Self {
-            subject,
-            name: text(&claims["name"]).or_else(|| (!parts.is_empty()).then(|| parts.join(" "))),
+            subject: if is_guest { GUEST_SUBJECT.to_owned() } else { subject },
+            name: name(claims),
+            is_guest,
+            locale: text(&claim("launch_presentation")["locale"]).filter(|tag| tag.len() <= LOCALE_BYTES_MAX),
+            offers_results: scopes.is_some_and(|scopes| scopes.iter().any(|scope| scope == RESULTS_SCOPE)),
             course: CourseId { platform: platform.id, deployment: known, context },
             title: text(&claim("context")["title"]).or_else(|| text(&claim("context")["label"])),
             members_url: address(&claims[MEMBERS_CLAIM]["context_memberships_url"]),
@@ -87,8 +100,10 @@ impl LaunchMessage {
     pub(super) fn launch(&self, collection: triton_api::CollectionId) -> Launch {
         let custom = |name: &str| self.custom[name].as_str().map(str::trim);
         let video = custom("video").and_then(|id| id.parse().ok());
+        let is_set = |name: &str| custom(name) == Some("true") || self.custom[name] == true;
+        let column = self.line_item.clone().filter(|_| video.is_some());
         // Platforms also offer a column for links whose instructor has not asked for one.
-        let counts = video.is_some() && (custom("counts") == Some("true") || self.custom["counts"] == true);
+        let counts = is_set("counts");
         Launch {
             platform: self.course.platform,
             deployment: self.course.deployment.clone(),
@@ -96,14 +111,18 @@ impl LaunchMessage {
             teaches: self.teaches,
             video,
             picked_in: custom("course").and_then(|id| id.parse().ok()),
-            line_item: self.line_item.clone().filter(|_| counts),
+            has_unused_column: column.is_some() && !counts,
+            line_item: column.filter(|_| counts),
+            grading: Grading { is_readable: self.offers_results, only_when_finished: is_set("only_when_finished") },
+            is_guest: self.is_guest,
+            locale: self.locale.clone(),
             editor: self.editor.clone(),
         }
     }
 }
 
 /// Returns true for the roles that edit a course. Roles in the institution or the system say nothing about it.
-pub fn is_instructor(role: &str) -> bool {
+pub(super) fn is_instructor(role: &str) -> bool {
     let name = match role.strip_prefix(ROLES).and_then(|role| role.strip_prefix("membership")) {
         // A sub-role, such as `membership/Instructor#TeachingAssistant`, counts like its role.
         Some(rest) => rest.split(['#', '/']).nth(1).unwrap_or_default(),
@@ -111,6 +130,23 @@ pub fn is_instructor(role: &str) -> bool {
         None => role,
     };
     matches!(name, "Instructor" | "TeachingAssistant" | "ContentDeveloper" | "Administrator" | "Manager")
+}
+
+/// Moodle launches all its guests as one learner. It sends the user name only together with names.
+fn is_guest(extensions: &Value, subject: &str) -> bool {
+    let is_moodle = extensions["lms"].as_str().is_some_and(|product| product.starts_with("moodle"));
+    is_moodle && extensions["user_username"].as_str().map_or(subject == "1", |name| name == "guest")
+}
+
+fn name(claims: &Value) -> Option<String> {
+    let part = |claim: &str| text(&claims[claim]).filter(|text| is_name(text));
+    let parts: Vec<String> = ["given_name", "family_name"].into_iter().filter_map(part).collect();
+    part("name").or_else(|| (!parts.is_empty()).then(|| parts.join(" ")))
+}
+
+/// ILIAS sends a hyphen for each name that it hides.
+pub(super) fn is_name(text: &str) -> bool {
+    text.chars().any(char::is_alphanumeric)
 }
 
 fn editor(settings: &Value, platform: &PlatformRecord) -> Result<EditorRequest, Refusal> {

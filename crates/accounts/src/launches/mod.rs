@@ -15,10 +15,10 @@ mod sessions;
 mod state;
 
 pub use self::{
-    enrolments::MemberList,
-    message::{LaunchMessage, is_instructor},
+    enrolments::{ListedRole, MemberList},
+    message::LaunchMessage,
     platform::{PlatformIdentity, PlatformRecord, frame_origin},
     refusal::{Refusal, quoted},
-    sessions::{EditorRequest, Launch},
+    sessions::{EditorRequest, Grading, Launch},
     state::{BegunLaunch, LaunchState},
 };

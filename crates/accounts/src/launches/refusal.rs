@@ -15,6 +15,8 @@ pub struct Refusal {
     pub error: ApiError,
     /// The id of an unknown deployment in a launch with a valid signature.
     pub deployment: Option<String>,
+    /// The site that has framed a request, and is not allowed to.
+    pub frame_origin: Option<String>,
 }
 
 impl Refusal {
@@ -27,7 +29,7 @@ impl Refusal {
             "keys" => ProblemType::Unavailable,
             _ => ProblemType::BadRequest,
         };
-        Self { reason, error: ApiError::new(kind, detail), deployment: None }
+        Self { reason, error: ApiError::new(kind, detail), deployment: None, frame_origin: None }
     }
 
     /// The text for people. It never contains the cause of a server error.
@@ -47,7 +49,7 @@ pub fn quoted(text: &str) -> String {
 
 impl From<ApiError> for Refusal {
     fn from(error: ApiError) -> Self {
-        Self { reason: "unavailable", error, deployment: None }
+        Self { reason: "unavailable", error, deployment: None, frame_origin: None }
     }
 }
 

@@ -33,8 +33,27 @@ pub struct Launch {
     /// The address of the column in the gradebook, if watching this video counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line_item: Option<String>,
+    #[serde(default)]
+    pub grading: Grading,
+    /// True if the link has a column in the gradebook, but its instructor has not asked for grades.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unused_column: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_guest: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub locale: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub editor: Option<EditorRequest>,
+}
+
+/// The settings of a graded link.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Grading {
+    /// True if the platform lets this installation read the column.
+    pub is_readable: bool,
+    /// True if the instructor wants no score before a learner has finished.
+    pub only_when_finished: bool,
 }
 
 /// The request of a platform's editor for links (deep linking).
@@ -93,7 +112,8 @@ impl Accounts {
         let platform = self.platform(launch.platform).await?.map(|platform| platform.value);
         let platform = platform.filter(|platform| platform.deployment_ids.contains(&launch.deployment));
         let Some((platform, user)) = platform.zip(self.active_user(session.user_id).await?) else { return Ok(None) };
-        let mut person = Person::new(user, SCOPES.to_vec(), key);
+        let scopes = if launch.is_guest { vec![Scope::Read] } else { SCOPES.to_vec() };
+        let mut person = Person::new(user, scopes, key);
         let Some(enrolment) = person.learning.enrolment(launch.collection) else { return Ok(None) };
         person.role = person.role.min(if launch.teaches && enrolment.teaches { Role::Creator } else { Role::Viewer });
         (person.learning.only, person.learning.is_outsider) = (Some(launch.collection), !platform.counts_as_accounts);

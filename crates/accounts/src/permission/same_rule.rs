@@ -5,7 +5,7 @@ use std::{collections::HashSet, sync::Arc};
 use jiff::Timestamp;
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use triton_api::{
-    CollectionId, LinkId, PlatformId, UnknownFields, UserId, VideoId,
+    CollectionId, LinkId, PlatformId, UserId, VideoId,
     rest::{
         account::{Role, Scope},
         video::{VideoState, Visibility},
@@ -400,7 +400,7 @@ impl Random {
         let chosen = self.some_of(&collections, 0.2);
         let enrol = |collection| {
             let teaches = self.rng.random_bool(0.4);
-            Enrolment { collection, platform, teaches, administers: false, since, rest: UnknownFields::new() }
+            Enrolment { since, ..Enrolment::new(collection, platform, teaches) }
         };
         chosen.into_iter().map(enrol).collect()
     }

@@ -54,6 +54,7 @@ pub(super) async fn show_session(
 pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Result<SessionInfo, ApiError> {
     let (user, needs_second_factor) = match identity {
         Identity::Anonymous { .. } => (None, false),
+        Identity::Person(person) if person.is_platform_guest() => (None, false),
         Identity::Operator { .. } => (Some(Identity::built_in_user()), false),
         Identity::Person(person) => match accounts.user(person.id).await? {
             Some(user) if person.learning.only.is_some() => {
@@ -68,7 +69,8 @@ pub(super) async fn session_info(accounts: &Accounts, identity: &Identity) -> Re
     let (open, needs_setup) =
         (matches!(identity, Identity::Operator { is_signed: false }), !accounts.is_protected().await?);
     let (provider, sends_mail) = (accounts.provider_name(), accounts.sends_mail());
-    Ok(SessionInfo { user, open, needs_setup, provider, needs_second_factor, sends_mail })
+    let has_courses = matches!(identity, Identity::Person(person) if !person.learning.courses.is_empty());
+    Ok(SessionInfo { user, open, needs_setup, provider, needs_second_factor, sends_mail, has_courses })
 }
 
 /// Sign in.
@@ -126,9 +128,11 @@ pub(super) async fn signed_in(
     let needs_second_factor = !user.has_second_factor() && accounts.demands_second_factor(user.role).await?;
     // A recovery code may be used up now.
     let current = accounts.user(user.id).await?;
+    let has_courses = !user.courses.is_empty();
     let user = Some(accounts.view(current.as_ref().unwrap_or(user)).await?);
     let (provider, sends_mail) = (accounts.provider_name(), accounts.sends_mail());
-    let info = SessionInfo { user, open: false, needs_setup: false, provider, needs_second_factor, sends_mail };
+    let info =
+        SessionInfo { user, open: false, needs_setup: false, provider, needs_second_factor, sends_mail, has_courses };
     Ok(with_cookies(Json(info).into_response(), cookies))
 }
 

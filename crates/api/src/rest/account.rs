@@ -213,6 +213,9 @@ pub struct SessionInfo {
     /// True if this installation sends mail.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sends_mail: bool,
+    /// True if the person is in a course of a learning platform.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_courses: bool,
 }
 
 /// A browser or program in which a person is signed in.

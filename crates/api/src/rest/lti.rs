@@ -35,6 +35,8 @@ pub mod route {
     pub const PICKS: &str = "/api/v1/lti/session/picks";
     /// Report what counts for the gradebook.
     pub const PROGRESS: &str = "/api/v1/lti/session/progress";
+    /// Show and report what counts for the gradebook, in any session.
+    pub const GRADE: &str = "/api/v1/videos/{id}/grade";
     /// Compare the members of a course with its platform's list.
     pub const MEMBER_CHECK: &str = "/api/v1/collections/{id}/member-check";
     /// List and join the platforms that know a person.
@@ -187,6 +189,9 @@ pub struct LtiRefusal {
     /// For the reason `deployment`, the id in the signed launch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deployment_id: Option<String>,
+    /// For the reason `frame`, the site that has framed the request. Anybody can cause this, so check it before you allow it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub frame_origin: Option<String>,
 }
 
 /// The next step of a launch or a registration. Browsers get the web page, with this in its tag `<meta name="lti-step">`.
@@ -235,6 +240,7 @@ pub enum LtiStep {
 
 /// The launch that began a session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "these facts are independent")]
 pub struct LaunchInfo {
     /// The name of the platform.
     pub platform: String,
@@ -247,6 +253,12 @@ pub struct LaunchInfo {
     pub video: Option<VideoId>,
     /// True if the share of this video that learners watch goes to the gradebook.
     pub counts: bool,
+    /// True if the gradebook has a column for this video's link, but no instructor has let watching count.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unused_column: bool,
+    /// The language in which the person uses the platform, such as `de` or `en-GB`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub locale: Option<String>,
     /// Present if the platform's editor waits for a choice of videos.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picker: Option<Picker>,
@@ -254,6 +266,32 @@ pub struct LaunchInfo {
     pub unconfirmed: Vec<NamedVideo>,
     /// True if a launch created the account, so that it can be joined with another one.
     pub can_join: bool,
+}
+
+/// Tells a person if watching a video counts for the gradebook of a learning platform, and how much has counted.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct GradeProgress {
+    /// Present if watching counts, because the person has opened a graded link to the video.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counted: Option<CountedShare>,
+    /// True if one of the person's courses is known to have a graded link to the video.
+    pub has_graded_link: bool,
+    /// True if one of the person's courses with this video has any graded link.
+    pub course_has_grades: bool,
+}
+
+/// The part of a video that has counted. With several links, it describes that of the launch, or else the one that lacks most.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CountedShare {
+    /// The name of the platform.
+    pub platform: String,
+    /// The share, from 0 to 100.
+    pub percent: u8,
+    /// The start of the first part that has not counted. Absent if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resume_ms: Option<u64>,
+    /// True if the platform gets a score only after 90 percent.
+    pub only_when_finished: bool,
 }
 
 /// The choices that a platform's editor accepts.
@@ -275,6 +313,9 @@ pub struct Picks {
     pub whole_course: bool,
     /// True if the watched share of each video goes to the gradebook.
     pub counts: bool,
+    /// With `counts`, true if the gradebook gets no score before a learner has watched 90 percent.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub only_when_finished: bool,
 }
 
 /// The answer for a platform's editor. The browser posts it as a form.

@@ -10,7 +10,8 @@ use super::CollectionRecord;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoanRecord {
     pub collection: CollectionId,
-    /// The loan ends when this person no longer manages the video and the collection. Operators leave it empty.
+    /// The loan ends when this person no longer manages the video and the collection. It is empty for operators,
+    /// and for people who have set up a course without being among its members.
     pub lender: Option<UserId>,
     pub created_at: Timestamp,
     /// The time until which only the people in charge of the collection may watch.

@@ -1,8 +1,9 @@
 //! A strict learning platform on loopback, with the forms that Moodle and Canvas give to LTI 1.3.
 //!
-//! It follows the standards and the source of both platforms, and uses none of our own LTI code. A request that either
-//! of them would refuse fails the test when the platform is dropped.
+//! As Moodle, it has the messages of a running Moodle 4.4dev. As Canvas, it follows the documents and the source. It uses none of
+//! our own LTI code. A request that either of them would refuse fails the test when the platform is dropped.
 
+mod platform_gradebook;
 mod platform_launches;
 mod platform_services;
 mod rsa_tokens;
@@ -23,19 +24,22 @@ use reqwest::{Client, Url, redirect::Policy};
 use serde_json::{Value, json};
 use tokio::{net::TcpListener, task::JoinHandle};
 
-use self::{platform_launches::CourseRole, platform_services::AccessToken, rsa_tokens::SigningKey};
+use self::{
+    platform_gradebook::Grade, platform_launches::CourseRole, platform_services::AccessToken, rsa_tokens::SigningKey,
+};
 pub use self::{
     platform_launches::{PendingLaunch, Visit},
     platform_services::MemberList,
 };
 
 const SCORE_SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/score";
+const RESULTS_SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly";
 const MEMBERS_SCOPE: &str = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly";
 
 /// The product whose addresses, messages and refusals a platform has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Dialect {
-    /// Moodle, with the forms of older versions if they differ.
+    /// Moodle.
     Moodle,
     /// Canvas.
     Canvas,
@@ -123,7 +127,7 @@ impl LearningPlatform {
             target_url: format!("{origin}/lti/launch"),
             redirect_urls: vec![format!("{origin}/lti/launch")],
             keys_url: format!("{origin}/lti/jwks"),
-            scopes: vec![SCORE_SCOPE.to_owned(), MEMBERS_SCOPE.to_owned()],
+            scopes: [SCORE_SCOPE, RESULTS_SCOPE, MEMBERS_SCOPE].map(str::to_owned).into(),
             gets_names: true,
         });
         json!({
@@ -175,8 +179,12 @@ struct Books {
     member_list: MemberList,
     assertion_ids: HashSet<String>,
     access_tokens: HashMap<String, AccessToken>,
-    /// The accepted scores with the paths of their line items.
-    scores: Vec<(String, Value)>,
+    /// The accepted scores.
+    scores: Vec<Value>,
+    /// The grades by course, line item and subject.
+    grades: HashMap<[String; 3], Grade>,
+    blocks_tool: bool,
+    expects_update: bool,
     failing_scores: usize,
     complaints: Vec<String>,
 }
@@ -252,7 +260,12 @@ async fn answer(
     let request = Incoming { uri, headers, body };
     route(&shared, &method, &request).await.unwrap_or_else(|Complaint(status, rule)| {
         shared.books().complaints.push(format!("{method} {} {}: {rule}", request.uri, request.body));
-        (status, Json(json!({"error": rule}))).into_response()
+        let moodle = match status {
+            _ if !request.uri.path().starts_with(shared.dialect.services_path()) => json!({"error": rule}),
+            StatusCode::BAD_REQUEST => json!([]),
+            _ => json!({"status": status.as_u16(), "reason": rule, "request": {"url": request.uri.to_string()}}),
+        };
+        (status, Json(shared.dialect.choose(moodle, json!({"errors": {"message": rule}})))).into_response()
     })
 }
 
@@ -269,8 +282,9 @@ async fn route(shared: &Shared, method: &Method, request: &Incoming) -> Result<R
         ("GET", None) if path == dialect.configuration_path() => tool_registration::configuration(shared, request),
         ("POST", None) if path == dialect.registration_path() => tool_registration::register(shared, request),
         ("POST", None) if path == dialect.token_path() => platform_services::issue_token(shared, request).await,
+        ("GET", Some(rest)) if rest.ends_with("/results") => platform_gradebook::list_results(shared, rest, request),
         ("GET", Some(rest)) => platform_services::list_members(shared, rest, request),
-        ("POST", Some(rest)) => platform_services::accept_score(shared, rest, request),
+        ("POST", Some(rest)) => platform_gradebook::accept_score(shared, rest, request),
         _ => Err(Complaint(StatusCode::NOT_FOUND, "the address exists")),
     }
 }

@@ -4,27 +4,30 @@ use reqwest::{Client, Response};
 use serde_json::{Value, json};
 
 use super::{
-    Dialect, LearningPlatform, SCORE_SCOPE, Shared, Tool, contains, decode_form, encode_form, now,
+    Dialect, LearningPlatform, MEMBERS_SCOPE, Shared, Tool, contains, decode_form, encode_form, now,
     platform_services::{line_item_urls, members_url},
     text,
 };
 
 const CLAIM: &str = "https://purl.imsglobal.org/spec/lti/claim";
 const LINKING_CLAIM: &str = "https://purl.imsglobal.org/spec/lti-dl/claim";
+const GUEST: &str = "1";
 const FORM_TYPE: &str = "application/x-www-form-urlencoded";
 /// A tool has to return it unchanged. Moodle's is JSON.
 const MESSAGE_HINT: &str = r#"{"cmid":12,"launchid":"ltilaunch3_1 & 2+3"}"#;
-const LINKING_DATA: &str = "csrf:c7fbba78";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum CourseRole {
     Learner,
     Instructor,
+    /// A non-editing teacher. Moodle launches them as an instructor, and lists them as a learner.
+    Assistant,
 }
 
 impl CourseRole {
     pub(super) fn uri(self) -> String {
-        format!("http://purl.imsglobal.org/vocab/lis/v2/membership#{self:?}")
+        let name = if self == Self::Learner { "Learner" } else { "Instructor" };
+        format!("http://purl.imsglobal.org/vocab/lis/v2/membership#{name}")
     }
 }
 
@@ -32,9 +35,11 @@ impl CourseRole {
 #[derive(Debug, Clone)]
 #[must_use]
 pub struct Visit {
-    subject: String,
-    course: String,
+    pub(super) subject: String,
+    pub(super) course: String,
     role: CourseRole,
+    /// False if the visit leaves the list of members alone.
+    enrols: bool,
     is_picking: bool,
     link: Option<Value>,
 }
@@ -46,6 +51,7 @@ impl Visit {
             subject: subject.into(),
             course: course.into(),
             role: CourseRole::Learner,
+            enrols: true,
             is_picking: false,
             link: None,
         }
@@ -56,14 +62,38 @@ impl Visit {
         Self { role: CourseRole::Instructor, ..Self::learner(subject, course) }
     }
 
+    /// The same for a non-editing teacher.
+    pub fn assistant(subject: &str, course: &str) -> Self {
+        Self { role: CourseRole::Assistant, ..Self::learner(subject, course) }
+    }
+
+    /// The same for Moodle's guest.
+    pub fn guest(course: &str) -> Self {
+        Self::learner(GUEST, course).without_enrolment()
+    }
+
+    /// Has the role only in the launch, like a manager, or a teacher who has switched to the role of a student.
+    pub fn without_enrolment(self) -> Self {
+        Self { enrols: false, ..self }
+    }
+
     /// Opens the tool from the editor, to pick content.
     pub fn picking(self) -> Self {
         Self { is_picking: true, ..self }
     }
 
-    /// Opens a content item. It has a line item even if the tool asked for none, like an assignment in Canvas.
+    /// Opens a content item. In Canvas, it has a line item even if the tool asked for none.
     pub fn opening(self, item: &Value) -> Self {
         Self { link: Some(item.clone()), ..self }
+    }
+
+    fn custom(&self) -> Value {
+        self.link.as_ref().map(|link| link["custom"].clone()).filter(Value::is_object).unwrap_or_else(|| json!({}))
+    }
+
+    pub(super) fn link_id(&self) -> String {
+        let hash = blake3::hash(format!("{} {}", self.course, self.custom()).as_bytes());
+        u32::from_le_bytes(*hash.as_bytes().first_chunk().unwrap()).to_string()
     }
 }
 
@@ -103,12 +133,10 @@ impl LearningPlatform {
     pub async fn begin_login(&self, visit: &Visit) -> Response {
         let Shared { dialect, issuer, client_id, origin, http, .. } = &*self.shared;
         let tool = self.shared.tool();
-        self.shared
-            .books()
-            .members
-            .entry(visit.course.clone())
-            .or_default()
-            .insert(visit.subject.clone(), Some(visit.role));
+        if visit.enrols {
+            let mut books = self.shared.books();
+            books.members.entry(visit.course.clone()).or_default().insert(visit.subject.clone(), Some(visit.role));
+        }
         let mut fields = vec![
             ("iss", issuer.as_str()),
             ("target_link_uri", tool.target_url.as_str()),
@@ -192,8 +220,8 @@ fn launch_claims(shared: &Shared, tool: &Tool, visit: &Visit, nonce: &str) -> Va
     }
     let kind = dialect.choose("CourseSection", "http://purl.imsglobal.org/vocab/lis/v2/course#CourseOffering");
     let message = if visit.is_picking { "LtiDeepLinkingRequest" } else { "LtiResourceLinkRequest" };
-    let custom = visit.link.as_ref().map(|link| link["custom"].clone()).filter(Value::is_object);
-    let link_id = blake3::hash(format!("{course} {custom:?}").as_bytes()).to_hex()[..8].to_owned();
+    let user_name = if subject == GUEST && !visit.enrols { "guest".to_owned() } else { format!("user{subject}") };
+    let extensions = json!({"lms": "moodle-2", "user_username": tool.gets_names.then_some(user_name)});
     for (name, value) in [
         ("version", Some(json!("1.3.0"))),
         ("message_type", Some(json!(message))),
@@ -203,10 +231,11 @@ fn launch_claims(shared: &Shared, tool: &Tool, visit: &Visit, nonce: &str) -> Va
         ("context", Some(json!({"id": course, "label": course, "title": format!("Course {course}"), "type": [kind]}))),
         (
             "resource_link",
-            (!visit.is_picking).then(|| json!({"id": link_id, "description": dialect.choose(Some(""), None)})),
+            (!visit.is_picking).then(|| json!({"id": visit.link_id(), "description": dialect.choose(Some(""), None)})),
         ),
         ("launch_presentation", Some(json!({"document_target": "iframe", "locale": "en"}))),
-        ("custom", custom.or(dialect.choose(None, Some(json!({}))))),
+        ("custom", Some(visit.custom())),
+        ("ext", dialect.choose(Some(extensions), None)),
     ] {
         if let Some(value) = value {
             claims[format!("{CLAIM}/{name}")] = value;
@@ -215,24 +244,35 @@ fn launch_claims(shared: &Shared, tool: &Tool, visit: &Visit, nonce: &str) -> Va
     if visit.is_picking {
         claims[format!("{LINKING_CLAIM}/deep_linking_settings")] = linking_settings(shared);
     }
-    let [line_items, line_item] = line_item_urls(shared, course, &link_id);
-    let mut grades = json!({"scope": [SCORE_SCOPE], "lineitems": line_items});
-    if visit.link.is_some() {
+    add_services(&mut claims, shared, tool, visit);
+    claims
+}
+
+fn add_services(claims: &mut Value, shared: &Shared, tool: &Tool, visit: &Visit) {
+    let is_moodle = shared.dialect == Dialect::Moodle;
+    let [line_items, line_item] = line_item_urls(shared, &visit.course, &visit.link_id());
+    let scopes: Vec<&String> = tool.scopes.iter().filter(|scope| *scope != MEMBERS_SCOPE).collect();
+    let mut grades = json!({"scope": scopes, "lineitems": line_items});
+    if visit.link.as_ref().is_some_and(|link| link["lineItem"].is_object() || !is_moodle) {
         grades["lineitem"] = line_item.into();
     }
     claims["https://purl.imsglobal.org/spec/lti-ags/claim/endpoint"] = grades;
-    claims["https://purl.imsglobal.org/spec/lti-nrps/claim/namesroleservice"] =
-        json!({"context_memberships_url": members_url(shared, course), "service_versions": ["2.0"]});
-    claims
+    let members = members_url(shared, &visit.course);
+    if is_moodle {
+        claims[format!("{CLAIM}/custom")]["context_memberships_url"] = members.as_str().into();
+    }
+    if !(is_moodle && visit.is_picking) {
+        claims["https://purl.imsglobal.org/spec/lti-nrps/claim/namesroleservice"] =
+            json!({"context_memberships_url": members, "service_versions": ["2.0"]});
+    }
 }
 
 fn linking_settings(shared: &Shared) -> Value {
     let origin = &shared.origin;
-    // Older versions of Moodle send truth values as text.
     let moodle = json!({
         "deep_link_return_url": format!("{origin}/mod/lti/contentitem_return.php?course=2&id=1&sesskey=aB3"),
         "accept_types": ["ltiResourceLink"], "accept_presentation_document_targets": ["frame", "iframe", "window"],
-        "accept_multiple": "true", "auto_create": "false", "title": "", "text": "", "data": LINKING_DATA,
+        "accept_multiple": true, "auto_create": false, "title": "", "text": "",
     });
     let canvas = json!({
         "deep_link_return_url": format!("{origin}/courses/2/deep_linking_response?placement=assignment_selection"),

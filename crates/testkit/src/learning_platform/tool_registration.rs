@@ -9,8 +9,8 @@ use reqwest::Url;
 use serde_json::{Value, json};
 
 use super::{
-    Complaint, Dialect, Incoming, LearningPlatform, MEMBERS_SCOPE, SCORE_SCOPE, Shared, Tool, contains, encode_form,
-    require, text,
+    Complaint, Dialect, Incoming, LearningPlatform, MEMBERS_SCOPE, RESULTS_SCOPE, SCORE_SCOPE, Shared, Tool, contains,
+    encode_form, require, text,
 };
 
 const TOOL_CONFIGURATION: &str = "https://purl.imsglobal.org/spec/lti-tool-configuration";
@@ -28,6 +28,11 @@ impl LearningPlatform {
         format!("{link}?{}", encode_form(&fields))
     }
 
+    /// Lets the tool register once more with the same client id, as Moodle's button "Update" does.
+    pub fn expect_update(&self) {
+        self.shared.books().expects_update = true;
+    }
+
     /// Returns true if a tool was added or has registered.
     pub fn has_tool(&self) -> bool {
         self.shared.books().tool.is_some()
@@ -42,7 +47,7 @@ pub(super) fn configuration(shared: &Shared, request: &Incoming) -> Result<Respo
     let placements = dialect.choose(json!(["ContentArea"]), json!(CANVAS_PLACEMENTS));
     let mut product = json!({
         "product_family_code": dialect.choose("moodle", "canvas"),
-        "version": dialect.choose("4.5.2 (Build: 20250210)", "vCloud"),
+        "version": dialect.choose("4.4dev (Build: 20231124)", "vCloud"),
         "messages_supported": [{"type": "LtiResourceLinkRequest"}, {"type": "LtiDeepLinkingRequest", "placements": placements}],
         "variables": ["Context.id", "ResourceLink.id"],
     });
@@ -57,7 +62,7 @@ pub(super) fn configuration(shared: &Shared, request: &Incoming) -> Result<Respo
         "token_endpoint": format!("{origin}{}", dialect.token_path()),
         "token_endpoint_auth_methods_supported": ["private_key_jwt"],
         "token_endpoint_auth_signing_alg_values_supported": ["RS256"],
-        "scopes_supported": [SCORE_SCOPE, MEMBERS_SCOPE, "openid"],
+        "scopes_supported": [SCORE_SCOPE, RESULTS_SCOPE, MEMBERS_SCOPE, "openid"],
         "response_types_supported": ["id_token"],
         "subject_types_supported": ["public"],
         "id_token_signing_alg_values_supported": ["RS256"],
@@ -69,7 +74,8 @@ pub(super) fn configuration(shared: &Shared, request: &Incoming) -> Result<Respo
 
 pub(super) fn register(shared: &Shared, request: &Incoming) -> Result<Response, Complaint> {
     require_token(request)?;
-    require(shared.books().tool.is_none(), "a registration token works once")?;
+    let is_update = std::mem::take(&mut shared.books().expects_update);
+    require(is_update || shared.books().tool.is_none(), "a registration token works once")?;
     require(request.header("content-type").starts_with("application/json"), "a registration is JSON")?;
     let mut client: Value = serde_json::from_str(&request.body).unwrap_or_default();
     check_client(&client)?;
@@ -95,7 +101,8 @@ pub(super) fn register(shared: &Shared, request: &Incoming) -> Result<Response, 
     client["client_id"] = shared.client_id.as_str().into();
     // Canvas creates a deployment only later, when an administrator installs the tool.
     if shared.dialect == Dialect::Moodle {
-        client["application_type"] = json!(["web"]);
+        client["scope"] =
+            format!("{} https://purl.imsglobal.org/spec/lti-ags/scope/lineitem", text(&client["scope"])).into();
         client[TOOL_CONFIGURATION]["deployment_id"] = shared.dialect.deployment().into();
     }
     Ok(Json(client).into_response())

@@ -58,6 +58,9 @@ pub(crate) fn recording_collection<'a>(
     collections: &'a VideoCollections,
     named: Option<CollectionId>,
 ) -> Option<&'a CollectionRecord> {
+    if matches!(caller, Identity::Person(person) if person.is_platform_guest()) {
+        return None;
+    }
     let home = collections.home.as_ref();
     let found = if named.is_none() || named == record.collection {
         home.filter(|_| may(caller, Action::Watch, record, home))

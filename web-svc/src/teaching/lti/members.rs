@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use triton_accounts::{
     AuditDetail, Identity, NotedChange,
-    launches::{MemberList, PlatformRecord, Refusal, is_instructor},
+    launches::{ListedRole, MemberList, PlatformRecord, Refusal},
 };
 use triton_api::{ProblemType, clock, rest::lti::MemberCheck};
 use triton_http::{ApiError, background::BackgroundWork};
@@ -165,9 +165,9 @@ fn add_page(list: &mut MemberList, context: &str, page: &Value) -> Result<(), Li
         let subject = id(&member["user_id"]).ok_or(ListError::Unusable("a member in the list has no id"))?;
         let status = member["status"].as_str().unwrap_or_default();
         if !["Inactive", "Deleted"].iter().any(|ended| ended.eq_ignore_ascii_case(status)) {
-            let roles = member["roles"].as_array().filter(|roles| !roles.is_empty());
-            let may_teach = roles.is_none_or(|roles| roles.iter().filter_map(Value::as_str).any(is_instructor));
-            *list.members.entry(subject).or_default() |= may_teach;
+            let roles: Vec<&str> = member["roles"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+            let role = ListedRole::of(&roles);
+            list.members.entry(subject).and_modify(|known| *known = role.max(*known)).or_insert(role);
         }
     }
     Ok(())

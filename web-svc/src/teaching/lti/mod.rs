@@ -2,6 +2,7 @@
 //!
 //! `triton_accounts::launches` has their people and sessions.
 
+pub(crate) mod graded_links;
 pub(crate) mod joining;
 pub(crate) mod members;
 mod owed_grades;

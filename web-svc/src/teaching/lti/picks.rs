@@ -18,7 +18,7 @@ use triton_metadata::{
     store::StoreError,
 };
 
-use super::{platforms, tool_key::ToolKey};
+use super::{graded_links, platforms, tool_key::ToolKey};
 use crate::{
     app::App,
     library::{
@@ -58,6 +58,9 @@ pub(crate) async fn answer(
     if !picks.videos.is_empty() {
         loans::lend(app, caller, &course, &picks.videos, None).await?;
     }
+    if picks.counts {
+        graded_links::announce(app, &course, &picks.videos).await?;
+    }
     for id in &picks.videos {
         let title = videos::find(app, *id).await?.value.title;
         let mut item = link(&title);
@@ -66,6 +69,9 @@ pub(crate) async fn answer(
         if picks.counts {
             (item["custom"]["counts"], item["lineItem"]) =
                 (json!("true"), json!({"scoreMaximum": 100, "label": title}));
+            if picks.only_when_finished {
+                item["custom"]["only_when_finished"] = json!("true");
+            }
         }
         items.push(item);
     }

@@ -56,6 +56,32 @@ pub(crate) async fn connect(
     Ok(platform)
 }
 
+/// Like [`connect`], but a connected platform may register again, as Moodle does for "Update". It keeps its settings.
+///
+/// Its addresses must be the same. Otherwise, anybody with a registration link could replace its keys.
+pub(super) async fn connect_or_renew(
+    app: &App,
+    caller: &Identity,
+    new: NewPlatform,
+    change: Change,
+) -> Result<PlatformRecord, ApiError> {
+    let offered = PlatformRecord::new(new.clone())?;
+    let Some(Stored { value: known, revision }) = app.accounts.platform(offered.id).await? else {
+        return connect(app, caller, new, change).await;
+    };
+    if [&known.auth_url, &known.token_url, &known.jwks_url]
+        != [&offered.auth_url, &offered.token_url, &offered.jwks_url]
+    {
+        return Err(conflict("This platform is connected already, with other addresses. Change them there."));
+    }
+    let mut deployments = known.deployment_ids.clone();
+    deployments.extend(offered.deployment_ids.into_iter().filter(|id| !known.deployment_ids.contains(id)));
+    let platform = known.patched(PlatformPatch { deployment_ids: Some(deployments), ..PlatformPatch::default() })?;
+    app.journal.commit(change.put(RecordKey::platform(platform.id), Expect::At(revision), &platform)?).await?;
+    note(app, caller, "platform-changed", &platform).await;
+    Ok(platform)
+}
+
 pub(crate) async fn edit(
     app: &App,
     caller: &Identity,

@@ -89,7 +89,7 @@ pub(crate) async fn register(
     let answer = call(request(app, Method::POST, endpoint).await.map(|post| post.json(&tool)), bearer).await?;
     new.client_id = id(&answer["client_id"]).ok_or_else(|| failed(&"the platform's answer has no client id"))?;
     new.deployment_ids.extend(id(&answer[TOOL]["deployment_id"]).or_else(|| id(&answer["deployment_id"])));
-    let connected = platforms::connect(app, &maker, new, spend).await;
+    let connected = platforms::connect_or_renew(app, &maker, new, spend).await;
     connected.map_err(|error| Refusal { reason: "registration", ..error.into() })
 }
 
@@ -120,7 +120,7 @@ fn described(description: &Value, address: &Url) -> Result<NewPlatform, Refusal>
     };
     let issuer = text("issuer")?;
     let of_issuer = Url::parse(&issuer).ok();
-    // The schools of Canvas share an issuer, and have their description and their frames on their own domain.
+    // The schools of Canvas share an issuer, but a school can have its description on its own domain.
     let is_canvas = of_issuer.as_ref().and_then(Url::host_str).is_some_and(|host| host.ends_with(".instructure.com"));
     if !is_canvas && of_issuer.is_none_or(|issuer| issuer.origin() != address.origin()) {
         return Err(failed(&"the description is not on the site of the issuer that it names"));
@@ -147,7 +147,8 @@ fn tool(name: &str, origin: &str, description: &Value) -> Value {
     let launch = format!("{origin}{}", route::LAUNCH);
     let is_offered =
         |scope: &&str| description["scopes_supported"].as_array().is_none_or(|all| all.iter().any(|one| one == *scope));
-    let scopes: Vec<&str> = [members::SCOPE, scores::SCOPE].into_iter().filter(is_offered).collect();
+    let scopes: Vec<&str> =
+        [members::SCOPE, scores::SCOPE, scores::RESULTS_SCOPE].into_iter().filter(is_offered).collect();
     let is_canvas =
         description[PLATFORM]["product_family_code"].as_str().is_some_and(|family| family.contains("canvas"));
     let message = |kind: &str, placements: &[&str]| json!({"type": kind, "target_link_uri": launch, "label": name, "placements": placements});

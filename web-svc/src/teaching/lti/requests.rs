@@ -24,7 +24,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum length of keys, tokens and other short answers.
 pub(super) const SHORT_ANSWER_BYTES_MAX: usize = 1024 * 1024;
-/// A token is replaced this long before its end. Moodle's last only a minute.
+/// A token is replaced this long before its end.
 const TOKEN_MARGIN_SECONDS: u64 = 20;
 const TOKEN_SECONDS_MAX: u64 = 3600;
 
@@ -51,10 +51,39 @@ pub(super) enum RequestError {
     Address,
     #[error("the platform's answer has no access token")]
     NoToken,
-    #[error("no access token was granted, because {0}")]
+    #[error("no access token was granted, because {0}{advice}", advice = key_advice(.0))]
     Token(Box<Self>),
     #[error("this installation cannot sign its request")]
     Signing(ApiError),
+}
+
+impl RequestError {
+    /// The status of the service itself, not that of a request for a token.
+    pub(super) fn status(&self) -> Option<StatusCode> {
+        if let Self::Status { status, .. } = self { Some(*status) } else { None }
+    }
+
+    /// Returns true if the same request may succeed later.
+    pub(super) fn may_pass(&self) -> bool {
+        match self {
+            // Moodle answers 409 to a second score within a second, and Canvas 403 to too many requests.
+            Self::Status { status, .. } => {
+                status.is_server_error() || matches!(status.as_u16(), 401 | 403 | 408 | 409 | 429)
+            }
+            Self::Token(cause) => cause.may_pass(),
+            Self::Transport(_) | Self::NoToken | Self::Signing(_) => true,
+            Self::TooLong(_) | Self::Address => false,
+        }
+    }
+}
+
+/// Moodle answers 404 if it cannot load our keys.
+fn key_advice(cause: &RequestError) -> &'static str {
+    if cause.status() != Some(StatusCode::NOT_FOUND) {
+        return "";
+    }
+    ". Moodle does this if it cannot reach this site's keys, such as on a private address or another port than 443. In its \
+     settings of the tool, choose the public key type “RSA key”, and paste this site's public key"
 }
 
 pub(super) struct Answer {

@@ -123,6 +123,12 @@ pub(super) fn parts_of(played: &Played) -> u64 {
     (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum()
 }
 
+/// The start of the first part that was not played.
+pub(super) fn first_gap_ms(parts: u64, duration_ms: u64) -> Option<u64> {
+    let part = u64::from(parts.trailing_ones());
+    (part < PARTS as u64).then(|| duration_ms.saturating_mul(part) / PARTS as u64)
+}
+
 fn is_finished(parts: u64) -> bool {
     percent(parts) >= FINISHED_PERCENT
 }

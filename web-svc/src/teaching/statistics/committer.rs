@@ -218,10 +218,10 @@ async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Resul
     let expect = Expect::unchanged(stored.as_ref());
     let mut grade = stored.as_ref().map_or(added, |stored| &stored.value).clone();
     grade.add(added);
-    if !grade.is_owed() {
+    if !grade.is_owed() && stored.as_ref().is_some_and(|stored| stored.value.percent() == grade.percent()) {
         return Ok(None);
     }
     let owners = Vec::from_iter(stored.is_none().then_some((owner, Expect::At(user.revision))));
-    let message = Some(scores::message(person, &grade));
+    let message = grade.is_owed().then(|| scores::message(person, &grade));
     Ok(to_raw_value(&grade).ok().map(|value| Write { key, expect, value, owners, message }))
 }

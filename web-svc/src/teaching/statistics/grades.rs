@@ -5,8 +5,11 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_accounts::launches::Launch;
-use triton_api::{CollectionId, PlatformId, UnknownFields, UserId, VideoId, clock, rest::statistics::PlayReport};
+use triton_accounts::launches::{Grading, Launch};
+use triton_api::{
+    CollectionId, PlatformId, UnknownFields, UserId, VideoId, clock,
+    rest::statistics::{FINISHED_PERCENT, PlayReport},
+};
 use triton_http::ApiError;
 use triton_metadata::{journal::RecordKey, records::VideoRecord};
 
@@ -16,14 +19,14 @@ use crate::app::App;
 /// The time for which a record is kept after its last change. The platform keeps the score.
 const KEPT_FOR: SignedDuration = SignedDuration::from_hours(400 * 24);
 
-/// The parts of a video that a person has played for one column of a gradebook.
+/// The parts of a video that a person has played for one column of a gradebook. The first launch of its link creates it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct GradeRecord {
     /// The version of this shape.
     v: u32,
     pub(crate) platform: PlatformId,
     pub(crate) collection: CollectionId,
-    video: VideoId,
+    pub(crate) video: VideoId,
     /// The address of the column.
     pub(crate) line_item: String,
     /// One bit for each part, as in the attendance.
@@ -31,13 +34,59 @@ pub(crate) struct GradeRecord {
     /// The share that the platform has accepted. While it is lower, each report sends the score again.
     #[serde(default)]
     pub(crate) delivered_percent: u8,
+    /// The share of the latest attempt, which the platform may have accepted without an answer.
+    #[serde(default)]
+    pub(crate) offered_percent: u8,
+    /// The share that the column had when it was last read.
+    #[serde(default)]
+    column_percent: u8,
+    #[serde(default)]
+    pub(crate) grading: Grading,
+    /// True from the start of a view until the column is read. A platform can lose a grade, as Moodle does on unenrolling.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) needs_check: bool,
+    /// True if the column had a grade that did not come from this record.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_other_grade: bool,
+    /// True if the platform no longer has the column. Another launch of the link resets it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_gone: bool,
     expires_at: Timestamp,
     /// Fields of newer versions.
     #[serde(flatten)]
     rest: UnknownFields,
 }
 
+/// The grade that a platform has for a person.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ColumnGrade {
+    Unknown,
+    Empty,
+    Percent(u8),
+}
+
 impl GradeRecord {
+    /// The empty record for the link of a launch, if that is graded.
+    pub(crate) fn of_launch(launch: &Launch) -> Option<Self> {
+        Some(Self {
+            v: 1,
+            platform: launch.platform,
+            collection: launch.collection,
+            video: launch.video?,
+            line_item: launch.line_item.clone()?,
+            parts: 0,
+            delivered_percent: 0,
+            offered_percent: 0,
+            column_percent: 0,
+            grading: launch.grading,
+            needs_check: false,
+            has_other_grade: false,
+            is_gone: false,
+            expires_at: clock::now() + KEPT_FOR,
+            rest: UnknownFields::new(),
+        })
+    }
+
     pub(crate) fn key(&self, person: UserId) -> RecordKey {
         RecordKey::grade(person, &[&self.platform.to_string(), &self.video.to_string(), &self.line_item])
     }
@@ -51,40 +100,106 @@ impl GradeRecord {
         self.expires_at - KEPT_FOR
     }
 
+    pub(crate) fn first_gap_ms(&self, duration_ms: u64) -> Option<u64> {
+        attendance::first_gap_ms(self.parts, duration_ms)
+    }
+
     pub(crate) fn is_owed(&self) -> bool {
-        self.percent() > self.delivered_percent
+        let percent_min = if self.grading.only_when_finished { FINISHED_PERCENT } else { 1 };
+        !self.is_gone && self.percent() >= percent_min && (self.needs_check || self.raises(ColumnGrade::Unknown))
+    }
+
+    /// Returns true if a score would raise this grade. No other score may be sent.
+    pub(crate) fn raises(&self, grade: ColumnGrade) -> bool {
+        match grade {
+            ColumnGrade::Unknown => self.percent() > self.delivered_percent.max(self.column_percent),
+            ColumnGrade::Empty => true,
+            ColumnGrade::Percent(percent) => self.percent() > percent,
+        }
+    }
+
+    /// Remembers the grade that the platform has.
+    pub(crate) fn note(&mut self, grade: ColumnGrade) {
+        match grade {
+            ColumnGrade::Unknown => {}
+            ColumnGrade::Empty => {
+                self.column_percent = 0;
+                self.has_other_grade = false;
+            }
+            ColumnGrade::Percent(percent) => {
+                self.column_percent = percent;
+                if percent == self.offered_percent {
+                    self.delivered_percent = self.delivered_percent.max(percent);
+                }
+                self.has_other_grade |= percent != self.delivered_percent;
+            }
+        }
     }
 
     /// Adds later reports.
     pub(crate) fn add(&mut self, later: &Self) {
         (self.parts, self.expires_at) = (self.parts | later.parts, later.expires_at);
         self.delivered_percent = self.delivered_percent.max(later.delivered_percent);
+        self.needs_check |= later.needs_check;
+    }
+
+    /// Adds the reports that wait for their commit in this process.
+    pub(crate) fn add_pending(&mut self, app: &App, person: UserId) {
+        if let Some(pending) = app.reports.pending.grade(&self.key(person)) {
+            self.add(&pending);
+        }
     }
 }
 
-/// Records a report of a learner who may watch the video.
+/// Records a report of a learner who may watch the video, for each of these columns.
 pub(crate) fn record(
     app: &App,
     person: UserId,
-    (launch, line_item): (&Launch, &str),
+    grades: &[GradeRecord],
     video: &VideoRecord,
     report: &PlayReport,
 ) -> Result<(), ApiError> {
     let parts = attendance::parts_of(&Played::checked(video, report)?);
     app.reports.pending.check_room()?;
-    let grade = GradeRecord {
-        v: 1,
-        platform: launch.platform,
-        collection: launch.collection,
-        video: video.id,
-        line_item: line_item.to_owned(),
-        parts,
-        delivered_percent: 0,
-        expires_at: clock::now() + KEPT_FOR,
-        rest: UnknownFields::new(),
-    };
-    if parts != 0 {
-        app.reports.pending.add_grade(person, grade);
+    for grade in grades {
+        let needs_check = report.begins_view && grade.grading.is_readable;
+        if parts != 0 || needs_check {
+            let added = GradeRecord { parts, needs_check, expires_at: clock::now() + KEPT_FOR, ..grade.clone() };
+            app.reports.pending.add_grade(person, added);
+        }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// A record as release 0.3.0 stores it.
+    fn grade(percent: u8, delivered_percent: u8) -> GradeRecord {
+        let stored = json!({
+            "v": 1, "platform": PlatformId::from_bytes([1; 16]), "collection": CollectionId::generate(),
+            "video": VideoId::generate(), "line_item": "https://lms.example/1", "parts": (1_u64 << (percent / 2)) - 1,
+            "delivered_percent": delivered_percent, "expires_at": "2030-01-01T00:00:00Z",
+        });
+        serde_json::from_value(stored).unwrap()
+    }
+
+    #[test]
+    fn score_is_not_repeated_into_a_column_that_cannot_be_read() {
+        assert!(!grade(60, 60).raises(ColumnGrade::Unknown));
+        assert!(grade(60, 60).raises(ColumnGrade::Empty));
+        assert!(grade(62, 60).raises(ColumnGrade::Unknown));
+    }
+
+    #[test]
+    fn score_that_got_no_answer_is_not_taken_for_a_teachers_grade() {
+        let mut grade = GradeRecord { offered_percent: 60, ..grade(80, 40) };
+        grade.note(ColumnGrade::Percent(60));
+        assert_eq!((grade.delivered_percent, grade.has_other_grade), (60, false));
+        grade.note(ColumnGrade::Percent(55));
+        assert!(grade.has_other_grade);
+    }
 }

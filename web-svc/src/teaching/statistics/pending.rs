@@ -57,6 +57,10 @@ impl Pending {
         self.lock().grades.entry(grade.key(person)).and_modify(|(_, sum)| sum.add(&grade)).or_insert((person, grade));
     }
 
+    pub(super) fn grade(&self, key: &RecordKey) -> Option<GradeRecord> {
+        self.lock().grades.get(key).map(|(_, sum)| sum.clone())
+    }
+
     /// Removes all sums. Each of them belongs to another record.
     pub(super) fn take(&self) -> VecDeque<Addition> {
         let Sums { counters, attendance, grades } = std::mem::take(&mut *self.lock());

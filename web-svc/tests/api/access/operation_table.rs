@@ -92,6 +92,8 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "showVideoStatistics"
         | "downloadVideoStatistics"
         | "reportAttendance"
+        | "reportGrade"
+        | "showGrade"
         | "reportPlayed"
         | "listSlides"
         | "readSlides"

@@ -45,12 +45,61 @@ async fn registration_link_connects_one_platform() {
         let teacher = Launched::by(&platform, &visit).await;
         assert_eq!(teacher.user().await["display_name"], "Person anna");
         assert_eq!(teacher.pick(&platform, json!({"whole_course": true})).await.len(), 1);
+        // Moodle's editor does not name the list of members.
+        Launched::by(&platform, &Visit::instructor("anna", "bio")).await;
         teacher.send(Method::POST, &format!("{}/member-check", teacher.course_path()), json!({}), 200).await;
     }
     let link = new_link().await;
     pass_hours(8 * 24);
     assert_eq!(refusal(&register(&latecomer, &link).await), "link");
     assert!(!latecomer.has_tool());
+}
+
+/// Opens a new registration link as a page in a frame of `site`.
+async fn register_in_frame(web: &TestApp, people: &People, platform: &LearningPlatform, site: &str) -> Response {
+    let link = people.admin.send(Method::POST, "/api/v1/lti/registration-links", json!({}), 201).await;
+    let path = platform.registration_url(text(&link["url"]).strip_prefix(&web.origin).unwrap());
+    let request = people.anonymous.request(Method::GET, &path).header("accept", "text/html");
+    request.header("sec-fetch-dest", "iframe").header("referer", format!("{site}/")).send().await.unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn platform_registers_again_and_keeps_its_settings_and_keys() {
+    let Campus { web, people, platform, path } = &Campus::start(Dialect::Moodle).await;
+    let patch = json!({"name": "Ours", "deployment_ids": ["9"], "counts_as_accounts": true});
+    let mut expected = people.admin.send(Method::PATCH, path, patch, 200).await;
+    platform.expect_update();
+    assert_eq!(register_in_frame(web, people, platform, platform.origin()).await.status(), 200);
+    expected["deployment_ids"] = json!(["9", "1"]);
+    assert_eq!(items(&people.admin.json(PLATFORMS).await), [expected]);
+
+    let patch = json!({"jwks_url": format!("{}/other-keys", platform.origin())});
+    let expected = people.admin.send(Method::PATCH, path, patch, 200).await;
+    platform.expect_update();
+    assert_eq!(refusal(&register_in_frame(web, people, platform, platform.origin()).await), "registration");
+    assert_eq!(people.admin.json(path).await, expected);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn site_that_frames_a_registration_sees_its_result_and_waits_for_an_administrator() {
+    let (web, platform) = (TestApp::start(NO_ENCODING).await, LearningPlatform::start(Dialect::Canvas).await);
+    let (people, school) = (People::of(&web).await, "https://school.example");
+    let page = register_in_frame(&web, &people, &platform, school).await;
+    assert!(page.status() == 200 && frame_ancestors(&page).iter().any(|site| site == school), "{page:?}");
+    let connected = items(&people.admin.json(PLATFORMS).await).remove(0);
+    assert_eq!(connected["frame_origins"], json!([platform.origin()]));
+    let noted = items(&people.admin.json("/api/v1/lti/refusals").await).remove(0);
+    assert_eq!((&noted["platform_id"], &noted["frame_origin"]), (&connected["id"], &json!(school)));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn moodle_that_cannot_load_our_keys_gets_advice() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let teacher = campus.instructor("tom", "bio").await;
+    campus.platform.block_tool();
+    teacher.send(Method::POST, &format!("{}/member-check", teacher.course_path()), json!({}), 409).await;
+    let noted = campus.refusals().await.remove(0);
+    assert!(text(&noted["detail"]).contains("“RSA key”"), "{noted}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

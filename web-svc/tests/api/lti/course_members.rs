@@ -30,7 +30,7 @@ async fn only_a_complete_list_of_members_removes_people() {
         let (platform, teacher) = (&campus.platform, campus.instructor("tom", "bio").await);
         let (lecture, check) = (campus.lecture_of(&teacher).await, format!("{}/member-check", teacher.course_path()));
         let mut learners = Vec::new();
-        // The list has three pages, and the last of them names Zoe.
+        // The list of Canvas has three pages, and the last of them names Zoe.
         for subject in ["anna", "ben", "cleo", "dan", "zoe"] {
             learners.push(campus.learner(subject, "bio").await);
         }

@@ -2,9 +2,12 @@
 
 mod connecting;
 mod course_members;
+mod course_roles;
 mod gradebook;
 mod joined_accounts;
+mod kept_grades;
 mod launch_checks;
+mod launch_details;
 mod launch_reach;
 mod picking;
 
@@ -60,6 +63,13 @@ impl Campus {
     /// A video whose home is the instructor's course.
     async fn lecture_of(&self, instructor: &Launched) -> String {
         self.web.video().of(instructor).within(&instructor.course).create().await
+    }
+
+    /// A launch whose claims `change` has edited.
+    async fn launch_with(&self, visit: &Visit, change: impl FnOnce(&mut Value)) -> Launched {
+        let mut launch = self.platform.authenticate(visit).await;
+        change(&mut launch.claims);
+        Launched::of(launch.post(&self.platform.sign(&launch.claims), &[]).await).await
     }
 
     async fn refusals(&self) -> Vec<Value> {

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use rand::{Rng as _, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::{
-    CollectionId, LinkId, PlatformId, UnknownFields, UserId, VideoId, clock,
+    CollectionId, LinkId, PlatformId, UserId, VideoId, clock,
     rest::{
         account::Role,
         editing::TimeRange,
@@ -194,9 +194,8 @@ impl World {
             _ => {
                 let course = CourseId { platform, deployment: String::new(), context: String::new() };
                 self.edit_collection(place, |collection| collection.course = Some(course));
-                let (since, rest) = (clock::now(), UnknownFields::new());
                 self.edit_person(at, |user| {
-                    user.enrol(Enrolment { collection, platform, teaches, administers: false, since, rest });
+                    user.enrol(Enrolment::new(collection, platform, teaches));
                 });
             }
         }

@@ -4,13 +4,10 @@ use std::collections::BTreeSet;
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode};
-use triton_accounts::{Action, Identity, Unaudited, launches::Launch, may_collection, records::UserRecord};
+use triton_accounts::{Action, Identity, Unaudited, may_collection, records::UserRecord};
 use triton_api::{
-    CollectionId, Page, PlatformId, ProblemType, UserId,
-    rest::{
-        lti::{JoinRequest, KnowingPlatform, LaunchInfo, MemberCheck, PickedLinks, Picker, Picks, route},
-        statistics::PlayReport,
-    },
+    CollectionId, Page, PlatformId, UserId,
+    rest::lti::{JoinRequest, KnowingPlatform, LaunchInfo, MemberCheck, PickedLinks, Picker, Picks, route},
 };
 use triton_http::{
     ApiError,
@@ -20,11 +17,8 @@ use triton_http::{
 use super::origin;
 use crate::{
     app::App,
-    library::access::{Authorized, AuthorizedCollection, Manage, Watch},
-    teaching::{
-        lti::{joining, members, picks, platforms},
-        statistics::grades,
-    },
+    library::access::{AuthorizedCollection, Manage},
+    teaching::lti::{joining, members, picks, platforms},
 };
 
 /// Get the launch that began your session.
@@ -50,9 +44,11 @@ pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Res
         teaches: taught.is_some(),
         video: launch.video,
         counts: launch.line_item.is_some(),
+        has_unused_column: launch.has_unused_column,
+        locale: launch.locale,
         picker: launch.editor.map(|editor| Picker { multiple: editor.multiple, can_count: editor.can_count }),
         unconfirmed,
-        can_join: user.is_only_of(launch.platform),
+        can_join: user.is_only_of(launch.platform) && !launch.is_guest,
     }))
 }
 
@@ -76,35 +72,6 @@ pub(super) async fn pick(
 ) -> Result<Json<PickedLinks>, ApiError> {
     let launch = app.accounts.launch_of(&caller).await?;
     Box::pin(picks::answer(&app, &caller, &launch, &picks?.0, &origin(&app, &headers))).await.map(Json)
-}
-
-/// Report what you have played, for the gradebook.
-///
-/// It concerns the video of the launch. Send this only after you have told the person. The reports of instructors are ignored.
-#[utoipa::path(
-    post, path = route::PROGRESS, tag = "lti", operation_id = "reportProgress", request_body = PlayReport,
-    responses(
-        (status = 204, description = "The report is recorded. The platform gets the share within a few minutes."),
-        (status = 403, description = "The request has no token of a launch."),
-        (status = 409, description = "Watching does not count for this link, or the video does not play yet."),
-    )
-)]
-pub(super) async fn report_progress(
-    State(app): State<App>,
-    caller: Identity,
-    report: Result<Json<PlayReport>, ApiError>,
-) -> Result<impl IntoResponse, ApiError> {
-    let launch = app.accounts.launch_of(&caller).await?;
-    let (Launch { video: Some(id), line_item: Some(line_item), .. }, Identity::Person(person)) = (&launch, &caller)
-    else {
-        return Err(ApiError::new(ProblemType::Conflict, "Watching does not count for this link."));
-    };
-    let video = Authorized::<Watch>::of(&app, &caller, *id).await?.video.value;
-    // Platforms refuse the scores of instructors.
-    if !launch.teaches {
-        grades::record(&app, person.id, (&launch, line_item), &video, &report?.0)?;
-    }
-    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 
 /// Compare the members of a course with its platform's list.

@@ -24,7 +24,7 @@ use super::{origin, steps::Exchange};
 use crate::{
     app::App,
     teaching::lti::{
-        owed_grades, platform_keys,
+        graded_links, owed_grades, platform_keys,
         registration::{self, RegistrationQuery},
         tool_key::ToolKey,
     },
@@ -140,8 +140,14 @@ pub(super) async fn register(
     headers: HeaderMap,
 ) -> Response {
     let mut exchange = Exchange::new(&app, &headers);
-    exchange.newcomer = query.openid_configuration.as_deref().and_then(origin_of);
+    // Canvas has its description on the issuer's host, but frames this page from the school's domain.
+    let sites = [query.openid_configuration.as_deref().and_then(origin_of), framing_site(&exchange)];
+    exchange.newcomers = sites.into_iter().flatten().collect();
     let platform = Box::pin(registration::register(&app, &token, &query, &origin(&app, &headers))).await;
+    if let Ok(platform) = &platform {
+        exchange.platform = Some(platform.clone());
+        warn_of_frame(&exchange, platform).await;
+    }
     exchange.answer(platform.map(|platform| LtiStep::Registered { name: platform.name })).await
 }
 
@@ -189,15 +195,20 @@ async fn platform_of(app: &App, LoginForm { iss, client_id, .. }: &LoginForm) ->
     })
 }
 
-/// A browser shows nothing in a frame that is not allowed, so only this entry tells an administrator why.
+/// A browser shows nothing in a frame that is not allowed, so only this entry tells an administrator why. Any site can frame a
+/// request, so none enters `frame_origins` by itself.
 async fn warn_of_frame(exchange: &Exchange<'_>, platform: &PlatformRecord) {
-    let site =
-        exchange.header("referer").and_then(origin_of).filter(|_| exchange.header("sec-fetch-dest") == Some("iframe"));
-    if let Some(site) = site.filter(|site| !platform.frame_origins.contains(site)) {
-        let detail =
-            format!("A launch began in a frame of {site}. If it stays empty, add this site to `frame_origins`.");
-        exchange.note(&Refusal::new("frame", detail)).await;
+    if let Some(site) = framing_site(exchange).filter(|site| !platform.frame_origins.contains(site)) {
+        let detail = format!(
+            "A request came from a frame of {site}. If this is the platform's site, add it to `frame_origins`. Until then, \
+             courses stay empty there."
+        );
+        exchange.note(&Refusal { frame_origin: Some(site), ..Refusal::new("frame", detail) }).await;
     }
+}
+
+fn framing_site(exchange: &Exchange<'_>) -> Option<String> {
+    exchange.header("referer").and_then(origin_of).filter(|_| exchange.header("sec-fetch-dest") == Some("iframe"))
 }
 
 async fn finish(exchange: &mut Exchange<'_>, request: Request) -> Result<LtiStep, Refusal> {
@@ -218,10 +229,11 @@ async fn finish(exchange: &mut Exchange<'_>, request: Request) -> Result<LtiStep
         return Err(Refusal::new("browser", detail));
     }
     let message = platform_keys::verify(app, &platform, &form.id_token, &state.nonce).await?;
-    let (token, collection) = app.accounts.admit(&state, &message, exchange.request).await?;
+    let (token, person, launch) = app.accounts.admit(&state, &message, exchange.request).await?;
+    graded_links::remember(app, person, &launch).await?;
     owed_grades::queue_once(app, platform.id);
     exchange.cookies = app.accounts.launch_cookies(&state, None, exchange.request);
-    Ok(LtiStep::Launched { token, collection })
+    Ok(LtiStep::Launched { token, collection: launch.collection })
 }
 
 /// Another site could post the secret of its own launch, so only this service's page may send one.

@@ -1,6 +1,7 @@
 //! The routes for learning platforms, with their API documentation (tag `lti`).
 
 mod course_routes;
+mod grade_routes;
 mod launch_routes;
 mod platform_routes;
 mod steps;
@@ -36,7 +37,8 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(platform_routes::list_refusals))
         .routes(routes!(course_routes::show_launch))
         .routes(routes!(course_routes::pick))
-        .routes(routes!(course_routes::report_progress))
+        .routes(routes!(grade_routes::report_progress))
+        .routes(routes!(grade_routes::show_grade, grade_routes::report_grade))
         .routes(routes!(course_routes::check_members))
         .routes(routes!(course_routes::list_knowing, course_routes::join))
         .routes(routes!(course_routes::separate))

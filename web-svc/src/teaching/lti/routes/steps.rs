@@ -13,15 +13,15 @@ pub(super) struct Exchange<'a> {
     pub(super) app: &'a App,
     pub(super) request: &'a HeaderMap,
     pub(super) platform: Option<PlatformRecord>,
-    /// The site that is about to register itself.
-    pub(super) newcomer: Option<String>,
+    /// The sites that may frame the result of a registration, which offers nothing to click.
+    pub(super) newcomers: Vec<String>,
     /// The values of `Set-Cookie` for the answer.
     pub(super) cookies: Vec<String>,
 }
 
 impl<'a> Exchange<'a> {
     pub(super) fn new(app: &'a App, request: &'a HeaderMap) -> Self {
-        Self { app, request, platform: None, newcomer: None, cookies: Vec::new() }
+        Self { app, request, platform: None, newcomers: Vec::new(), cookies: Vec::new() }
     }
 
     pub(super) fn header(&self, name: &str) -> Option<&'a str> {
@@ -72,7 +72,7 @@ impl<'a> Exchange<'a> {
             }
             (None, _) => Vec::new(),
         };
-        frames.extend(self.newcomer.clone());
+        frames.extend_from_slice(&self.newcomers);
         page::with_step(self.app, step, &frames, self.request).await
     }
 }

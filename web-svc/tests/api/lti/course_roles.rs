@@ -1,0 +1,63 @@
+//! Moodle's roles whose launches and lists of members disagree.
+
+use reqwest::Method;
+use serde_json::json;
+use triton_testkit::{Dialect, Visit};
+
+use super::{Campus, LAUNCH, Launched, VIDEOS, watch};
+use crate::api::statistics::course::view;
+
+async fn check_members(teacher: &Launched) {
+    teacher.send(Method::POST, &format!("{}/member-check", teacher.course_path()), json!({}), 200).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn list_keeps_a_non_editing_teacher_and_demotes_a_former_one() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let (teacher, former) = (campus.instructor("tom", "bio").await, campus.instructor("fred", "bio").await);
+    let assistant = Launched::by(&campus.platform, &Visit::assistant("nina", "bio")).await;
+    check_members(&teacher).await;
+    // Fred becomes a student, and finishes no further launch.
+    campus.platform.begin_login(&Visit::learner("fred", "bio")).await;
+    check_members(&teacher).await;
+    assert_eq!([&assistant.json(LAUNCH).await["teaches"], &former.json(LAUNCH).await["teaches"]], [true, false]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn loans_outlast_a_manager_but_not_a_teacher_who_has_left() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let (platform, teacher) = (&campus.platform, campus.instructor("tom", "bio").await);
+    let lend = async |visit: Visit| {
+        let lender = Launched::by(platform, &visit.picking()).await;
+        let video = campus.video_of(&lender).await;
+        lender.pick(platform, json!({"videos": [video]})).await;
+        (lender, video)
+    };
+    let (manager, of_manager) = lend(Visit::instructor("max", "bio").without_enrolment()).await;
+    let (_, of_leaver) = lend(Visit::instructor("lea", "bio")).await;
+    check_members(&teacher).await;
+    platform.unenrol("lea", "bio");
+    check_members(&teacher).await;
+    let anna = campus.learner("anna", "bio").await;
+    assert_eq!([watch(&anna, &of_manager).await, watch(&anna, &of_leaver).await], [200, 404]);
+    assert_eq!(watch(&manager, &of_manager).await, 401);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn guests_only_watch() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let teacher = Launched::by(&campus.platform, &Visit::instructor("tom", "bio").picking()).await;
+    teacher.send(Method::PATCH, &teacher.course_path(), json!({"takes_attendance": true}), 200).await;
+    let lecture = campus.lecture_of(&teacher).await;
+    let link = teacher.pick(&campus.platform, json!({"videos": [lecture], "counts": true})).await.remove(0);
+    let guest = Launched::by(&campus.platform, &Visit::guest("bio").opening(&link)).await;
+    let video = format!("{VIDEOS}/{lecture}");
+    let shown = guest.json(&video).await;
+    assert!(shown["playback"].is_object() && shown["attendance"].is_null(), "{shown}");
+    assert!(guest.user().await.is_null() && guest.json(&format!("{video}/grade")).await["counted"].is_null());
+    assert_eq!(guest.get(&format!("{video}/comments")).await.0, 403);
+    guest.send(Method::POST, &format!("{video}/comments"), json!({"text": "Hello"}), 403).await;
+    guest.send(Method::PUT, &format!("{video}/position"), json!({"position_ms": 500}), 403).await;
+    guest.send(Method::POST, &format!("{video}/grade"), view(&[[0, 1000]]), 403).await;
+    guest.join(&campus.people.anonymous.sign_in("viewer").await, 409).await;
+}
