@@ -10,13 +10,13 @@ export type LtiTool = Schemas['LtiTool'];
 export type LtiStep = Schemas['LtiStep'];
 export type LtiRefusal = Schemas['Page_LtiRefusal']['items'][number];
 export type LaunchInfo = Schemas['LaunchInfo'];
+export type GradeProgress = Schemas['GradeProgress'];
 export type Picks = Schemas['Picks'];
 export type Course = Schemas['Course'];
 export type KnowingPlatform = Schemas['Page_KnowingPlatform']['items'][number];
 export type RegistrationLink = Schemas['RegistrationLink'];
 
 export const PICKS_MAX = 50;
-export const PROGRESS = '/api/v1/lti/session/progress';
 
 export function getTool(): Promise<LtiTool> {
   return bodyOf(api.GET('/api/v1/lti/tool', { fetch: patiently }));
@@ -60,8 +60,18 @@ export async function describeLaunch(token: string): Promise<{ person: string; p
   return { person: user?.display_name ?? '', platform };
 }
 
-export function sendPicks(body: Picks): Promise<Schemas['PickedLinks']> {
-  return bodyOf(api.POST('/api/v1/lti/session/picks', { body }));
+/** The generated type demands every field, although all of them have defaults. */
+export function sendPicks(body: Partial<Picks>): Promise<Schemas['PickedLinks']> {
+  return bodyOf(api.POST('/api/v1/lti/session/picks', { body: body as Picks }));
+}
+
+/** The address for the reports that count for a grade. */
+export function gradePath(id: string): string {
+  return `/api/v1/videos/${id}/grade`;
+}
+
+export function getGrade(id: string): Promise<GradeProgress> {
+  return bodyOf(api.GET('/api/v1/videos/{id}/grade', { params: { path: { id } } }));
 }
 
 export function checkMembers(id: string): Promise<Schemas['MemberCheck']> {

@@ -18,6 +18,14 @@ class Language {
     saveChoice(KEY, locale);
     document.documentElement.lang = locale;
   }
+
+  /** Follows a learning platform, unless the person has chosen a language. Moodle has tags such as `de_du`. */
+  suggest(tag: string): void {
+    const [locale] = tag.toLowerCase().split(/[-_]/);
+    if (!isLocale(locale) || isLocale(readChoice(KEY))) return;
+    this.current = locale;
+    document.documentElement.lang = locale;
+  }
 }
 
 function firstLanguage(): Locale {

@@ -7,12 +7,26 @@ interface Launch {
   collection?: string;
   /** Browsers drop cookies in the frames of other sites, so each request carries this token. */
   token?: string;
+  /** True if the platform's link names one video. No other one follows by itself then. */
+  isOfVideo?: boolean;
 }
 
 export const launch: Launch = {};
 
 export function launchHeaders(): Record<string, string> {
   return launch.token ? { authorization: `Bearer ${launch.token}` } : {};
+}
+
+/**
+ * Adds the token to the state of an entry in the history. So a reload and the back button return to the launch of that entry, also
+ * if the browser forbids storage in frames.
+ */
+export function withLaunch(state: object): object {
+  return launch.token ? { ...state, launchToken: launch.token } : state;
+}
+
+export function tokenInHistory(): string | undefined {
+  return (history.state as { launchToken?: string } | null)?.launchToken;
 }
 
 /** Moves a path below that of the course, because a platform may frame only those pages. */

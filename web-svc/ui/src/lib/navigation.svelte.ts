@@ -1,7 +1,7 @@
 /** Client-side navigation over the history API. */
 
 import { tick } from 'svelte';
-import { inCourse } from './launch';
+import { inCourse, withLaunch } from './launch';
 import { parseRoute, searchPath, type Route } from './route';
 import { scrollWhenPossible } from './scroll';
 
@@ -44,7 +44,7 @@ class Navigation {
     // A reload returns to the same position.
     addEventListener('pagehide', () => {
       const { id, index } = this.#entry;
-      history.replaceState({ id, index, scroll_px: scrollY }, '');
+      history.replaceState({ ...(history.state as object | null), id, index, scroll_px: scrollY }, '');
     });
   }
 
@@ -75,7 +75,7 @@ class Navigation {
       return;
     }
     const before = location.pathname;
-    history.pushState({ index: this.#entry.index + 1 }, '', path);
+    history.pushState(withLaunch({ index: this.#entry.index + 1 }), '', path);
     this.#arrive();
     this.#entry.before = before;
   }
@@ -91,7 +91,7 @@ class Navigation {
   /** Changes the address without a new entry in the history, as filters do. */
   replace(path: string): void {
     const before = location.pathname;
-    history.replaceState(history.state, '', inCourse(path));
+    history.replaceState(withLaunch((history.state as object | null) ?? {}), '', inCourse(path));
     if (location.pathname !== before) {
       this.#arrival = 'step';
       this.#entry.scroll_px = 0;
@@ -142,7 +142,7 @@ class Navigation {
   #currentEntry(): Entry {
     const state = history.state as Partial<Entry> | null;
     const { id = String(Math.random()), index = 0, scroll_px = 0 } = state ?? {};
-    if (!state?.id) history.replaceState({ id, index }, '');
+    if (!state?.id) history.replaceState(withLaunch({ ...state, id, index }), '');
     const entry = this.#entries.get(id) ?? { id, index, scroll_px, kept: new Map() };
     // The newest is last, so that the first one is the one to forget.
     this.#entries.delete(id);

@@ -53,6 +53,11 @@ class Session {
     return this.user !== null && !this.open;
   }
 
+  /** True for people in a course of a learning platform. */
+  get hasCourses(): boolean {
+    return this.#state?.has_courses ?? false;
+  }
+
   get mayUpload(): boolean {
     return this.user !== null && this.user.role !== 'viewer';
   }

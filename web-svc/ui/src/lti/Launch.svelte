@@ -11,25 +11,26 @@
 
   const step = readStep();
   const needsWindow = step !== null && !takeStep(step);
-  if (!step) resumeLaunch();
+  let isResuming = $state(!step);
+  if (!step) void resumeLaunch().then(() => (isResuming = false));
 </script>
 
-{#if launch.token && launch.collection}
+{#if !isResuming && launch.token && launch.collection}
   <Course id={launch.collection} isNew={step !== null} />
 {:else}
   <main>
-    {#if !step}
+    {#if !step && !isResuming}
       <Ended />
-    {:else if step.step === 'refused'}
+    {:else if step?.step === 'refused'}
       <div role="alert">
         <EmptyState title={m.lti_refused()} icon={CircleAlert}>
           <p class="reason">{describeRefusal(step.reason)}</p>
           <p class="detail" lang="en">{step.detail}</p>
         </EmptyState>
       </div>
-    {:else if step.step === 'registered'}
+    {:else if step?.step === 'registered'}
       <EmptyState title={m.lti_registered({ name: step.name })} icon={CircleCheck}><p>{m.lti_registered_hint()}</p></EmptyState>
-    {:else if step.step === 'login' && needsWindow}
+    {:else if step?.step === 'login' && needsWindow}
       <EmptyState title={m.lti_needs_window()} icon={AppWindow}>
         <p>{m.lti_needs_window_hint()}</p>
         <a class="button primary" href={step.window_url} target="_blank" rel="noopener">{m.lti_open_window()}</a>

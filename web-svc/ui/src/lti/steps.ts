@@ -1,12 +1,12 @@
 /** The browser's part in a launch and in a registration. The server names the next step in a tag of the page. */
 
 import type { LtiStep } from '../api/lti';
-import { COURSE_PAGES, launch } from '../lib/launch';
+import { COURSE_PAGES, launch, tokenInHistory } from '../lib/launch';
+import { askOpener } from './handover';
 import { postForm } from './post-form';
 import { keepInTab, readInTab } from './tab-storage';
 
 const secretKey = (state: string): string => `lti-secret ${state}`;
-const tokenKey = (collection: string): string => `lti-token ${collection} ${framePlace(window)}`;
 
 export function readStep(): LtiStep | null {
   const tag = document.querySelector<HTMLMetaElement>('meta[name=lti-step]');
@@ -28,9 +28,7 @@ export function takeStep(step: LtiStep): boolean {
       break;
     }
     case 'launched':
-      // The course opens in this document, because the token may exist only in its memory.
       Object.assign(launch, { collection: step.collection, token: step.token });
-      keepInTab(tokenKey(step.collection), step.token);
       break;
     case 'registered':
       ((window.opener as Window | null) ?? window.parent).postMessage({ subject: 'org.imsglobal.lti.close' }, '*');
@@ -41,10 +39,10 @@ export function takeStep(step: LtiStep): boolean {
   return true;
 }
 
-/** Continues the launch of this tab after a reload. */
-export function resumeLaunch(): void {
+/** Continues a launch after a reload, or in a window that its frame has opened. */
+export async function resumeLaunch(): Promise<void> {
   const [collection] = location.pathname.startsWith(COURSE_PAGES) ? location.pathname.slice(COURSE_PAGES.length).split('/') : [];
-  if (collection) Object.assign(launch, { collection, token: readInTab(tokenKey(collection)) ?? undefined });
+  if (collection) Object.assign(launch, { collection, token: tokenInHistory() ?? (await askOpener()) });
 }
 
 function keepsPartitionedCookies(): boolean {
@@ -54,12 +52,4 @@ function keepsPartitionedCookies(): boolean {
   } catch {
     return false;
   }
-}
-
-/** All frames of a tab share one storage, and a course page can have several of them. */
-function framePlace(frame: Window): string {
-  const { parent } = frame;
-  if (parent === frame) return '';
-  const place = Array.from({ length: parent.length }, (_, index) => parent[index]).indexOf(frame);
-  return `${framePlace(parent)}/${place}`;
 }

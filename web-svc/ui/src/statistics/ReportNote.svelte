@@ -1,20 +1,28 @@
 <!-- Tells a person that others learn what they watch. Only this note sends such reports, so none is sent without it. -->
 <script lang="ts">
   import { UserCheck } from 'lucide';
-  import { untrack } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import Icon from '../components/Icon.svelte';
   import type { PlayerState } from '../player/player-state.svelte';
-  import { reportPlayed } from './played-reports';
+  import { reportPlayed, type OnAnswer } from './played-reports';
 
-  const { address, text, player }: { address: string; text: string; player: PlayerState } = $props();
+  interface Props {
+    address: string;
+    text: string;
+    player: PlayerState;
+    onAnswer?: OnAnswer;
+    /** Follows the text. */
+    children?: Snippet;
+  }
+  const { address, text, player, onAnswer, children }: Props = $props();
 
   $effect(() => {
     const [{ media }, fixed] = [player, address];
-    return media ? untrack(() => reportPlayed(media, () => fixed)) : undefined;
+    return media ? untrack(() => reportPlayed(media, () => fixed, onAnswer)) : undefined;
   });
 </script>
 
-<p role="note"><Icon icon={UserCheck} /><span>{text}</span></p>
+<p role="note"><Icon icon={UserCheck} /><span>{text} {@render children?.()}</span></p>
 
 <style>
   p {

@@ -5,6 +5,7 @@ import { RequestFailed } from '../api/problem';
 import type { components } from '../api/schema';
 
 type PlayReport = components['schemas']['PlayReport'];
+export type OnAnswer = (answer: Response) => void;
 type Range = PlayReport['played'][number];
 
 /** A view begins after this much playback, or after half of a shorter video. */
@@ -23,10 +24,10 @@ let hasLeft = false;
 const followLeaving = ({ type }: Event): void => void (hasLeft = type === 'pagehide');
 
 /** Reports to the address that `address` returns at that time. Call the answer when the player goes. */
-export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined): () => void {
+export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined, onAnswer?: OnAnswer): () => void {
   const stop = new AbortController();
   const { signal } = stop;
-  const reports = new Reports(address);
+  const reports = new Reports(address, onAnswer);
   let last: { position_ms: number; at_ms: number } | null = null;
 
   // During a seek, the position is already its target, from which the next range begins.
@@ -64,13 +65,15 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
 /** The reports of one view. */
 class Reports {
   readonly #address: () => string | null | undefined;
+  readonly #onAnswer: OnAnswer | undefined;
   #ranges: Range[] = [];
   #state: 'too-short' | 'new' | 'begun' | 'refused' = 'too-short';
   /** The playback since the last attempt to send. */
   #played_ms = 0;
 
-  constructor(address: () => string | null | undefined) {
+  constructor(address: () => string | null | undefined, onAnswer?: OnAnswer) {
     this.#address = address;
+    this.#onAnswer = onAnswer;
   }
 
   add(range: Range, duration_ms: number): void {
@@ -90,12 +93,13 @@ class Reports {
     [this.#ranges, this.#state, this.#played_ms] = [[], 'begun', 0];
     try {
       // The browser finishes the request when somebody leaves the page.
-      await request(address, {
+      const answer = await request(address, {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(report),
         keepalive: true,
       });
+      this.#onAnswer?.(answer);
     } catch (error) {
       this.#retryLater(report, error instanceof RequestFailed ? error.problem.status : 0);
     }

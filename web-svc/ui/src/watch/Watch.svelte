@@ -5,6 +5,7 @@
   import EmptyState from '../components/EmptyState.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
+  import { launch } from '../lib/launch';
   import { loadOrExplain } from '../lib/load-code';
   import { navigation } from '../lib/navigation.svelte';
   import { loginPath } from '../lib/route';
@@ -35,8 +36,10 @@
     cover?: Snippet;
     /** Shows below the player. */
     note?: Snippet<[PlayerState]>;
+    /** Can replace the position at which the person stopped. */
+    resumeAt?: (duration_s: number) => number | undefined;
   }
-  const { id, start_s, q, collection, comment, missing, cover, note }: Props = $props();
+  const { id, start_s, q, collection, comment, missing, cover, note, resumeAt }: Props = $props();
 
   const THEATRE = 'theatre';
   const TAB = 'watch-tab';
@@ -46,6 +49,7 @@
   const watched = new WatchedVideo(untrack(() => id), prepared?.tagged, untrack(() => collection));
   const player = new PlayerState();
   const video = $derived(watched.video);
+  const resume_s = $derived(video ? (resumeAt?.((video.duration_ms ?? 0) / 1000) ?? watched.resume_s) : 0);
   const isPortrait = $derived((video?.height ?? 0) > (video?.width ?? 0));
   // People who follow a link to a comment read first.
   const autoplay = untrack(() => Boolean(cover) || (!comment && (navigator.userActivation?.hasBeenActive ?? false)));
@@ -58,6 +62,8 @@
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
   const areCommentsDue = $derived(session.user !== null && (isPanelDue || Boolean(comment)));
   const comments = $derived(areCommentsDue ? import('../comments/Comments.svelte').catch(() => null) : null);
+  const mayCount = $derived(session.hasCourses && !launch.token);
+  const grade = $derived(mayCount ? loadOrExplain(() => import('../lti/grades/WebsiteGrade.svelte')) : null);
 
   let inTheatre = $state(readChoice(THEATRE) === 'on');
   let tab: Tab = $state(untrack(() => (q ? 'transcript' : ((readChoice(TAB) as Tab | null) ?? 'next'))));
@@ -149,7 +155,7 @@
         <LazyPlayer
           {video}
           playback={video.playback}
-          start_s={start_s ?? (watched.resume_s || undefined)}
+          start_s={start_s ?? (resume_s || undefined)}
           {autoplay}
           {player}
           prepared={prepared?.player}
@@ -158,7 +164,7 @@
           onChapters={showChapters}
           onMissing={() => watched.renew()}
         />
-        {#if start_s === undefined && watched.resume_s > 0}<ResumeNote {player} from_s={watched.resume_s} />{/if}
+        {#if start_s === undefined && resume_s > 0}<ResumeNote {player} from_s={resume_s} />{/if}
       {:else}
         <Pending {video} onRetry={() => watched.retry()} />
       {/if}
@@ -166,6 +172,9 @@
     </div>
     <div class="below">
       {@render note?.(player)}
+      {#await grade then loaded}
+        {#if loaded}<loaded.default {id} {player} />{/if}
+      {/await}
       {#if video}<VideoDetails {video} {watched} {player} />{/if}
       {#await comments then loaded}
         {#if video && loaded}<loaded.default {video} {player} {collection} {comment} onChange={() => watched.renew()} />{/if}

@@ -42,7 +42,11 @@ test('a video of an instructor reaches the learners of a course, and nobody else
   await test.step('an instructor joins their account', () => joinAccounts(campus));
   const custom = await test.step('the instructor picks the video, in a frame that drops ordinary cookies', () => pickVideo(campus));
   const frame = await test.step('a learner is told that it counts, and has captions and comments', () => watch(campus, custom));
-  await test.step('the progress is reported, and the learner continues after a reload', () => continueWatching(campus, frame));
+  await test.step('the progress is reported, and after a reload the learner continues with the part that has not counted', () =>
+    continueWatching(campus, frame));
+  await test.step('the back button returns to the earlier launch', () => returnToLaunch(campus));
+  await test.step('a learner who comes another way is told that it does not count', () => watchUngraded(campus));
+  await test.step('the recorder opens in its own window', () => openRecorder(campus));
   await test.step('a learner of another course gets 404, until its instructor confirms the copy', () => confirmCopy(campus, custom));
   const address = await test.step('a launch works without any cookie', () => launchWithoutCookies(campus));
   await test.step('no other origin can frame the course', () => expectFramingBlocked(campus, address));
@@ -127,12 +131,38 @@ async function watch({ session, launch }, custom) {
 
 async function continueWatching({ session, page }, frame) {
   const accepted = (end) => page.waitForResponse((answer) => answer.url().endsWith(end) && answer.ok());
-  await Promise.all([accepted('/session/progress'), accepted('/position'), pauseAfter(frame, 12), playFrom(frame, 8)]);
+  await Promise.all([accepted('/grade'), accepted('/position'), pauseAfter(frame, 12), playFrom(frame, 8)]);
+  await expect(frame.getByText(/^[1-9]\d % has counted/)).toBeVisible();
+  await expect(frame.getByRole('switch')).toHaveCount(0);
   await session.picture('lti-watch');
   expect(frame.url()).toMatch(/\/lti\/c\/[^/]+\/v\/[^/?]+$/);
   await frame.evaluate(() => location.reload());
   await button(frame, 'Start watching').click();
-  await expect(frame.getByText(/^Continu/)).toBeVisible();
+  await untilLoaded(frame);
+  await pauseAfter(frame, 0.5);
+  expect(await frame.evaluate(() => window.triton.video.played.start(0))).toBeLessThan(8);
+}
+
+async function returnToLaunch({ page, launch }) {
+  await expect(button(await launch({ ...INSTRUCTOR, locale: 'de_du' }), 'Videos hinzufügen')).toBeVisible();
+  await page.goBack();
+  await expect(page.frameLocator('iframe').getByText('Watching this video counts')).toBeVisible();
+}
+
+async function watchUngraded({ session, launch }) {
+  const frame = await launch({ ...LEARNER, name: 'Cleo' });
+  await frame.getByRole('link', { name: 'Mitosis' }).first().click();
+  await expect(button(frame, 'Watch without a grade')).toBeVisible();
+  await expect(frame.locator('video')).toHaveCount(0);
+  await session.picture('lti-does-not-count');
+}
+
+async function openRecorder({ page, launch }) {
+  const frame = await launch({ ...INSTRUCTOR, picks: true });
+  const [popup] = await Promise.all([page.waitForEvent('popup'), frame.getByRole('link', { name: 'Record a video' }).click()]);
+  await expect(heading(popup, 'Record a video')).toBeVisible();
+  await Promise.all([popup.waitForEvent('close'), button(popup, 'Back to the selection').dispatchEvent('click')]);
+  await expect(heading(frame, 'Choose videos')).toBeVisible();
 }
 
 async function confirmCopy({ video, session, page, launch }, custom) {

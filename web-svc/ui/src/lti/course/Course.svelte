@@ -9,13 +9,15 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
+  import { language } from '../../lib/language.svelte';
+  import { launch } from '../../lib/launch';
   import { navigation } from '../../lib/navigation.svelte';
   import { collectionPath, watchPath } from '../../lib/route';
   import { m } from '../../paraglide/messages';
   import Ended from '../Ended.svelte';
   import { coursePages } from './course-pages';
   import CourseFrame from './CourseFrame.svelte';
-  import { course } from './open-course.svelte';
+  import { course, isRecorderWindow } from './open-course.svelte';
 
   interface Props {
     /** The collection. */
@@ -26,7 +28,7 @@
   const { id, isNew }: Props = $props();
 
   const loading = new Attempt();
-  const isPicker = $derived(Boolean(course.info?.picker));
+  const isPicker = $derived(Boolean(course.info?.picker) && !isRecorderWindow);
   const pages = $derived(coursePages(isPicker));
 
   whenSignedOut(() => (course.hasEnded = true));
@@ -41,6 +43,8 @@
     // If the collection does not load, its page says why.
     const [info, collection] = await Promise.all([getLaunch(), getCollection(id).catch(() => null)]);
     if (isNew && info.video && !info.picker) navigation.replace(watchPath(info.video));
+    launch.isOfVideo = Boolean(info.video);
+    if (info.locale) language.suggest(info.locale);
     course.title = collection?.title ?? info.platform;
     course.info = info;
   }

@@ -10,7 +10,8 @@
   import { m } from '../../paraglide/messages';
   import { recordingStatus } from '../../record/recording-status.svelte';
   import { uploadStatus } from '../../upload/upload-status.svelte';
-  import { course } from './open-course.svelte';
+  import { announceDone } from '../handover';
+  import { course, isRecorderWindow } from './open-course.svelte';
 
   const { info, page }: { info: LaunchInfo; page: Route['page'] } = $props();
 
@@ -18,6 +19,12 @@
   /** New videos of the picker stay out of the course until they are picked. */
   const destination = $derived(info.picker ? undefined : info.collection);
   const q = $derived(navigation.route.page === 'collection' ? (navigation.route.q ?? '') : '');
+
+  /** Only the frame can answer the platform's editor. */
+  function closeWindow(): void {
+    announceDone();
+    window.close();
+  }
 
   function find(words: string): void {
     const path = collectionPath(info.collection, words);
@@ -27,7 +34,11 @@
 </script>
 
 <header>
-  {#if info.picker && page !== 'collection'}
+  {#if info.picker && isRecorderWindow}
+    <button class="button primary" type="button" disabled={recordingStatus.label !== null || uploadStatus.sending} onclick={closeWindow}>
+      <Icon icon={ArrowLeft} />{m.lti_back_to_picker()}
+    </button>
+  {:else if info.picker && page !== 'collection'}
     <a class="button primary" href={home}><Icon icon={ArrowLeft} />{m.lti_back_to_picker()}</a>
   {:else}
     <a class="brand" href={home}><Icon icon={GraduationCap} /><span>{course.title}</span></a>

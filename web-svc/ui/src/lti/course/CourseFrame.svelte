@@ -9,7 +9,7 @@
   import LegalLink from '../../site/LegalLink.svelte';
   import { site } from '../../site/site.svelte';
   import Ended from '../Ended.svelte';
-  import { openJoinWindow } from '../join/handover';
+  import { openJoinWindow } from '../join/join-window';
   import CourseBar from './CourseBar.svelte';
   import { course } from './open-course.svelte';
   import Unconfirmed from './Unconfirmed.svelte';

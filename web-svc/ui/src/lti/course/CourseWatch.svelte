@@ -1,30 +1,70 @@
 <!-- The watch page in a course, which may count for the gradebook. -->
 <script lang="ts">
-  import { Play, VideoOff } from 'lucide';
-  import type { ComponentProps } from 'svelte';
-  import { PROGRESS } from '../../api/lti';
+  import { Play, RotateCw, VideoOff } from 'lucide';
+  import { onMount, untrack, type ComponentProps } from 'svelte';
+  import { RequestFailed } from '../../api/problem';
   import EmptyState from '../../components/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
+  import Notice from '../../components/Notice.svelte';
+  import { Attempt } from '../../lib/attempt.svelte';
   import { inCourse } from '../../lib/launch';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../player/player-state.svelte';
-  import ReportNote from '../../statistics/ReportNote.svelte';
   import Watch from '../../watch/Watch.svelte';
+  import { describeCounting, describeShare } from '../grades/grade-texts';
+  import { Grade, startOfGap_s } from '../grades/grade.svelte';
+  import GradeNote from '../grades/GradeNote.svelte';
+  import PlainNote from '../grades/PlainNote.svelte';
   import { course } from './open-course.svelte';
 
   const route: ComponentProps<typeof Watch> = $props();
 
+  // App.svelte creates the page anew for each video.
+  const grade = new Grade(untrack(() => route.id));
+  const loading = new Attempt();
   const { info } = $derived(course);
-  const counts = $derived(Boolean(info?.counts && !info.teaches && info.video === route.id));
-  const text = $derived(m.lti_counts_hint({ platform: info?.platform ?? '' }));
+  const counted = $derived(grade.progress?.counted);
+  const isLinked = $derived(info?.video === route.id);
+  /** The link is graded, but the person teaches the course. They may have switched to the role of a learner. */
+  const isPreview = $derived(Boolean(isLinked && info?.counts && !counted && grade.progress?.course_has_grades));
+  const needsCover = $derived(Boolean(counted) || Boolean(grade.progress?.has_graded_link && !info?.teaches && !isPreview));
+  let isLoaded = $state(false);
+  let isInformed = $state(false);
+  let gap_ms: number | null = $state(null);
+
+  onMount(() => void loading.run(load));
+
+  /** Nothing plays before the learner knows if it counts. */
+  async function load(): Promise<void> {
+    try {
+      await grade.load();
+    } catch (error) {
+      // The watch page explains a missing video.
+      if (!(error instanceof RequestFailed && error.problem.status === 404)) throw error;
+    }
+    gap_ms = counted?.resume_ms ?? null;
+    isLoaded = true;
+  }
+
+  function resumeAt(duration_s: number): number | undefined {
+    return gap_ms === null ? undefined : startOfGap_s(gap_ms, duration_s);
+  }
 </script>
 
-<Watch
-  {...route}
-  {missing}
-  cover={counts && !course.knowsOfGrade ? cover : undefined}
-  note={counts && course.knowsOfGrade ? note : undefined}
-/>
+{#if isLoaded}
+  {#if isLinked && info?.teaches && info.has_unused_column}<PlainNote text={m.lti_unused_column()} />{/if}
+  <Watch
+    {...route}
+    {missing}
+    {resumeAt}
+    cover={needsCover && !isInformed ? cover : undefined}
+    note={needsCover && !isInformed ? undefined : note}
+  />
+{:else if loading.error}
+  <Notice error={loading.error}>
+    <button class="button" type="button" onclick={() => void loading.run(load)}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+  </Notice>
+{/if}
 
 {#snippet missing()}
   <EmptyState title={m.lti_missing()} icon={VideoOff}>
@@ -35,14 +75,21 @@
 
 {#snippet cover()}
   <div class="cover">
-    <strong>{m.lti_counts()}</strong>
-    <p>{text}</p>
-    <button class="button primary" type="button" onclick={() => (course.knowsOfGrade = true)}><Icon icon={Play} />{m.lti_watch()}</button>
+    <strong>{counted ? m.lti_counts() : m.lti_not_counted()}</strong>
+    <p>{counted ? describeCounting(counted) : m.lti_not_counted_hint()}</p>
+    {#if counted?.percent}<p>{describeShare(counted)}</p>{/if}
+    <button class={['button', { primary: counted }]} type="button" onclick={() => (isInformed = true)}>
+      <Icon icon={Play} />{counted ? m.lti_watch() : m.lti_watch_anyway()}
+    </button>
   </div>
 {/snippet}
 
 {#snippet note(player: PlayerState)}
-  <div class="note"><ReportNote address={PROGRESS} {text} {player} /></div>
+  {#if isPreview}
+    <PlainNote text={m.lti_counts_for_learners()} />
+  {:else if counted || !info?.teaches}
+    <GradeNote {grade} {player} />
+  {/if}
 {/snippet}
 
 <style>
@@ -66,9 +113,5 @@
 
   p {
     max-width: 28rem;
-  }
-
-  .note {
-    margin-bottom: var(--space-3);
   }
 </style>

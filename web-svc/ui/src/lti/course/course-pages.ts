@@ -4,7 +4,7 @@ import { PAGES } from '../../pages';
 
 export function coursePages(isPicker: boolean): typeof PAGES {
   const none = Object.fromEntries(Object.keys(PAGES).map((name) => [name, PAGES.unknown])) as unknown as typeof PAGES;
-  const { edit, cut, statistics, upload, record } = PAGES;
+  const { edit, cut, statistics, upload } = PAGES;
   return {
     ...none,
     collection: isPicker ? () => import('../picker/Picker.svelte') : PAGES.collection,
@@ -14,6 +14,6 @@ export function coursePages(isPicker: boolean): typeof PAGES {
     cut,
     statistics,
     upload,
-    record,
+    record: window.parent === window ? PAGES.record : () => import('./RecorderWindow.svelte'),
   };
 }

@@ -14,7 +14,7 @@
   import { pageTitle, site } from '../../site/site.svelte';
   import Ended from '../Ended.svelte';
   import { keepInTab, readInTab } from '../tab-storage';
-  import { announceJoined, receiveToken } from './handover';
+  import { announceJoined, receiveToken } from './join-window';
 
   const SIGN_IN_KEY = 'lti-join-sign-in';
 

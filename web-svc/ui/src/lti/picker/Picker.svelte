@@ -38,7 +38,11 @@
   let q = $state('');
   let isLeaving = $state(false);
 
-  const list = $derived(new VideoList({ q }, undefined, SOURCES[source]?.list));
+  const list = $derived.by(() => {
+    // The recorder's window may have added a video.
+    void course.returns;
+    return new VideoList({ q }, undefined, SOURCES[source]?.list);
+  });
   const videos = $derived(list.items.filter((video) => video.can_manage && video.state !== 'failed'));
   /** Returning to the platform would end them. */
   const isAdding = $derived(uploadStatus.sending || recordingStatus.label !== null);
@@ -73,6 +77,9 @@
 </script>
 
 <svelte:head><title>{pageTitle(m.lti_pick())}</title></svelte:head>
+
+<!-- People also close the recorder's window, or just switch back. -->
+<svelte:document onvisibilitychange={() => document.hidden || (course.returns += 1)} />
 
 <div class="head">
   <h1>{multiple ? m.lti_pick() : m.lti_pick_one()}</h1>
@@ -123,7 +130,14 @@
   </p>
   <div class="buttons">
     {#if can_count}
-      <label class="check-row"><input class="check" type="checkbox" bind:checked={choice.counts} />{m.lti_count()}</label>
+      <div class="grading">
+        <label class="check-row"><input class="check" type="checkbox" bind:checked={choice.counts} />{m.lti_count()}</label>
+        {#if choice.counts}
+          <label class="check-row">
+            <input class="check" type="checkbox" bind:checked={choice.onlyWhenFinished} />{m.lti_count_finished()}
+          </label>
+        {/if}
+      </div>
     {/if}
     <button class="button quiet" type="button" disabled={isBusy} onclick={() => void finish({})}>{m.shell_cancel()}</button>
     <button class="button" type="button" disabled={isBusy || isAdding} onclick={() => void finish({ whole_course: true })}>
@@ -133,7 +147,7 @@
       class="button primary"
       type="button"
       disabled={isBusy || isAdding || choice.ids.length === 0}
-      onclick={() => void finish({ videos: choice.ids, counts: choice.counts })}
+      onclick={() => void finish({ videos: choice.ids, counts: choice.counts, only_when_finished: choice.onlyWhenFinished })}
     >
       {choice.ids.length > 1 ? m.lti_insert_several({ count: choice.ids.length }) : m.lti_insert()}
     </button>
@@ -189,8 +203,15 @@
     justify-content: end;
   }
 
-  .check-row {
+  .grading {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-4);
     margin-inline-end: auto;
+  }
+
+  .grading:has(label + label) {
+    flex-basis: 100%;
   }
 
   @container sheet (max-width: 32rem) {

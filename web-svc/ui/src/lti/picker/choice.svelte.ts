@@ -8,6 +8,7 @@ import { postForm } from '../post-form';
 class Choice {
   ids: string[] = $state.raw([]);
   counts: boolean = $state(false);
+  onlyWhenFinished: boolean = $state(false);
   /** The time of the newest own video that the picker has shown. Null before its first list. */
   #newest_ms: number | null = null;
 
@@ -30,10 +31,13 @@ export const choice = new Choice();
 export const isDraft = (video: Video): boolean => video.audience?.withheld === 'draft';
 
 /** Returns to the platform's editor. Recordings are released first, because learners could not watch them otherwise. */
-export async function finishPicking({ videos = [], whole_course = false, counts = false }: Partial<Picks>): Promise<void> {
+export async function finishPicking(picks: Partial<Picks>): Promise<void> {
+  const { videos = [], whole_course = false, counts = false, only_when_finished } = picks;
   for (const id of videos) {
     if (isDraft((await getVideo(id)).video)) await changeVideo(id, { released: true }, null);
   }
-  const { return_url, jwt } = await sendPicks({ videos, whole_course, counts });
+  // An older web service refuses a field that it does not know.
+  const grading = counts && only_when_finished ? { counts, only_when_finished } : { counts };
+  const { return_url, jwt } = await sendPicks({ videos, whole_course, ...grading });
   postForm(return_url, { JWT: jwt });
 }

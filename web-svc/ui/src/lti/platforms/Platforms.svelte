@@ -23,6 +23,7 @@
   import { m } from '../../paraglide/messages';
   import Gate from '../../shell/Gate.svelte';
   import { pageTitle } from '../../site/site.svelte';
+  import MoodleSteps from './MoodleSteps.svelte';
   import PlatformCard from './PlatformCard.svelte';
   import PlatformForm from './PlatformForm.svelte';
   import Refusals from './Refusals.svelte';
@@ -100,6 +101,7 @@
         </button>
         <button class="button" type="button" onclick={() => (adding = true)}>{m.lti_by_hand()}</button>
       </div>
+      <MoodleSteps open={link !== null} />
       {#if tool}
         <details>
           <summary>{m.lti_tool_values()}</summary>

@@ -21,13 +21,19 @@
     toaster.show(m.lti_deployment_accepted());
     await onChange();
   }
+
+  async function allow({ id, frame_origins }: Platform, site: string): Promise<void> {
+    await changePlatform(id, { frame_origins: [...frame_origins, site] });
+    toaster.show(m.lti_frame_allowed());
+    await onChange();
+  }
 </script>
 
 <section class="panel">
   <h2>{m.lti_refusals()}</h2>
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <ul>
-    {#each refusals as { at, reason, detail, platform_id, deployment_id } (`${at} ${platform_id} ${detail}`)}
+    {#each refusals as { at, reason, detail, platform_id, deployment_id, frame_origin } (`${at} ${platform_id} ${detail}`)}
       {@const platform = platforms.find(({ id }) => id === platform_id)}
       <li>
         <p class="muted">
@@ -43,6 +49,17 @@
             onclick={() => void attempt.run(() => accept(platform, deployment_id))}
           >
             {m.lti_deployment_accept()}
+          </button>
+        {/if}
+        {#if platform && frame_origin && !platform.frame_origins.includes(frame_origin)}
+          <p>{m.lti_frame_warning({ site: frame_origin })}</p>
+          <button
+            class="button"
+            type="button"
+            disabled={attempt.busy}
+            onclick={() => void attempt.run(() => allow(platform, frame_origin))}
+          >
+            {m.lti_frame_allow()}
           </button>
         {/if}
       </li>

@@ -1,7 +1,6 @@
 /** Opens the screen, the camera and the microphone, and says what is missing if that fails. */
 
 import type { Explanation } from '../../api/problem';
-import { launch } from '../../lib/launch';
 import { m } from '../../paraglide/messages';
 
 export type Device = 'screen' | 'camera' | 'microphone';
@@ -26,7 +25,6 @@ export class DeviceError extends Error {
 /** The reason why this page cannot record at all, or null. */
 export function findObstacle(): Explanation | null {
   if (!isSecureContext) return explanation(m.record_needs_https(), m.record_needs_https_hint());
-  if (launch.token && isForbidden('camera') && isForbidden('screen')) return explanation(m.lti_no_recording(), m.lti_no_recording_hint());
   const isSupported = 'MediaRecorder' in window && 'mediaDevices' in navigator;
   return isSupported ? null : explanation(m.record_unsupported(), m.record_unsupported_hint());
 }
@@ -77,7 +75,7 @@ async function opening(device: Device, open: () => Promise<MediaStream>): Promis
   }
 }
 
-/** Returns true if a header, or the page around this frame, is known to forbid the device. */
+/** Returns true if a header is known to forbid the device. */
 function isForbidden(device: Device): boolean {
   const { featurePolicy } = (window as ChromeWindow).document;
   return featurePolicy?.allowsFeature(device === 'screen' ? 'display-capture' : device) === false;
@@ -85,10 +83,7 @@ function isForbidden(device: Device): boolean {
 
 function explainDevice(device: Device, error: unknown): Explanation {
   const denied = { screen: m.record_screen_denied, camera: m.record_camera_denied, microphone: m.record_microphone_denied }[device]();
-  if (isForbidden(device)) return explanation(denied, launch.token ? m.lti_no_recording_hint() : m.record_policy_hint());
-  // Other browsers do not tell whether the person or the platform has refused.
-  const isUnclear = window.parent !== window && !(window as ChromeWindow).document.featurePolicy && nameOf(error) === 'NotAllowedError';
-  if (isUnclear) return { ...explanation(denied, m.lti_no_recording_hint()), why: m.lti_perhaps_frame() };
+  if (isForbidden(device)) return explanation(denied, m.record_policy_hint());
   if (device === 'screen') return explanation(denied, m.record_screen_denied_hint());
   const isCamera = device === 'camera';
   switch (nameOf(error)) {

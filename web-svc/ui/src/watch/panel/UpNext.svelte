@@ -2,6 +2,7 @@
   import type { Video } from '../../api/video';
   import Thumbnail from '../../cards/Thumbnail.svelte';
   import { formatVideoDate } from '../../lib/format';
+  import { launch } from '../../lib/launch';
   import { focusedField, navigation } from '../../lib/navigation.svelte';
   import { collectionPath, savedPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
@@ -23,7 +24,7 @@
   let following: NextVideos | null = $state.raw(null);
   const videos = $derived.by(() => following?.videos);
   const from = $derived.by(() => following?.from ?? null);
-  let autoplay = $derived(readAutoplay(from !== null));
+  let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
   const source = $derived(collection ?? video.loan?.collection ?? video.collection);
@@ -65,7 +66,7 @@
     {:else}
       <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
     {/if}
-    {#if videos.length > 0}
+    {#if videos.length > 0 && !launch.isOfVideo}
       <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
     {/if}
   </div>

@@ -39,7 +39,7 @@ export class LearningPlatform {
     this.#server.close().closeAllConnections();
   }
 
-  /** The page that launches the tool in a frame. `launch` has `name`, `role` and `course`, and may have `custom` or `picks`. */
+  /** The page that launches the tool in a frame. `launch` has `name`, `role` and `course`, and may have `custom`, `picks` or `locale`. */
   pageOf(launch) {
     const [login_hint, target_link_uri] = [encode(launch), `${this.tool}/lti/launch`];
     return this.frameOf(`${this.tool}/lti/login?${new URLSearchParams({ iss: this.url, client_id: 'tube', login_hint, target_link_uri })}`);
@@ -65,7 +65,7 @@ export class LearningPlatform {
   }
 
   #token({ login_hint, nonce, redirect_uri }) {
-    const { name, role, course, custom, picks, deployment = '1' } = JSON.parse(Buffer.from(login_hint, 'base64url'));
+    const { name, role, course, custom, picks, locale, deployment = '1' } = JSON.parse(Buffer.from(login_hint, 'base64url'));
     const iat = Math.floor(Date.now() / 1000);
     const claims = {
       ...{ iss: this.url, aud: 'tube', sub: name, name, nonce, iat, exp: iat + 60 },
@@ -77,6 +77,7 @@ export class LearningPlatform {
       [`${CLAIM}context`]: { id: course, title: course },
       [`${CLAIM}resource_link`]: picks ? undefined : { id: 'link' },
       [`${CLAIM}custom`]: custom,
+      [`${CLAIM}launch_presentation`]: { locale },
       [`${GRADES}claim/endpoint`]: { scope: [`${GRADES}scope/score`], lineitem: picks ? undefined : `${this.url}/item` },
       [`${DEEP_LINKING}deep_linking_settings`]: picks && {
         deep_link_return_url: `${this.url}/picked`,
