@@ -110,7 +110,9 @@ impl Visit<'_> {
         if link.is_none_or(|link| link.download) && self.has_downloads(videos, shown.can_manage).await? {
             shown.download = Some(collection_address(app, collection.id, link).await?);
         }
-        if link.is_none() && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection) {
+        // These links work without an account, and the guests of a platform may only watch.
+        let is_guest = link.is_some() || matches!(caller, Identity::Person(person) if person.is_platform_guest());
+        if !is_guest && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection) {
             shown.listed_hand_in_links = hand_ins::listed(collection);
             shown.own_hand_ins = hand_ins::sent_by(app, caller, &collection.hand_in_links).await?;
         }

@@ -59,5 +59,9 @@ async fn guests_only_watch() {
     guest.send(Method::POST, &format!("{video}/comments"), json!({"text": "Hello"}), 403).await;
     guest.send(Method::PUT, &format!("{video}/position"), json!({"position_ms": 500}), 403).await;
     guest.send(Method::POST, &format!("{video}/grade"), view(&[[0, 1000]]), 403).await;
+    teacher.send(Method::POST, &format!("{}/hand-in-links", teacher.course_path()), json!({"listed": true}), 201).await;
+    let anna = campus.learner("anna", "bio").await;
+    assert!(anna.json(&teacher.course_path()).await["listed_hand_in_links"].is_array());
+    assert!(guest.json(&teacher.course_path()).await["listed_hand_in_links"].is_null());
     guest.join(&campus.people.anonymous.sign_in("viewer").await, 409).await;
 }
