@@ -132,9 +132,13 @@ impl Accounts {
         Ok(removed)
     }
 
-    /// Lets a person's loans to a course outlast their enrolment. No list will ever name a manager who has set up a course.
+    /// Lets the loans of a person's own videos outlast their enrolment. No list will ever name a manager who has set up a course.
     async fn keep_loans(&self, lender: UserId, course: CollectionId) -> Result<(), ApiError> {
         let release = |video: &mut VideoRecord| {
+            // The loan of a colleague's video keeps depending on the lender's right to it.
+            if video.access.owner != Some(lender) {
+                return Ok(());
+            }
             for loan in video.loans.iter_mut().filter(|loan| loan.collection == course && loan.lender == Some(lender)) {
                 loan.lender = None;
             }
