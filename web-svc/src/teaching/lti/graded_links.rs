@@ -18,7 +18,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::platforms;
+use super::{platforms, scores};
 use crate::{
     app::App,
     teaching::statistics::grades::{self, GradeRecord},
@@ -35,12 +35,16 @@ pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Resu
         let mut grade = stored.as_ref().map_or(&new, |stored| &stored.value).clone();
         grade.collection = new.collection;
         grade.grading = new.grading;
-        grade.is_gone = false;
+        let was_gone = std::mem::take(&mut grade.is_gone);
         let is_known = stored.as_ref().is_some_and(|stored| stored.value == grade);
         let Some(user) = app.store.get::<serde::de::IgnoredAny>(&owner).await?.filter(|_| !is_known) else {
             return Ok(((), None));
         };
-        let change = Change::new().put(key, Expect::unchanged(stored.as_ref()), &grade)?;
+        let mut change = Change::new().put(key, Expect::unchanged(stored.as_ref()), &grade)?;
+        // A learner who has finished will not play the video again.
+        if was_gone && grade.is_owed() {
+            change = scores::message(person, &grade).add_to(change)?;
+        }
         Ok::<_, ApiError>(((), Some(change.require(owner, Expect::At(user.revision)))))
     })
     .await

@@ -41,7 +41,9 @@ struct RefusalsRecord {
 
 pub(crate) async fn all(app: &App) -> Result<Vec<LtiRefusal>, StoreError> {
     let stored = app.store.get::<RefusalsRecord>(&RecordKey::refused_launches()).await?;
-    Ok(stored.map(|stored| stored.value.refusals).unwrap_or_default())
+    let mut refusals = stored.map(|stored| stored.value.refusals).unwrap_or_default();
+    refusals.retain(|refusal| refusal.at + KEPT_FOR > clock::now());
+    Ok(refusals)
 }
 
 pub(crate) async fn note(app: &App, platform_id: Option<PlatformId>, refusal: &Refusal) {

@@ -32,7 +32,7 @@ impl Column<'_> {
         self.line_item.contains("/api/lti/courses/")
     }
 
-    /// Fails only if a later attempt may succeed. A platform that never answers this request still gets its scores.
+    /// Fails only if a later attempt may succeed.
     pub(super) async fn read(&self) -> Result<ColumnGrade, RequestError> {
         let mut url = self.address("results")?;
         url.query_pairs_mut().append_pair("user_id", self.subject);

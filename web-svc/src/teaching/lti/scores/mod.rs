@@ -29,6 +29,8 @@ pub(super) const SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/sc
 pub(crate) const RECEIVER_PREFIX: &str = "gradebook-";
 /// A learner who is still watching causes one score after this pause, instead of one for each report.
 const PAUSE: SignedDuration = SignedDuration::from_secs(60);
+/// These attempts take about a day. A platform that has refused to show a grade for so long gets the score all the same.
+const READ_ATTEMPTS_MAX: u32 = 18;
 /// A grade should outlast a weekend on which the platform is down.
 const TRIED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 
@@ -76,6 +78,7 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
     let read = if grade.grading.is_readable { column.read().await } else { Ok(ColumnGrade::Unknown) };
     let present = match read {
         Ok(present) => present,
+        Err(error) if error.status().is_some() && message.attempts >= READ_ATTEMPTS_MAX => ColumnGrade::Unknown,
         Err(error) => return Ok(note_failure(app, &user, &grade, &error).await?.into()),
     };
     grade.note(present);
