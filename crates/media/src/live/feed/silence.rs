@@ -13,6 +13,8 @@ const BASS: u32 = 3;
 const END: u32 = 7;
 /// The length of a channel without any bands. All its bits are 0.
 const CHANNEL_BITS: u32 = 22;
+/// A frame of MP3 has at most 1,441 bytes. A gap gets many copies of the block, so a sender must not choose its size.
+const MP3_BLOCK_BYTES_MAX: usize = 2048;
 
 /// The body of a tag for the body of this sequence header. `None` for the kinds of AAC that have another syntax.
 pub(super) fn of_aac(config: &[u8]) -> Option<Bytes> {
@@ -30,6 +32,9 @@ pub(super) fn of_aac(config: &[u8]) -> Option<Bytes> {
 /// The body of a tag like this one. A frame of MP3 is silent if it has only zeros after its header.
 pub(super) fn of_mp3(block: &[u8]) -> Option<Bytes> {
     let [format, 0xff, version @ 0xe0..=0xff, rate, mode, ..] = *block else { return None };
+    if block.len() > MP3_BLOCK_BYTES_MAX {
+        return None;
+    }
     // The lowest bit says that no checksum follows.
     let mut body = vec![format, 0xff, version | 1, rate, mode];
     body.resize(block.len(), 0);
