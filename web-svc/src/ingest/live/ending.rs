@@ -46,7 +46,8 @@ pub(crate) async fn end_and_wait(app: &App, id: VideoId) -> Result<VideoRecord, 
 pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<VideoRecord, ApiError> {
     let video = find(app, id).await?.value;
     // The stream comes first, so that the sender cannot slip in between.
-    let would_return = |one: &&BroadcastRecord| one.end.is_none() && !one.is_over_http && reason.stops_sender();
+    let would_return =
+        |one: &&BroadcastRecord| one.end.is_none() && !one.is_over_http && !one.has_left && reason.stops_sender();
     if let Some(stream) = video.arriving().filter(would_return).and_then(|one| one.stream) {
         let close = |stream: &mut StreamRecord| {
             if stream.video == Some(id) {
