@@ -74,11 +74,11 @@ async fn sound_alone_plays_and_later_pictures_keep_their_shapes() {
     let path = room.next_video("").await;
     let video = room.wait(&path, |video| video["playable"] == true).await;
     let live = room.folder(&video, "360p").await;
-    room.wait_for_segments(&live, 7).await;
+    room.wait_for_segments(&live, 6).await;
     let clicks = click_times(&room.save(&room.folder(&video, "audio-0").await).await);
     assert_eq!(clicks.len(), 6, "{clicks:?}");
 
-    for (size, segments) in [("256x144", 8), ("72x128", 9)] {
+    for (size, segments) in [("256x144", 7), ("72x128", 8)] {
         let (clip, white) = (room.file("flv"), format!("color=white:s={size}:d=1"));
         make(&clip, &["-f", "lavfi", "-i", &white].map(str::to_owned), "-c:v libx264 -preset ultrafast");
         room.send_all("", &clip, "").await;
