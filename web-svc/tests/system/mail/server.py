@@ -1,7 +1,7 @@
 """A mail server on loopback that writes each mail as a line of JSON: server.py PORT FILE [CERTIFICATE KEY PASSWORD]
 
-While FILE.trouble exists, its text is the answer to each mail. With a certificate, the server also takes the token "token of PASSWORD"
-by XOAUTH2, as Microsoft 365 documents it.
+While FILE.trouble exists, its text is the answer to each mail. With a certificate, the server also takes the token
+"token of PASSWORD" by XOAUTH2, as Microsoft 365 documents it.
 """
 
 import base64

@@ -27,7 +27,9 @@
   <div class="section-head">
     <h2>{m.machines_certificate({ name })}</h2>
     {#if source === 'acme' && problem}
-      <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(order)}>{m.machines_certificate_order()}</button>
+      <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(order)}>
+        {m.machines_certificate_order()}
+      </button>
     {/if}
   </div>
   {#if attempt.error}<Notice error={attempt.error} />{/if}
