@@ -112,9 +112,16 @@ async fn slow_machine_drops_frames_and_keeps_the_original() {
     let video = room.wait(&path, |video| video["playable"] == true).await;
     let (live, started) = (room.folder(&video, "480p").await, Instant::now());
 
-    let threads = fs::read_dir(format!("/proc/{}/task", web.process.pid())).unwrap().flatten();
-    let children: String = threads.flat_map(|thread| fs::read_to_string(thread.path().join("children"))).collect();
-    let encoder = Pid::from_raw(children.trim().parse().unwrap()).unwrap();
+    // If the machine of the test is slow itself, the service may be replacing the encoder right now.
+    let encoder = loop {
+        let threads = fs::read_dir(format!("/proc/{}/task", web.process.pid())).unwrap().flatten();
+        let children: String = threads.flat_map(|thread| fs::read_to_string(thread.path().join("children"))).collect();
+        if let Ok(only) = children.trim().parse() {
+            break Pid::from_raw(only).unwrap();
+        }
+        assert!(started.elapsed() < SETTLE_DEADLINE, "there is no single encoder: {children}");
+        sleep(Duration::from_millis(20)).await;
+    };
     while kill_process(encoder, Signal::STOP).is_ok() {
         assert!(started.elapsed() < SETTLE_DEADLINE, "the encoder is never replaced");
         sleep(Duration::from_millis(480)).await;
