@@ -74,7 +74,9 @@ async fn begin_thread(
         if at_ms > complete.map_or(MOMENT_MS_MAX, |published| published.duration_ms) {
             return Err(ApiError::new(ProblemType::Unprocessable, "`at_ms` is after the end of the video."));
         }
-        record.set_moment(video, Box::pin(live::recorded_ms(visit.app, video, at_ms)).await);
+        let recorded_ms = Box::pin(live::recorded_ms(visit.app, video, at_ms)).await;
+        record.set_moment(video, recorded_ms);
+        record.live_at_ms = (recorded_ms != at_ms).then_some(at_ms);
     }
     record.private = new.private || visit.is_only_private(discussion);
     let is_at_home = discussion.id.collection_id.is_none_or(|id| Some(id) == video.collection);

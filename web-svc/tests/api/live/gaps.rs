@@ -37,7 +37,7 @@ async fn each_track_goes_on_while_the_other_one_is_missing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
-    let (_web, room) = start(NO_ENCODING).await;
+    let (_web, room) = start(&[]).await;
     room.send_all("", &room.clip(6, "256:144", "-t 3"), "").await;
     let path = room.next_video("").await;
     let video = room.wait(&path, |video| video["playable"] == true).await;
@@ -59,11 +59,15 @@ async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
     assert!(frames.is_sorted() && frames.last() == Some(&149), "{frames:?}");
     room.assert_in_sync(&video, &frames, &[2, 5]).await;
 
-    // The recording lacks the gap, and so does the moment of a comment.
+    // A comment keeps its frame, although the recording lacks the gap.
     room.owner.send(Method::PATCH, &path, json!({"allow_comments": true}), 200).await;
     let shown_ms = frames.iter().position(|frame| *frame == 125).unwrap() * 40;
     let new = json!({"text": "Why?", "at_ms": shown_ms});
     let comment = room.owner.send(Method::POST, &format!("{path}/comments"), new, 201).await;
+    assert_eq!(comment["at_ms"], shown_ms);
+    room.end(&path).await;
+    room.ready(&path).await;
+    let comment = room.owner.json(&format!("{path}/comments")).await["items"][0].take();
     assert!(comment["at_ms"].as_u64().unwrap().abs_diff(5000) < 300, "{comment}");
 }
 

@@ -48,6 +48,9 @@ pub struct CommentRecord {
     /// The moment in the time of the original, so that it follows all cuts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_ms: Option<u64>,
+    /// The moment in the live generation of a broadcast, if gaps that the original lacks make it a later one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_at_ms: Option<u64>,
     /// The original of that moment, unless it is the first one of the video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<VideoId>,
@@ -82,6 +85,7 @@ impl CommentRecord {
             text,
             created_at: Timestamp::from_second(now.as_second()).unwrap_or(now),
             at_ms: None,
+            live_at_ms: None,
             file: None,
             sender: None,
             private: false,
@@ -113,6 +117,9 @@ impl CommentRecord {
 
     /// Its moment in the video that plays now. `None` if it has none, or if that was cut out or replaced.
     pub fn shown_moment(&self, media: &Media) -> Option<u64> {
+        if self.live_at_ms.is_some() && media.plays_broadcast() {
+            return self.live_at_ms;
+        }
         let (at_ms, timeline) = (self.at_ms.filter(|_| self.file == Self::file_of(media))?, media.timeline());
         (timeline.kept_ms(at_ms..at_ms.saturating_add(1)) > 0).then(|| timeline.to_cut(at_ms))
     }
