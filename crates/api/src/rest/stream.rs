@@ -79,8 +79,8 @@ pub struct Stream {
     /// it. Null if the stream is open, or if the caller may not manage it.
     #[schema(required)]
     pub closed_until: Option<Timestamp>,
-    /// The latest refusal of an encoder that had the right key. Null if an encoder has begun a broadcast since, or if the
-    /// caller may not manage the stream.
+    /// The latest refusal of an encoder that had the right key. Null if an encoder has got in since, or if the caller may not
+    /// manage the stream.
     #[schema(required)]
     pub last_refusal: Option<SenderRefusal>,
     /// The time at which the stream was created.

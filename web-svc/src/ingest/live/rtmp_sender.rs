@@ -91,6 +91,7 @@ async fn claim_run(
     let former = open.as_ref().and_then(|video| Some((video.id, video.arriving().filter(fits)?)));
     let (video, slot) = match former.filter(|_| !stream.value.has_changed) {
         Some((id, former)) if has_same_codec(app, id, former, sound).await? => {
+            streams::rewrite(app, stream.value.id, |stream| stream.last_refusal = None).await?;
             claim::take_over(app, id, former).await?
         }
         _ => claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false).await?,

@@ -83,6 +83,19 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn encoder_that_continues_a_broadcast_clears_the_last_refusal() {
+    let (_web, _people, room) = start(&[]).await;
+    let clip = room.clip(1, "128:72", "");
+    let unsupported = room.clip(1, "128:72", "-c:v flv");
+    room.send_all("", &clip, "").await;
+    let path = room.next_video("").await;
+    assert_refused_as(&room, &unsupported, "not H.264", "video-codec").await;
+    room.send_all("", &clip, "").await;
+    eventually(SETTLE_DEADLINE, async || room.owner.json(&room.path()).await["last_refusal"].is_null()).await;
+    assert_eq!(room.next_video("").await, path);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stream_stays_closed_to_a_retrying_encoder_until_its_owner_reopens_it() {
     let (_web, people, room) = start(&[]).await;
     room.owner.send(Method::PATCH, &room.path(), json!({"visibility": "public"}), 200).await;
