@@ -171,6 +171,7 @@ struct Shared {
 
 /// Everything that changes.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent faults")]
 struct Books {
     keys: Vec<SigningKey>,
     tool: Option<Tool>,
@@ -186,6 +187,8 @@ struct Books {
     blocks_tool: bool,
     expects_update: bool,
     failing_scores: usize,
+    fails_results: bool,
+    hides_columns: bool,
     complaints: Vec<String>,
 }
 

@@ -69,6 +69,16 @@ impl LearningPlatform {
         self.shared.books().failing_scores = count;
     }
 
+    /// Answers all further requests for results with 500.
+    pub fn fail_results(&self) {
+        self.shared.books().fails_results = true;
+    }
+
+    /// Answers scores with 404 while the columns are hidden.
+    pub fn hide_columns(&self, are_hidden: bool) {
+        self.shared.books().hides_columns = are_hidden;
+    }
+
     /// The accepted scores in their order.
     pub fn scores(&self) -> Vec<Value> {
         self.shared.books().scores.clone()
@@ -85,6 +95,9 @@ pub(super) fn list_results(shared: &Shared, path: &str, request: &Incoming) -> R
     require(request.header("accept") == RESULTS_TYPE, "the request accepts a result container")?;
     let query = request.query();
     require(shared.dialect == Dialect::Canvas || query["type_id"] == "1", "the line item's query is kept")?;
+    if shared.books().fails_results {
+        return Ok(StatusCode::INTERNAL_SERVER_ERROR.into_response());
+    }
     let subject = text(&query["user_id"]);
     let percent = shared.books().grades.get(&key_of(path, subject)).and_then(|grade| grade.result);
     let result = percent.map(
@@ -106,6 +119,9 @@ pub(super) fn accept_score(shared: &Shared, path: &str, request: &Incoming) -> R
     if books.members.get(&key[0]).and_then(|members| members.get(&key[2])) != Some(&Some(CourseRole::Learner)) {
         let status = dialect.choose(StatusCode::BAD_REQUEST, StatusCode::UNPROCESSABLE_ENTITY);
         return Err(Complaint(status, "only learners have scores"));
+    }
+    if books.hides_columns {
+        return Ok(StatusCode::NOT_FOUND.into_response());
     }
     if books.failing_scores > 0 {
         books.failing_scores -= 1;

@@ -5,7 +5,7 @@ use serde_json::json;
 use triton_testkit::{Dialect, Visit};
 
 use super::{Campus, LAUNCH, Launched, VIDEOS, watch};
-use crate::api::statistics::course::view;
+use crate::api::{collections::loans, statistics::course::view};
 
 async fn check_members(teacher: &Launched) {
     teacher.send(Method::POST, &format!("{}/member-check", teacher.course_path()), json!({}), 200).await;
@@ -41,6 +41,23 @@ async fn loans_outlast_a_manager_but_not_a_teacher_who_has_left() {
     let anna = campus.learner("anna", "bio").await;
     assert_eq!([watch(&anna, &of_manager).await, watch(&anna, &of_leaver).await], [200, 404]);
     assert_eq!(watch(&manager, &of_manager).await, 401);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn managers_loan_of_a_colleagues_video_ends_with_the_enrolment() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let teacher = campus.instructor("tom", "bio").await;
+    let colleague = &campus.people.owner;
+    let archive = colleague.add_collection(json!({"title": "Archive", "editors": {"users": ["creator"]}})).await;
+    let video = campus.web.video().of(colleague).within(&archive).create().await;
+    let manager = campus.people.anonymous.sign_in("creator").await;
+    let launched = Launched::by(&campus.platform, &Visit::instructor("max", "bio").without_enrolment()).await;
+    launched.join(&manager, 204).await;
+    loans::lend(&manager, &video, &teacher.course, 200).await;
+    let anna = campus.learner("anna", "bio").await;
+    assert_eq!(watch(&anna, &video).await, 200);
+    check_members(&teacher).await;
+    assert_eq!(watch(&anna, &video).await, 404);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

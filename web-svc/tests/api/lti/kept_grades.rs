@@ -1,5 +1,9 @@
 //! Scores restore a grade that the platform has lost, and never lower one.
 
+use std::time::Duration;
+
+use triton_api::clock;
+use triton_metadata::records::OutboxRecord;
 use triton_testkit::{Dialect, eventually};
 
 use super::{gradebook::Graded, text};
@@ -17,6 +21,42 @@ async fn new_view_sends_the_score_again_only_if_the_platform_has_lost_it() {
     assert_eq!(platform.grade(&visit), None);
     graded.watch(&graded.launch(&visit).await.caller, [0, 100]).await;
     assert_eq!(platform.grade(&visit), Some(100.0));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn opening_the_link_sends_a_grade_whose_column_was_missing() {
+    let graded = Graded::start(Dialect::Moodle).await;
+    let platform = &graded.campus.platform;
+    let visit = graded.visit();
+    platform.hide_columns(true);
+    graded.watch(&graded.launch(&visit).await.caller, [0, 1000]).await;
+    assert_eq!(platform.grade(&visit), None);
+    platform.hide_columns(false);
+    graded.launch(&visit).await;
+    eventually(SETTLE_DEADLINE, async || platform.grade(&visit) == Some(100.0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn platform_that_never_shows_its_grade_gets_the_score_after_a_day() {
+    let graded = Graded::start(Dialect::Moodle).await;
+    let platform = &graded.campus.platform;
+    let visit = graded.visit();
+    platform.fail_results();
+    graded.report(&graded.launch(&visit).await.caller, [0, 1000]).await;
+    let reported_at = clock::now();
+    eventually(SETTLE_DEADLINE, async || {
+        let waiting = graded.campus.web.running().store().list::<OutboxRecord>("outbox/", 1).await.unwrap();
+        let Some((_, message)) = waiting.first() else { return true };
+        if let Ok(pause) = Duration::try_from(message.value.not_before.duration_since(clock::now())) {
+            // The clock moves in full seconds.
+            clock::advance(pause + Duration::from_secs(1));
+        }
+        false
+    })
+    .await;
+    assert_eq!(platform.grade(&visit), Some(100.0));
+    let waited_hours = clock::now().duration_since(reported_at).as_hours();
+    assert!((12..36).contains(&waited_hours), "{waited_hours}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
