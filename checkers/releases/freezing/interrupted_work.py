@@ -7,7 +7,7 @@ from findings import plain, without
 from freezing.sample_installation import upload
 from peers.surroundings import encoder_arguments
 from programs import wait_for
-from stored.video_files import hls_files, played_ms, sha256
+from stored.video_files import hls_files, played_ms, recorded_ms, sha256
 
 SLICE_BYTES = 8192
 
@@ -101,7 +101,8 @@ def describe_interrupted_work(anonymous, school):
         frozen["record"] = {name: video[name] for name in ("title", "owner", "visibility", "created_at")}
         addresses = sorted(hls_files(admin, video["playback"]["hls"]))
         frozen["sha256"] = {plain(address): sha256(admin.get(address)) for address in addresses}
-        frozen["played_ms"] = played_ms(admin, video["playback"]["hls"])
+        length_ms = played_ms if frozen is film else recorded_ms
+        frozen["played_ms"] = length_ms(admin, video["playback"]["hls"])
     assert film["played_ms"] < film["duration_ms"] / 2, "most of the upload was encoded: freeze again"
     school["notices"] = {}
     for person in school["people"][1:]:

@@ -35,6 +35,16 @@ def played_ms(client, path):
     return round(1000 * sum(map(float, seconds)))
 
 
+def recorded_ms(client, path):
+    """Like `played_ms`, but without the fillers of a broadcast."""
+    audio = urljoin(path, re.search(r'TYPE=AUDIO.*URI="([^"]+)"', client.get(path).decode())[1])
+    segments = re.findall(r"^[^#\s].*", client.get(audio).decode(), re.MULTILINE)
+    # After a gap, each audio segment states how many segments are not fillers.
+    place = re.search(rb"freelive(.{4}).\Z", client.get(urljoin(audio, segments[-1])), re.DOTALL)
+    recorded = int.from_bytes(place[1], "big") if place else len(segments)
+    return played_ms(client, path) * recorded // len(segments)
+
+
 def dash_files(client, path):
     def with_base(address, element):
         return urljoin(address, element.findtext("{*}BaseURL", ""))
