@@ -1,5 +1,4 @@
 //! Broadcasts, with ffmpeg as the sender.
 
 mod broadcasts;
-mod gaps;
 mod refusals;

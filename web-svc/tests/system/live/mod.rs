@@ -1,3 +1,4 @@
 //! Broadcasts with real processes.
 
 mod faults;
+mod gaps;
