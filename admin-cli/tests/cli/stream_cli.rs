@@ -30,7 +30,8 @@ async fn new_stream_shows_its_key_and_only_a_running_broadcast_ends() {
 
 #[tokio::test]
 async fn closed_stream_shows_its_last_refusal_and_reopens() {
-    let (server, id) = (Server::start().await, StreamId::generate());
+    let server = Server::start().await;
+    let id = StreamId::generate();
     let mut stream = json!({
         "id": id, "title": "Hall", "visibility": "private", "can_manage": true, "url": "http://a/live/x", "is_live": false,
         "created_at": "2026-11-23T02:30:00Z",

@@ -35,7 +35,8 @@ fn assert_slides(slides: &[Slide], expected: &[(usize, u64)]) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn guest_gets_the_slides_of_a_lecture_unless_they_are_hidden_or_cut_out() {
-    let (web, dir) = (WebService::start(ON).await, tempfile::tempdir().unwrap());
+    let web = WebService::start(ON).await;
+    let dir = tempfile::tempdir().unwrap();
     let People { anonymous, owner, .. } = People::of(&web).await;
     let clip = dir.path().join("lecture.mp4");
     SlideShow { seconds: &[6, 3, 3], height: 360, speaker_percent: 41 }.generate(&clip);
@@ -104,8 +105,10 @@ async fn long_existing_video_is_read_in_pieces_despite_a_kill_and_its_slides_are
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn titles_are_read_in_any_colour_on_any_band() {
-    let (web, dir) = (WebService::start(ON).await, tempfile::tempdir().unwrap());
-    let (caller, clip) = (Caller::anonymous(&web.origin), dir.path().join("bands.mp4"));
+    let web = WebService::start(ON).await;
+    let dir = tempfile::tempdir().unwrap();
+    let caller = Caller::anonymous(&web.origin);
+    let clip = dir.path().join("bands.mp4");
     let shown = [
         ("Deserts", "white", "0x5b9bd5", "Dunes wander with the wind"),
         ("Glaciers", "black", "0x4472c4", "Snow turns into dense ice"),
@@ -127,7 +130,8 @@ async fn titles_are_read_in_any_colour_on_any_band() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn video_without_slides_keeps_its_etag() {
-    let (web, dir) = (WebService::start(ON).await, tempfile::tempdir().unwrap());
+    let web = WebService::start(ON).await;
+    let dir = tempfile::tempdir().unwrap();
     let (caller, clip) = (Caller::anonymous(&web.origin), dir.path().join("bars.mp4"));
     clips::generate(&clip, &["-f", "lavfi", "-i", "smptebars=s=160x90:d=3"]);
     let video = format!("/api/v1/videos/{}", web.ready(web.upload(&clip).await.id, READY_DEADLINE).await.id);

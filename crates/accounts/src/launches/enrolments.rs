@@ -103,7 +103,9 @@ impl UserRecord {
 impl Accounts {
     /// Takes the course from the people who have left it, and the role from former instructors. Returns how many have left.
     pub async fn follow_member_list(&self, collection: CollectionId, list: &MemberList) -> Result<usize, ApiError> {
-        let (mut changed, mut removed, mut demoted) = (Vec::new(), 0, 0);
+        let mut changed = Vec::new();
+        let mut removed = 0;
+        let mut demoted = 0;
         for mut user in self.people_of_course(collection).await? {
             let before = user.courses.clone();
             user.follow(collection, list);

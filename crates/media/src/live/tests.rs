@@ -57,7 +57,8 @@ fn feed_for(first: &Bytes) -> Feed {
 
 /// The bodies in the slice that these messages become.
 fn written(sent: &[&[u8]]) -> Vec<Bytes> {
-    let (mut writer, mut out) = (FlvWriter::default(), Vec::new());
+    let mut writer = FlvWriter::default();
+    let mut out = Vec::new();
     for body in sent {
         writer.take(tag(body, 0)).unwrap().iter().for_each(|tag| writer.write(tag, &mut out));
     }
@@ -106,7 +107,10 @@ fn keyframe_without_its_mark_counts() {
 
 #[test]
 fn parameter_sets_outside_of_a_sequence_header_become_one() {
-    let (head, sps, pps, picture) = (&IDR[..5], &SMALL_CONFIG[13..25], &SMALL_CONFIG[28..], &IDR[9..]);
+    let head = &IDR[..5];
+    let sps = &SMALL_CONFIG[13..25];
+    let pps = &SMALL_CONFIG[28..];
+    let picture = &IDR[9..];
     let [sps_unit, pps_unit] = [[b"\0\0\0\x0c", sps].concat(), [b"\0\0\0\x02", pps].concat()];
     let whole = [head, &sps_unit, &pps_unit, &IDR[5..]].concat();
     let annex_b = [head, b"\0\0\0\x01", sps, b"\0\0\0\x01", pps, b"\0\0\x01", picture].concat();
@@ -201,7 +205,8 @@ fn joined_file_begins_with_a_picture_or_has_no_video() {
 
 #[test]
 fn index_of_twelve_hours_fits_into_the_head_and_points_at_keyframes() {
-    let (mut joiner, mut body) = (joiner(), Vec::new());
+    let mut joiner = joiner();
+    let mut body = Vec::new();
     for second in 0..12 * 3600 {
         body.extend(joiner.take(&slice(&[(VIDEO_CONFIG, second * 1000), (KEYFRAME, second * 1000)])));
     }
@@ -218,7 +223,8 @@ fn index_of_twelve_hours_fits_into_the_head_and_points_at_keyframes() {
 
 #[test]
 fn keyframes_after_a_new_sequence_header_contain_it() {
-    let (mut joiner, other) = (joiner(), VIDEO_CONFIG.to_ascii_lowercase());
+    let mut joiner = joiner();
+    let other = VIDEO_CONFIG.to_ascii_lowercase();
     joiner.take(&slice(&[(VIDEO_CONFIG, 0), (KEYFRAME, 0)]));
     let out = Bytes::from(joiner.take(&slice(&[(&other, 9), (KEYFRAME, 9), (FRAME, 49)])));
     let bodies: Vec<_> = flv::tags(&out).map(|tag| tag.body).collect();
@@ -253,7 +259,8 @@ fn any_messages_give_slices_whose_times_never_go_back() {
             "seed {seed}"
         );
         assert!(writer.elapsed_ms() < 100_000, "seed {seed}");
-        let (mut joiner, cut) = (Joiner::new(Picture::in_slice(&out)), out.slice(..rng.random_range(0..=out.len())));
+        let mut joiner = Joiner::new(Picture::in_slice(&out));
+        let cut = out.slice(..rng.random_range(0..=out.len()));
         joiner.take(&cut);
         feed_for(&out).take(&cut);
         assert_eq!(joiner.head().len(), Joiner::HEAD_BYTES);

@@ -36,7 +36,8 @@ impl RecognizedText {
             let [_, _, block, paragraph, line, _, left, top, width, height, confidence, word] = fields[..] else {
                 continue;
             };
-            let (confidence, word) = (confidence.parse().unwrap_or(0.0_f32), word.trim());
+            let confidence = confidence.parse().unwrap_or(0.0_f32);
+            let word = word.trim();
             if confidence < CONFIDENCE_MIN || word.is_empty() || word.contains(char::is_control) {
                 continue;
             }

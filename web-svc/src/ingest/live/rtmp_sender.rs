@@ -154,7 +154,8 @@ async fn next_tags(publisher: &mut Publisher, writer: &mut FlvWriter) -> Result<
 /// Fills the tape until the sender leaves or the run stops it. Returns true if it has said goodbye.
 async fn record(run: &Run, mut publisher: Publisher, mut writer: FlvWriter, first: Vec<Tag>) -> bool {
     let started = Instant::now();
-    let (mut slice_start, mut last_media) = ((started, Duration::ZERO), started);
+    let mut slice_start = (started, Duration::ZERO);
+    let mut last_media = started;
     let media_time = |writer: &FlvWriter| Duration::from_millis(writer.elapsed_ms().into());
     let close_slice = |writer: &FlvWriter, (opened, media_start): (Instant, Duration)| {
         let (len_bytes, media_end) = (run.tape.close_slice() as u64, media_time(writer));

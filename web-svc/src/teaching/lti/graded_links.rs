@@ -30,7 +30,8 @@ pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Resu
         return Ok(());
     };
     decide(&*app.journal, || async {
-        let (key, owner) = (new.key(person), RecordKey::user(person));
+        let key = new.key(person);
+        let owner = RecordKey::user(person);
         let stored = app.store.get::<GradeRecord>(&key).await?;
         let mut grade = stored.as_ref().map_or(&new, |stored| &stored.value).clone();
         grade.collection = new.collection;

@@ -60,7 +60,8 @@ pub(crate) async fn note(app: &App, platform_id: Option<PlatformId>, refusal: &R
     if refusal.reason != "grade" {
         tracing::info!(reason, error = ?refusal.error, "a request from or to a learning platform was refused");
     }
-    let (deployment_id, frame_origin) = (refusal.deployment.clone(), refusal.frame_origin.clone());
+    let deployment_id = refusal.deployment.clone();
+    let frame_origin = refusal.frame_origin.clone();
     let new = LtiRefusal { at: clock::now(), reason, detail, platform_id, deployment_id, frame_origin };
     if let Err(error) = decide(&*app.journal, || with(app, &new)).await {
         tracing::warn!(?error, "the list of refused launches lacks this one");

@@ -82,8 +82,10 @@ async fn platform_registers_again_and_keeps_its_settings_and_keys() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn site_that_frames_a_registration_sees_its_result_and_waits_for_an_administrator() {
-    let (web, platform) = (TestApp::start(NO_ENCODING).await, LearningPlatform::start(Dialect::Canvas).await);
-    let (people, school) = (People::of(&web).await, "https://school.example");
+    let web = TestApp::start(NO_ENCODING).await;
+    let platform = LearningPlatform::start(Dialect::Canvas).await;
+    let people = People::of(&web).await;
+    let school = "https://school.example";
     let page = register_in_frame(&web, &people, &platform, school).await;
     assert!(page.status() == 200 && frame_ancestors(&page).iter().any(|site| site == school), "{page:?}");
     let connected = items(&people.admin.json(PLATFORMS).await).remove(0);

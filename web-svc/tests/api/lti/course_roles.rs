@@ -14,7 +14,8 @@ async fn check_members(teacher: &Launched) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn list_keeps_a_non_editing_teacher_and_demotes_a_former_one() {
     let campus = Campus::start(Dialect::Moodle).await;
-    let (teacher, former) = (campus.instructor("tom", "bio").await, campus.instructor("fred", "bio").await);
+    let teacher = campus.instructor("tom", "bio").await;
+    let former = campus.instructor("fred", "bio").await;
     let assistant = Launched::by(&campus.platform, &Visit::assistant("nina", "bio")).await;
     check_members(&teacher).await;
     // Fred becomes a student, and finishes no further launch.
@@ -26,7 +27,8 @@ async fn list_keeps_a_non_editing_teacher_and_demotes_a_former_one() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn loans_outlast_a_manager_but_not_a_teacher_who_has_left() {
     let campus = Campus::start(Dialect::Moodle).await;
-    let (platform, teacher) = (&campus.platform, campus.instructor("tom", "bio").await);
+    let platform = &campus.platform;
+    let teacher = campus.instructor("tom", "bio").await;
     let lend = async |visit: Visit| {
         let lender = Launched::by(platform, &visit.picking()).await;
         let video = campus.video_of(&lender).await;

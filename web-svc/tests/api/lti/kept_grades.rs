@@ -12,7 +12,8 @@ use crate::{SETTLE_DEADLINE, support::test_app::service_log};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn new_view_sends_the_score_again_only_if_the_platform_has_lost_it() {
     let graded = Graded::start(Dialect::Moodle).await;
-    let (platform, visit) = (&graded.campus.platform, graded.visit());
+    let platform = &graded.campus.platform;
+    let visit = graded.visit();
     let anna = graded.launch(&visit).await;
     graded.watch(&anna, [0, 1000]).await;
     graded.watch(&anna, [0, 100]).await;
@@ -62,7 +63,8 @@ async fn platform_that_never_shows_its_grade_gets_the_score_after_a_day() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restored_grade_is_only_raised() {
     let graded = Graded::start(Dialect::Moodle).await;
-    let (platform, visit) = (&graded.campus.platform, graded.visit());
+    let platform = &graded.campus.platform;
+    let visit = graded.visit();
     platform.restore_grade(&visit, 54.0);
     let anna = graded.launch(&visit).await;
     graded.watch(&anna, [0, 280]).await;
@@ -75,7 +77,8 @@ async fn restored_grade_is_only_raised() {
 async fn canvas_counts_one_attempt_and_its_grade_rises_also_without_one() {
     for attempts_max in [3, 0] {
         let graded = Graded::start(Dialect::Canvas).await;
-        let (platform, visit) = (&graded.campus.platform, graded.visit());
+        let platform = &graded.campus.platform;
+        let visit = graded.visit();
         platform.limit_attempts(&visit, attempts_max);
         let anna = graded.launch(&visit).await;
         for percent in [40_u8, 92, 100] {
@@ -89,7 +92,8 @@ async fn canvas_counts_one_attempt_and_its_grade_rises_also_without_one() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn teachers_own_grade_in_canvas_stays() {
     let graded = Graded::start(Dialect::Canvas).await;
-    let (platform, visit) = (&graded.campus.platform, graded.visit());
+    let platform = &graded.campus.platform;
+    let visit = graded.visit();
     let anna = graded.launch(&visit).await;
     graded.watch(&anna, [0, 200]).await;
     platform.override_grade(&visit, 35.0);

@@ -143,7 +143,8 @@ async fn slow_machine_drops_frames_and_keeps_the_original() {
         assert_eq!(errors, "");
         String::from_utf8(output).unwrap().lines().map(|line| line.parse().unwrap()).collect::<Vec<u32>>()
     };
-    let (shown, original) = (heights(&room.save(&live).await), room.file("flv"));
+    let shown = heights(&room.save(&live).await);
+    let original = room.file("flv");
     let count = 24 * room.segments(&live).await;
     assert!(shown.len() < count && shown.iter().all(|height| *height == 480), "{} of {count} frames", shown.len());
     room.assert_fits_init(&live).await;

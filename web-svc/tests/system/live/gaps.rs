@@ -41,7 +41,8 @@ async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
     room.send_all("", &room.clip(6, "256:144", "-t 3"), "").await;
     let path = room.next_video("").await;
     let video = room.wait(&path, |video| video["playable"] == true).await;
-    let (live, dash) = (room.folder(&video, "144p").await, video["playback"]["dash"].as_str().unwrap());
+    let live = room.folder(&video, "144p").await;
+    let dash = video["playback"]["dash"].as_str().unwrap();
     let start_time = async || room.text(dash).await.split("availabilityStartTime").nth(1).unwrap()[..22].to_owned();
     let first_start_time = start_time().await;
 
@@ -83,7 +84,8 @@ async fn sound_alone_plays_and_later_pictures_keep_their_shapes() {
     assert_eq!(clicks.len(), 6, "{clicks:?}");
 
     for (size, segments) in [("256x144", 7), ("72x128", 8)] {
-        let (clip, white) = (room.file("flv"), format!("color=white:s={size}:d=1"));
+        let clip = room.file("flv");
+        let white = format!("color=white:s={size}:d=1");
         make(&clip, &["-f", "lavfi", "-i", &white].map(str::to_owned), "-c:v libx264 -preset ultrafast");
         room.send_all("", &clip, "").await;
         room.wait_for_segments(&live, segments).await;

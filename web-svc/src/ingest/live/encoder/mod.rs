@@ -95,9 +95,11 @@ pub(super) async fn encode(run: &Run) {
 async fn keep_encoding(run: &Run) {
     let format = run.broadcast.format.clone();
     let mut encoder = Encoder { run, format, frame_step: 1, retry_after: FIRST_RETRY, wanted: None };
-    let (mut seen, mut failures) = (0, 0);
+    let mut seen = 0;
+    let mut failures = 0;
     while run.tape.exceeds(seen).await {
-        let (stored, segments) = (run.tape.stored(), run.figures().place.recorded);
+        let stored = run.tape.stored();
+        let segments = run.figures().place.recorded;
         match Box::pin(encoder.attempt()).await {
             Ok(None) => return,
             Ok(Some(restart)) => encoder.prepare(restart),
@@ -131,7 +133,8 @@ impl Encoder<'_> {
 
     /// Runs one encoder. `None` if it has reached the end.
     async fn attempt(&mut self) -> Result<Option<Restart>, ApiError> {
-        let (run, attempt) = (self.run, Attempt::default());
+        let run = self.run;
+        let attempt = Attempt::default();
         let Start { slice, container, tracks, format, pictures, has_sound } =
             start::find(run, self.format.as_ref(), self.wanted.take(), &attempt.cancel).await?;
         self.format = Some(format.clone());
@@ -225,7 +228,8 @@ fn input<'a>(
 
 /// Halves the frame rate if the encoder has work all the time, and still does not catch up.
 async fn watch_pace<T>(run: &Run, attempt: &Attempt, task: LiveTask<'_>, retry_after: Duration) -> T {
-    let (started, segments) = (Instant::now(), || run.figures().place.recorded);
+    let started = Instant::now();
+    let segments = || run.figures().place.recorded;
     let lacks_frames = task.pictures == Pictures::Sent && task.frame_step > 1;
     // The start includes the search for a keyframe.
     while segments() == task.skipped_segments {

@@ -42,7 +42,8 @@ mod tests {
 
     /// Returns the times of the fillers in the first 40 s, between segments of a second. All times are tenths of a second.
     fn fillers(segments: &[u32]) -> Vec<u32> {
-        let (start, length) = (Instant::now(), Duration::from_secs(1));
+        let start = Instant::now();
+        let length = Duration::from_secs(1);
         let mut rhythm = Rhythm::default();
         let needs_filler = |tenth: &u32| {
             let now = start + length / 10 * *tenth;

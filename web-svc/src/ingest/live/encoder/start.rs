@@ -53,7 +53,8 @@ pub(super) async fn find(
     if let Some(wanted) = wanted {
         tracks.follow(wanted);
     }
-    let (has_picture, has_sound) = (tracks.picture.is_some(), tracks.sound.is_some());
+    let has_picture = tracks.picture.is_some();
+    let has_sound = tracks.sound.is_some();
     let container = Container::flv();
     let format = match format {
         _ if !has_picture && !has_sound => return Err(unreadable()),
@@ -75,7 +76,8 @@ pub(super) async fn find(
 /// Goes back from the newest slice to the last keyframe before this time. Without one, it returns the slice of the time.
 async fn find_in_flv(run: &Run, time_ms: u64) -> Result<(u32, Tracks), ApiError> {
     let mut tracks = Tracks::at(time_ms);
-    let (mut slice_of_time, mut earlier_bytes) = (0, 0);
+    let mut slice_of_time = 0;
+    let mut earlier_bytes = 0;
     for number in (0..run.tape.stored()).rev() {
         let slice = read(run, number).await?;
         if tracks.has_reached_start() {
@@ -101,7 +103,8 @@ async fn find_in_file(
     needs_size: bool,
     cancel: &CancellationToken,
 ) -> Result<(u32, Glimpse), ApiError> {
-    let (mut number, mut step) = (if time_ms == 0 { 0 } else { run.tape.stored().saturating_sub(2) }, 3);
+    let mut number = if time_ms == 0 { 0 } else { run.tape.stored().saturating_sub(2) };
+    let mut step = 3;
     loop {
         let feed = Feed::new(container.clone(), Tracks::default());
         match glimpse(run, container, feed, number, cancel).await?.filter(|one| !needs_size || one.has_size()) {

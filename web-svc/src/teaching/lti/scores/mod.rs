@@ -141,7 +141,8 @@ async fn note_failure(
     };
     let course = app.store.collection(grade.collection).await?.map(|course| course.value.title).unwrap_or_default();
     let video = app.store.video(grade.video).await?.map(|video| video.value.title).unwrap_or_default();
-    let (name, cause) = (&user.display_name, likely_cause(error));
+    let name = &user.display_name;
+    let cause = likely_cause(error);
     let detail = format!("The grade of {name} for “{video}” in “{course}” {fate}, because {error}.{cause}");
     refusals::note(app, Some(grade.platform), &Refusal::new("grade", detail)).await;
     Ok(if is_final { Outcome::Dropped } else { Outcome::Failed })
