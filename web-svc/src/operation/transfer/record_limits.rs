@@ -87,7 +87,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Webhook => read(json, |all: WebhooksRecord| all.is_within_limits().then_some(()).ok_or(TOO_LARGE)),
         Kind::Comment => read(json, |comment: CommentRecord| {
             at_most(comment.text.chars().count(), COMMENT_CHARS_MAX)?;
-            at_most(comment.at_ms.unwrap_or(0), 2 * MOMENT_MS_MAX)
+            at_most(comment.at_ms.max(comment.live_at_ms).unwrap_or(0), 2 * MOMENT_MS_MAX)
         }),
         Kind::Upload => read(json, |upload: UploadRecord| check_upload(key, &upload)),
         Kind::Trash => read(json, |trash: TrashRecord| {

@@ -125,7 +125,16 @@ async fn marks(visit: &Visit<'_>, discussion: &Discussion) -> Result<Vec<Comment
     let ranges: Vec<_> =
         (0..MARKS).flat_map(|part| timeline.original_ranges(part * step_ms..(part + 1) * step_ms)).collect();
     let first = visit.app.store.first_threads_in(visit.reader(discussion), &ranges).await?;
-    Ok(first.into_iter().map(|(comment, at_ms)| CommentMark { at_ms: timeline.to_cut(at_ms), comment }).collect())
+    let mut marks: Vec<_> =
+        first.into_iter().map(|(comment, at_ms)| CommentMark { at_ms: timeline.to_cut(at_ms), comment }).collect();
+    if visit.video.plays_broadcast() {
+        // The index has the times of the recording, which lacks the gaps.
+        for mark in &mut marks {
+            let stored = visit.app.store.get::<CommentRecord>(&CommentRecord::key(mark.comment)).await?;
+            mark.at_ms = stored.and_then(|stored| stored.value.live_at_ms).unwrap_or(mark.at_ms);
+        }
+    }
+    Ok(marks)
 }
 
 pub(super) async fn open_questions(

@@ -57,7 +57,10 @@ pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Commen
         };
         let view = pages::view(visit.video, visit.person, &comment, &thread);
         let change = change.put(CommentRecord::key(id), Expect::Absent, &comment.record)?;
-        Ok::<_, ApiError>((view.clone(), Some(announce(visit, &discussion, &view, change, notices).await?)))
+        // The receivers of events keep links, which have to fit the recording of a broadcast.
+        let at_ms = if comment.record.live_at_ms.is_some() { comment.record.at_ms } else { view.at_ms };
+        let announced = Comment { at_ms, ..view.clone() };
+        Ok::<_, ApiError>((view, Some(announce(visit, &discussion, &announced, change, notices).await?)))
     })
     .await
 }

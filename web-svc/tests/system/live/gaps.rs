@@ -2,6 +2,7 @@
 
 use reqwest::Method;
 use serde_json::json;
+use triton_metadata::{journal::RecordKey, records::CommentRecord};
 use triton_testkit::{eventually, rtmp_argument};
 
 use crate::{
@@ -37,7 +38,7 @@ async fn each_track_goes_on_while_the_other_one_is_missing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
-    let (_web, room) = start(&[]).await;
+    let (web, room) = start(NO_ENCODING).await;
     room.send_all("", &room.clip(6, "256:144", "-t 3"), "").await;
     let path = room.next_video("").await;
     let video = room.wait(&path, |video| video["playable"] == true).await;
@@ -67,9 +68,11 @@ async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
     let comment = room.owner.send(Method::POST, &format!("{path}/comments"), new, 201).await;
     assert_eq!(comment["at_ms"], shown_ms);
     room.end(&path).await;
-    room.ready(&path).await;
-    let comment = room.owner.json(&format!("{path}/comments")).await["items"][0].take();
-    assert!(comment["at_ms"].as_u64().unwrap().abs_diff(5000) < 300, "{comment}");
+    room.wait(&path, |video| video["live"].is_null()).await;
+    assert_eq!(room.owner.json(&format!("{path}/comments")).await["marks"][0]["at_ms"], shown_ms);
+    let key = RecordKey::from_stored(format!("comment/{}", comment["id"].as_str().unwrap()));
+    let stored = web.running().store().get::<CommentRecord>(&key).await.unwrap().unwrap().value;
+    assert!(stored.at_ms.unwrap().abs_diff(5000) < 300, "{stored:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
