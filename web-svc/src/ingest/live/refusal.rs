@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::SignedDuration;
 use tokio::time::timeout;
-use triton_api::{ProblemType, clock, rest::stream::SenderRefusal};
+use triton_api::{ProblemType, StreamId, clock, rest::stream::SenderRefusal};
 use triton_http::ApiError;
 use triton_media::live::UnsupportedCodec;
 use triton_rtmp::Publisher;
@@ -63,6 +63,14 @@ impl Refused {
             tracing::warn!(?error, "cannot keep the reason of a refusal");
         }
         publisher.refuse(message).await;
+    }
+}
+
+/// Clears the last refusal, because an encoder has got in.
+pub(super) async fn forget(app: &App, stream: StreamId) {
+    let clear = streams::rewrite(app, stream, |stream| stream.last_refusal = None);
+    if let Ok(Err(error)) = timeout(COMMIT_WAIT_MAX, clear).await {
+        tracing::warn!(?error, "cannot clear the last refusal of a stream");
     }
 }
 

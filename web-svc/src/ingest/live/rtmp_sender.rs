@@ -15,7 +15,7 @@ use triton_rtmp::{Kind, Message, Publisher, RtmpError};
 
 use super::{
     Slot, claim, ending, read_slice,
-    refusal::Refused,
+    refusal::{self, Refused},
     run::{Run, Stop},
 };
 use crate::{app::App, library::streams};
@@ -91,8 +91,9 @@ async fn claim_run(
     let former = open.as_ref().and_then(|video| Some((video.id, video.arriving().filter(fits)?)));
     let (video, slot) = match former.filter(|_| !stream.value.has_changed) {
         Some((id, former)) if has_same_codec(app, id, former, sound).await? => {
-            streams::rewrite(app, stream.value.id, |stream| stream.last_refusal = None).await?;
-            claim::take_over(app, id, former).await?
+            let continued = claim::take_over(app, id, former).await?;
+            refusal::forget(app, stream.value.id).await;
+            continued
         }
         _ => claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false).await?,
     };
