@@ -25,8 +25,14 @@ export class Visitor {
   }
 
   /** Waits until the element is in the document. */
-  find(xpath) {
-    return waitFor(xpath, () => this.driver.evaluate(locate, xpath), Boolean);
+  async find(xpath) {
+    try {
+      return await waitFor(xpath, () => this.driver.evaluate(locate, xpath), Boolean);
+    } catch (cause) {
+      // These browsers leave neither a trace nor a screenshot.
+      const shown = await this.driver.evaluate(() => `${location.href}\n${document.body.innerText}`).catch(String);
+      throw new Error(`${xpath} is missing on ${shown}`, { cause });
+    }
   }
 
   /** Clicks the centre of the element, as soon as it is uncovered and has stopped moving. */
