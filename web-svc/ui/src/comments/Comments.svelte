@@ -222,6 +222,7 @@
   }
 
   h2 {
+    flex: none;
     font-size: var(--text-l);
   }
 
