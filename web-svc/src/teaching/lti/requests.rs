@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use thiserror::Error;
 use tokio::{sync::OnceCell, time::Instant};
 use triton_accounts::launches::{PlatformRecord, quoted};
-use triton_api::PlatformId;
+use triton_api::{PlatformId, clock};
 use triton_http::{ApiError, error_chain};
 use url::{Url, form_urlencoded};
 
@@ -137,7 +137,7 @@ pub(super) async fn send_with_token(
     bytes_max: usize,
 ) -> Result<Answer, RequestError> {
     let tokens = || app.lti.0.requests.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-    let known = tokens().get(&(platform.id, scope)).filter(|(_, until)| *until > Instant::now()).cloned();
+    let known = tokens().get(&(platform.id, scope)).filter(|(_, until)| *until > clock::instant()).cloned();
     let token = if let Some((token, _)) = known {
         token
     } else {
@@ -166,7 +166,7 @@ async fn new_token(app: &App, platform: &PlatformRecord, scope: &str) -> Result<
     let post = post
         .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
         .header(header::ACCEPT, "application/json");
-    let began = Instant::now();
+    let began = clock::instant();
     let Answer { body, .. } = send(post.body(form), SHORT_ANSWER_BYTES_MAX).await?;
     let seconds = body["expires_in"].as_u64().unwrap_or(60).min(TOKEN_SECONDS_MAX).saturating_sub(TOKEN_MARGIN_SECONDS);
     let token = body["access_token"].as_str().ok_or(RequestError::NoToken)?;
