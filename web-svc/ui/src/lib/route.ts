@@ -8,11 +8,11 @@ export type Route =
   | ({ page: 'search'; q: string } & SearchFilters)
   | { page: 'history' }
   | { page: 'collections' }
-  | { page: 'collection'; id: string; q?: string; share?: boolean }
+  | { page: 'collection'; id: string; q?: string; share?: boolean; tab?: DeskTab }
   | { page: 'saved'; q?: string }
   | ({ page: 'studio' } & StudioFilters)
   | { page: 'upload'; collection?: string }
-  | { page: 'record'; collection?: string; stream?: string }
+  | { page: 'record'; collection?: string; stream?: string; live?: boolean }
   | { page: 'streams' }
   | { page: 'stream'; id: string }
   | { page: 'live'; id: string }
@@ -46,6 +46,11 @@ export type Route =
   | { page: 'join' }
   | { page: 'account' }
   | { page: 'unknown' };
+
+const DESK_TABS = ['assignments', 'questions', 'people'] as const;
+
+/** The tabs of a collection for the people who manage it. Without one, it shows its videos. */
+export type DeskTab = (typeof DESK_TABS)[number];
 
 const SORTS = ['oldest', 'title', 'recorded', 'recorded-oldest'] as const;
 /** Without it, the newest videos are first. */
@@ -145,7 +150,12 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/upload':
       return { page: 'upload', collection: query.get('collection') || undefined };
     case '/record':
-      return { page: 'record', collection: query.get('collection') || undefined, stream: query.get('stream') || undefined };
+      return {
+        page: 'record',
+        collection: query.get('collection') || undefined,
+        stream: query.get('stream') || undefined,
+        live: query.has('live') || undefined,
+      };
     case '/activity':
       return { page: 'activity', person: query.get('person') ?? undefined };
     case '/login':
@@ -193,7 +203,7 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
     case '/v':
       return { page: 'watch', id: name, start_s, q, collection: query.get('c') || launch.collection, comment: query.get('comment') || undefined };
     case '/c':
-      return { page: 'collection', id: name, q, share: query.has('share') || undefined };
+      return { page: 'collection', id: name, q, share: query.has('share') || undefined, tab: oneOf(DESK_TABS, query.get('tab')) };
     case '/cs':
       return { page: 'guest-collection', token: name, video: query.get('v') || undefined };
     case '/streams':
@@ -271,6 +281,10 @@ export function collectionPath(id: string, q?: string): string {
   return withQuery(`/c/${encodeURIComponent(id)}`, { q: q || undefined });
 }
 
+export function deskPath(id: string, tab?: DeskTab): string {
+  return withQuery(`/c/${encodeURIComponent(id)}`, { tab });
+}
+
 export function savedPath(q?: string): string {
   return withQuery('/saved', { q: q || undefined });
 }
@@ -288,6 +302,11 @@ export function recordPath(collection?: string): string {
 /** The page for recording, which then sends on this stream. */
 export function goLivePath(stream: string): string {
   return withQuery('/record', { stream });
+}
+
+/** The page for recording, which then goes live for the audience of this collection. */
+export function goLiveInPath(collection: string): string {
+  return withQuery('/record', { collection, live: '1' });
 }
 
 /** The page on which the owner sets up a stream. */
