@@ -126,7 +126,7 @@
         </label>
         <label class="choice">
           <Icon icon={CornerUpRight} />
-          <span><strong>{m.collections_shortcut()}</strong><span class="hint">{m.collections_shortcut_hint()}</span></span>
+          <span><strong>{m.collections_add_shortcut()}</strong><span class="hint">{m.collections_shortcut_hint()}</span></span>
           <input class="check" type="radio" name="way" value="shortcut" bind:group={way} />
         </label>
       </div>

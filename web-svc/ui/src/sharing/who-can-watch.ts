@@ -19,7 +19,11 @@ const OF_COURSE: typeof WORDS = { learners: m.lti_who_learners, instructors: m.l
 /** A video can be lent to other courses than the one that is open. */
 const OF_ANY_COURSE: typeof WORDS = { learners: m.lti_who_any_learners, instructors: m.lti_who_any_instructors };
 
-/** For example "You, and Biology 101 through the collection". */
+const WIDE = ['public', 'unlisted', 'internal'];
+/** These kinds end a list, in this order. */
+const LAST = ['others', 'guests'];
+
+/** For example "You, 7a and 7b". */
 export function whoCanWatch(shared: Shared): string {
   const who = describeWithTime(shared);
   return shared.audience?.includes_sender ? m.sharing_who_sender({ who }) : who;
@@ -56,11 +60,16 @@ function describeAudience(shared: Shared): string {
     return visibility === 'private' ? m.sharing_who_chosen() : audienceName(visibility);
   }
   const { own, home, lent = [], editors } = shared.audience;
-  const people = own.filter(({ kind }) => kind !== 'guests');
-  let who = capitalized(formatList(wordsFor(people)));
-  if (people.length < own.length) who = m.sharing_who_and_guests({ who });
-  if (home.length > 0) who = m.sharing_who_through({ own: who, others: formatList(wordsFor(home)) });
-  if (lent.length > 0) who = m.loans_who_through({ who, others: formatList(wordsFor(lent, OF_ANY_COURSE)) });
+  const all = [...own, ...home, ...lent];
+  // "Everyone" includes the owner.
+  const implied = all.some(({ kind }) => WIDE.includes(kind)) ? ['you', 'owner'] : [];
+  const isNamedFirst = ({ kind }: Viewers): boolean => !implied.includes(kind) && !LAST.includes(kind);
+  const words = new Set([
+    ...wordsFor([...own, ...home].filter(isNamedFirst)),
+    ...wordsFor(lent.filter(isNamedFirst), OF_ANY_COURSE),
+    ...wordsFor(LAST.flatMap((last) => all.filter(({ kind }) => kind === last))),
+  ]);
+  const who = capitalized(formatList([...words]));
   return editors.length > 0 ? m.sharing_who_editors({ who, names: formatList(wordsFor(editors)) }) : who;
 }
 

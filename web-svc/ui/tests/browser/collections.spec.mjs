@@ -84,7 +84,7 @@ test('a new collection gets videos, whose order changes with the keyboard, a mou
     await page.getByLabel('Collection', { exact: true }).selectOption({ label: 'Last summer' });
     await expect(page.getByText('1 video stays visible to more people than the collection')).toBeVisible();
     await owner.picture('collection-move');
-    await button(page, 'Move').click();
+    await button(page, 'Move it here').click();
     await expect(page.getByText('“Clip 4” is in “Last summer” now.')).toBeVisible();
     await expectOrder(1, 2, 3, 4);
     expect((await entriesOf(owner, id))[3].visibility).toBe('private');
@@ -148,7 +148,7 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
     await expect.poll(async () => (await page.locator('.result h2').allInnerTexts()).sort()).toEqual(['Clip 1', 'Clip 3']);
     await stopAutoplay(page);
     await owner.visit(`/v/${clips[2]}`);
-    await expect(page.getByText('You, and Biology 101 through the collection')).toBeVisible();
+    await expect(page.getByText('You and Biology 101')).toBeVisible();
     await expect(page.getByText('Recorded on 15 August 2025')).toBeVisible();
     await button(page, 'Save').click();
     await expect(button(page, 'Saved')).toBeVisible();
@@ -203,7 +203,7 @@ test('the clips play in a row for a guest on a phone, and on another website', a
     await button(dialog, 'Create and copy').click();
     await expect(dialog.getByText('The new link is copied.')).toBeVisible();
     await button(dialog, 'Done').click();
-    await expect(owner.page.getByText('You and Biology 101, and guests with a link')).toBeVisible();
+    await expect(owner.page.getByText('You, Biology 101 and guests with a link')).toBeVisible();
   });
 
   await test.step('one tap plays all clips', async () => {
@@ -271,12 +271,12 @@ test('a handed-in video waits for its release', async ({ summer: { owner, id }, 
   await expect(page.getByText('so not counted: Ben')).toBeVisible();
   await owner.picture('collection-missing');
   await page.reload();
-  await expect(page.getByText('Not released')).toBeVisible();
+  await expect(page.getByText('Not shown yet')).toBeVisible();
   await expect(page.getByText('“Ben” (not signed in)')).toBeVisible();
   await expect(page.getByRole('link', { name: 'Hand in', exact: true })).toHaveAttribute('href', link.pathname);
   await owner.picture('collection-release');
-  await button(page, 'Release all').click();
-  await expect(page.getByText('1 video is released.')).toBeVisible();
+  await button(page, 'Show all to the others').click();
+  await expect(page.getByText('The others can watch 1 video now.')).toBeVisible();
   const released = (await entriesOf(owner, id)).at(-1);
   expect(released.hand_in).toEqual({ from: 'Ben', was_signed_in: false, released: true });
   expect(released.allow_download).toBe(false);

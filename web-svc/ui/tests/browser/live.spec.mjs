@@ -40,7 +40,7 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await button(page, 'Create stream').click();
     const field = (name) => page.getByRole('textbox', { name, exact: true }).inputValue();
     const address = `${await field('Server')}/${await field('Stream key')}`;
-    await page.getByLabel('Works for').selectOption('All broadcasts');
+    await page.getByLabel('Works for').selectOption('All live videos');
     await button(page, 'Create and copy').click();
     await expect(button(page, 'End Guest link')).toBeVisible();
     await owner.picture('stream-setup');
@@ -55,7 +55,7 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await expect(guest.page.getByText('This stream is not available')).toBeVisible();
     const [link] = (await owner.send('GET', `/streams/${stream.id}/links`)).items;
     await guest.visit(new URL(link.url).pathname);
-    await expect(guest.page.getByText('The broadcast has not begun yet')).toBeVisible();
+    await expect(guest.page.getByText('The live video has not begun yet')).toBeVisible();
     await guest.picture('stream-waiting');
   });
 
@@ -86,7 +86,7 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await sender.stop();
     sender.start(stream.address);
     await owner.visit(`/streams/${stream.id}`);
-    await expect(page.getByText('It tried to go on after its broadcast was ended')).toBeVisible();
+    await expect(page.getByText('It tried to go on after its live video was ended')).toBeVisible();
     await owner.picture('stream-closed');
     await button(page, 'Reopen stream').click();
     await expect(button(page, 'Reopen stream')).toHaveCount(0);
@@ -201,14 +201,14 @@ test('people broadcast from the browser, with and without a stream', async ({ se
     await page.getByRole('radio', { name: /^Anyone with the link/ }).click();
     await button(page, 'Go live').click();
     const id = await shownId(page);
-    await expect(button(page, 'End broadcast')).toBeVisible();
+    await expect(button(page, 'End live video')).toBeVisible();
     await expect(button(page, 'Pause')).toHaveCount(0);
     await guest.visit(`/embed/${id}?autoplay=1`);
     await untilLoaded(guest.page);
     await expectProgress(guest.page, 0.5);
     await owner.picture('record-live');
     await owner.send('POST', `/videos/${id}/end`);
-    await expect(page.getByText('Somebody has ended the broadcast')).toBeVisible();
+    await expect(page.getByText('Somebody has ended the live video')).toBeVisible();
     await expect(button(page, 'Save as a file')).toBeVisible();
   });
 });
@@ -231,8 +231,8 @@ async function playableBroadcast(owner, stream) {
 }
 
 async function endBroadcast(page) {
-  await button(page, 'End broadcast').click();
-  await button(page.getByRole('dialog'), 'End broadcast').click();
+  await button(page, 'End live video').click();
+  await button(page.getByRole('dialog'), 'End live video').click();
 }
 
 async function isLastManifest(answer) {

@@ -144,7 +144,7 @@ async function continueWatching({ session, page }, frame) {
 }
 
 async function returnToLaunch({ page, launch }) {
-  await expect(button(await launch({ ...INSTRUCTOR, locale: 'de_du' }), 'Videos hinzufügen')).toBeVisible();
+  await expect(button(await launch({ ...INSTRUCTOR, locale: 'de_du' }), 'Videos hochladen')).toBeVisible();
   await page.goBack();
   await expect(page.frameLocator('iframe').getByText('Watching this video counts')).toBeVisible();
 }
@@ -179,10 +179,10 @@ async function confirmCopy({ video, session, page, launch }, custom) {
   await session.picture('lti-unconfirmed');
   await button(frame, 'Confirm for this course').click();
   await frame.getByRole('link', { name: copy.course }).first().click();
-  await expect(frame.getByRole('link', { name: 'Add videos' })).toBeVisible();
+  await expect(frame.getByRole('link', { name: 'Upload videos' })).toBeVisible();
   await expect(heading(frame, 'Mitosis')).toBeVisible();
   await session.picture('lti-course');
-  await frame.getByRole('link', { name: 'Add videos' }).click();
+  await frame.getByRole('link', { name: 'Upload videos' }).click();
   await frame.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
   await expect(frame.locator('[data-stage=received]')).toBeVisible();
 }

@@ -75,7 +75,7 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
     await button(selection, 'Collection').click();
     await dialog.getByRole('combobox').selectOption({ label: 'Summer' });
     await expect(dialog.getByRole('checkbox')).toBeChecked();
-    await button(dialog, 'Move').click();
+    await button(dialog, 'Move it here').click();
     await expect(page.getByText('2 videos moved.')).toBeVisible();
     const undo = await holdUndo(page);
     await expectStored(teacher, homeOf).toEqual(['true,private', 'true,private', 'false,public']);

@@ -68,7 +68,7 @@ test('an administrator adds, tests, pauses and deletes a webhook', async ({ inst
   await session.visit('/webhooks');
   await button(page, 'Add webhook').click();
   await page.getByLabel('Address of the receiver').fill(receiver);
-  await page.getByLabel('A broadcast has begun').check();
+  await page.getByLabel('A live video has begun').check();
   await session.picture('webhook-form');
   await button(page, 'Create').click();
   await expect(page.getByLabel('Secret')).toHaveValue(/^whsec_/);

@@ -126,9 +126,9 @@ test('a course records who has watched', async ({ school: { owner, page, video, 
   await test.step('a due course is on the home page, and its list names who has not begun', async () => {
     await owner.visit(`/c/${course}`);
     await pickFromMenu(page, 'More', /^Edit/);
-    await page.getByLabel('Due date').fill('2199-01-15T12:00');
+    await page.getByLabel('Watch by').fill('2199-01-15T12:00');
     await button(page, 'Save').click();
-    await expect(page.getByText(/Due .*2199/)).toBeVisible();
+    await expect(page.getByText(/Watch by .*2199/)).toBeVisible();
     await owner.visit('/');
     await expect(page.getByRole('heading', { name: 'Due dates' })).toBeVisible();
     await owner.picture('due-home');
@@ -224,29 +224,29 @@ test('a loan, a course and a video each come to an end', async ({ installation, 
     await owner.visit(`/c/${course}`);
     await pickFromMenu(page, videoMenu, 'Add to a collection');
     await page.getByLabel('Collection', { exact: true }).selectOption({ label: 'Drills' });
-    await expect(page.getByText('Who can watch through the loan: You and ada')).toBeVisible();
-    await page.getByRole('radio', { name: /^Shortcut/ }).check();
-    await expect(page.getByText('A shortcut gives the audience of “Drills” no access')).toBeVisible();
+    await expect(page.getByText('Who can then watch it, too: You and ada')).toBeVisible();
+    await page.getByRole('radio', { name: /^Only list it here/ }).check();
+    await expect(page.getByText('Nobody in “Drills” gains access this way')).toBeVisible();
     await owner.picture('loan-dialog');
-    await button(page, 'Add a shortcut').click();
+    await button(page, 'Only list it here').click();
     await button(page, 'Open').click();
     await expect(page.getByText('Not everybody here can watch it')).toBeVisible();
     await owner.picture('loan-hidden');
-    await button(page, 'Lend 1 video').click();
-    await expect(page.getByText('Lent', { exact: true })).toBeVisible();
+    await button(page, 'Show 1 video to everybody here').click();
+    await expect(page.getByText('Also shown here', { exact: true })).toBeVisible();
   });
 
   await test.step('a loan gets a later start, and its lender ends it', async () => {
     await pickFromMenu(page, videoMenu, 'Set a later start');
     await page.getByLabel('Available from').fill('2199-01-15T12:00');
     await button(page, 'Save').click();
-    await expect(page.getByText('Lent, starts on 15 January 2199')).toBeVisible();
+    await expect(page.getByText('Shown here from 15 January 2199')).toBeVisible();
     await pickFromMenu(page, videoMenu, 'Share');
-    await expect(button(page, 'End the loan to Drills')).toBeVisible();
+    await expect(button(page, 'Stop showing it in Drills')).toBeVisible();
     await owner.picture('loan-list');
-    await button(page, 'End the loan to Drills').click();
+    await button(page, 'Stop showing it in Drills').click();
     await button(page, 'Done').click();
-    await expect(page.getByText('Lent, starts')).toHaveCount(0);
+    await expect(page.getByText('Shown here from')).toHaveCount(0);
   });
 
   await test.step('an archived course warns of its deletion', async () => {

@@ -13,7 +13,7 @@ it('a release skips videos with pending edits, and says so', async () => {
   listAll.mockResolvedValue([ready, { ...ready, id: 'b', cuts: { pending: {} } }, { ...ready, id: 'c', files: { replacement: {} } }]);
   await releaseAll('home', page);
   expect(changeAllVideos.mock.calls).toEqual([[[ready], { released: true }]]);
-  expect(toaster.current.text).toContain('1 video is released. 2 videos cannot');
+  expect(toaster.current.text).toContain('The others can watch 1 video now. 2 videos cannot');
 });
 
 it('taking a video out warns only if attendance is recorded', () => {
@@ -24,8 +24,8 @@ it('taking a video out warns only if attendance is recorded', () => {
 it('editors can schedule and remove a lent video, and lend a hidden shortcut that they manage', () => {
   const labels = (video, can_manage = true) => entryActions(video, { collection: { id: '7b', can_manage } }).map(({ label }) => label);
   const lent = { collection: null, loan: { collection: '7b' } };
-  expect(labels(lent)).toEqual(['Set a later start', 'Remove the lent video']);
+  expect(labels(lent)).toEqual(['Set a later start', 'Stop showing it here']);
   expect(labels(lent, false)).toEqual([]);
-  expect(labels({ loan: { collection: '7c' }, hidden_from_audience: true })).toEqual(['Remove the shortcut']);
-  expect(labels({ hidden_from_audience: true, can_manage: true })).toEqual(['Lend it to this collection', 'Remove the shortcut']);
+  expect(labels({ loan: { collection: '7c' }, hidden_from_audience: true })).toEqual(['Remove from this list']);
+  expect(labels({ hidden_from_audience: true, can_manage: true })).toEqual(['Show it to everybody here', 'Remove from this list']);
 });

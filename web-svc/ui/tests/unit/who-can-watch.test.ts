@@ -12,16 +12,17 @@ function video(audience: Partial<Shared['audience']>): Shared {
 }
 
 it.each([
-  [{ own: [YOU, GUESTS] }, 'You, and guests with a link'],
-  [{ own: [{ kind: 'internal' }, GUESTS] }, 'Everyone with an account, and guests with a link'],
-  [{ home: [CLASS, GUESTS] }, 'You, and Biology 101 and guests with a link through the collection'],
-  [{ home: [EVERYONE] }, 'You, and everyone through the collection'],
-  [{ home: [{ kind: 'of a later version' }] }, 'You, and other people through the collection'],
-  [{ home: [STAFF], lent: [CLASS] }, 'You, and staff through the collection, and Biology 101 through a loan'],
+  [{ own: [YOU, GUESTS] }, 'You and guests with a link'],
+  [{ own: [{ kind: 'internal' }, GUESTS] }, 'Everyone with an account and guests with a link'],
+  [{ home: [CLASS, GUESTS] }, 'You, Biology 101 and guests with a link'],
+  [{ home: [EVERYONE] }, 'Everyone'],
+  [{ home: [{ kind: 'of a later version' }] }, 'You and other people'],
+  [{ home: [STAFF], lent: [CLASS] }, 'You, staff and Biology 101'],
+  [{ own: [YOU, GUESTS], home: [CLASS, GUESTS], lent: [CLASS] }, 'You, Biology 101 and guests with a link'],
   [{ own: [EVERYONE], withheld: 'ended' }, 'Only the owner and the editors, because its time has ended. Before: Everyone'],
   [{ editors: [STAFF] }, 'You. Editors: staff'],
-  [{ own: [EVERYONE], withheld: 'draft' }, 'Only the owner and the editors until it is released. Then: Everyone'],
-])('the page says who can watch, and why: %#', (audience, text) => {
+  [{ own: [EVERYONE], withheld: 'draft' }, 'Only the owner and the editors until it is shown to the others. Then: Everyone'],
+])('the page says who can watch in one list: %#', (audience, text) => {
   expect(whoCanWatch(video(audience))).toBe(text);
 });
 
