@@ -11,6 +11,7 @@ import './styles/overlays.css';
 import './styles/grids.css';
 import './styles/cards.css';
 import './styles/table.css';
+import './styles/zoom.css';
 import './styles/contrast.css';
 
 const target = document.getElementById('app');
