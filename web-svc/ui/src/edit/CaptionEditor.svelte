@@ -8,10 +8,10 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatDuration, formatPercent } from '../lib/format';
+  import { language } from '../lib/language.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
-  import { getLocale } from '../paraglide/runtime';
   import { textFilter } from '../search/marked-words';
   import { isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
   import { readTexts, replaceTexts } from './caption-texts';
@@ -142,7 +142,7 @@
                 <textarea class="input" rows="1" placeholder={m.edit_text_removed()} data-focus={cue.key === first || undefined} bind:value={draft.texts[i]}></textarea>
               </span>
             </label>
-            {#if theirs !== undefined}<p class="theirs" lang={getLocale()}>{theirs ? m.edit_text_theirs({ text: theirs }) : m.edit_text_theirs_removed()}</p>{/if}
+            {#if theirs !== undefined}<p class="theirs" lang={language.current}>{theirs ? m.edit_text_theirs({ text: theirs }) : m.edit_text_theirs_removed()}</p>{/if}
           </li>
         {/each}
       </ol>
@@ -177,7 +177,7 @@
   }
 
   .find {
-    position: sticky;
+    position: var(--sticky);
     z-index: 1;
     top: 0;
     padding: var(--space-1) 0 var(--space-3);

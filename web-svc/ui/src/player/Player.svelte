@@ -7,7 +7,6 @@
   import { formatLeft } from '../lib/format';
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
-  import { getLocale } from '../paraglide/runtime';
   import { reportPlayed } from '../statistics/played-reports';
   import { CaptionChoice } from './captions.svelte';
   import CaptionTrack from './CaptionTrack.svelte';
@@ -20,7 +19,7 @@
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
-  import './media-chrome';
+  import { playerLanguage } from './media-chrome';
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
 
@@ -175,7 +174,7 @@
   nohotkeys
   noautoseektolive
   defaultstreamtype="on-demand"
-  lang={getLocale()}
+  lang={playerLanguage()}
   onmousedown={onMouseDown}
   ondblclick={onDoubleClick}
   {@attach (node: HTMLElement) => node.setAttribute('aria-label', m.player_name({ title: video.title }))}

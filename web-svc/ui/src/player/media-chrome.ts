@@ -8,3 +8,8 @@ import 'media-chrome/media-preview-time-display';
 import 'media-chrome/media-time-range';
 import 'media-chrome/media-volume-range';
 import 'media-chrome/lang/de';
+import { language } from '../lib/language.svelte';
+
+export function playerLanguage(): string {
+  return language.current;
+}
