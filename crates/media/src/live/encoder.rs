@@ -27,6 +27,9 @@ use crate::{
 const OPERATION: &str = "encode a broadcast";
 /// The codecs of RTMP senders and of browsers.
 const DECODERS: &str = "h264,hevc,vp8,vp9,av1,libdav1d,aac,mp3,mp3float,opus,libopus,vorbis";
+const X264_PARAMS: &str = "repeat-headers=1:chromaloc=0:colorprim=bt709:transfer=bt709:colormatrix=bt709";
+/// A slow machine saves a quarter of the work for each frame with these. They leave the parameter sets alone.
+const X264_HASTE: &str = ":me=dia:subme=0:partitions=none:no-deblock=1:aq-mode=0";
 /// An encoder waits this long for a silent sender.
 const STALL_TIME_MAX: Duration = Duration::from_secs(180);
 /// The size for a broadcast that begins with sound alone. A picture may follow.
@@ -198,11 +201,13 @@ impl Pipeline {
             arguments.option("-map", format!("[v{index}]")).option(&format!("-maxrate:v:{index}"), rung.maxrate_bps);
             arguments.option(&format!("-bufsize:v:{index}"), rung.maxrate_bps);
         }
+        let is_machine_slow = task.pictures == Pictures::Sent && task.frame_step > 1;
+        let haste = if is_machine_slow { X264_HASTE } else { "" };
         // Apple's decoders take the parameter sets only from the init segment, so no input may change them. Each keyframe
         // repeats them, in case a web service with another x264 takes over.
         arguments
             .words("-map [a] -fps_mode passthrough -c:v libx264 -preset veryfast -tune zerolatency -profile:v high -crf 23")
-            .words("-x264-params repeat-headers=1:chromaloc=0:colorprim=bt709:transfer=bt709:colormatrix=bt709")
+            .option("-x264-params", format!("{X264_PARAMS}{haste}"))
             .words("-sc_threshold 0 -color_primaries bt709 -color_trc bt709 -colorspace bt709")
             .option("-g", format.segment_frames() / task.frame_step)
             .option("-video_track_timescale", format.frame_rate.timescale())

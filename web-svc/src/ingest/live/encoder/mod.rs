@@ -42,8 +42,12 @@ const FIRST_SEGMENTS: u32 = 3;
 /// The encoder gets no input while this many segments wait for the storage. The input in its pipe can yield many more.
 const WAITING_SEGMENTS: usize = 4;
 const WAITING_SEGMENTS_MAX: usize = 1024;
-/// The time over which the speed of the encoder is measured.
-const PACE_WINDOW: Duration = Duration::from_secs(6);
+/// The speed is measured over few segments, because players need ten seconds to make up for each second that is lost.
+const PACE_SEGMENTS: u32 = 2;
+const PACE_WINDOW_MAX: Duration = Duration::from_secs(6);
+const PACE_POLL: Duration = Duration::from_millis(50);
+/// An encoder that is behind must catch up at least as fast as a player does.
+const CATCH_UP_SPEED_MIN: f64 = 1.1;
 /// The time after which more frames are tried again. It doubles with each drop.
 const FIRST_RETRY: Duration = Duration::from_secs(60);
 
@@ -229,21 +233,14 @@ fn input<'a>(
 /// Halves the frame rate if the encoder has work all the time, and still does not catch up.
 async fn watch_pace<T>(run: &Run, attempt: &Attempt, task: LiveTask<'_>, retry_after: Duration) -> T {
     let started = Instant::now();
-    let segments = || run.figures().place.recorded;
     let lacks_frames = task.pictures == Pictures::Sent && task.frame_step > 1;
     // The start includes the search for a keyframe.
-    while segments() == task.skipped_segments {
-        sleep(Duration::from_millis(250)).await;
+    while run.figures().place.recorded == task.skipped_segments {
+        sleep(PACE_POLL).await;
     }
     run.figures().is_machine_slow = lacks_frames;
     loop {
-        let before = segments();
-        attempt.has_waited.store(false, Ordering::Relaxed);
-        sleep(PACE_WINDOW).await;
-        // A wait for a silent sender may have begun before the window.
-        let is_slow = !attempt.has_waited.load(Ordering::Relaxed)
-            && run.tape.silence() < PACE_WINDOW
-            && Duration::from_millis(task.format.duration_ms(segments() - before)) <= PACE_WINDOW;
+        let is_slow = stays_behind(run, attempt, task.format).await;
         run.figures().is_machine_slow = is_slow || lacks_frames;
         if is_slow && task.frame_step < LiveTask::FRAME_STEP_MAX {
             attempt.restart(Restart::FewerFrames);
@@ -251,4 +248,20 @@ async fn watch_pace<T>(run: &Run, attempt: &Attempt, task: LiveTask<'_>, retry_a
             attempt.restart(Restart::MoreFrames);
         }
     }
+}
+
+/// Times the next segments. Returns right after the last one, so the next measurement begins with a whole segment.
+async fn stays_behind(run: &Run, attempt: &Attempt, format: &LiveFormat) -> bool {
+    let started = Instant::now();
+    let before = run.figures().place.recorded;
+    let new_segments = || run.figures().place.recorded - before;
+    attempt.has_waited.store(false, Ordering::Relaxed);
+    while new_segments() < PACE_SEGMENTS && started.elapsed() < PACE_WINDOW_MAX {
+        sleep(PACE_POLL).await;
+    }
+    let elapsed = started.elapsed();
+    // A wait for a silent sender may have begun before the measurement.
+    let has_waited = attempt.has_waited.load(Ordering::Relaxed) || run.tape.silence() >= elapsed;
+    let encoded = Duration::from_millis(format.duration_ms(new_segments()));
+    !has_waited && encoded < elapsed.mul_f64(CATCH_UP_SPEED_MIN)
 }
