@@ -150,6 +150,11 @@ mod tests {
     }
 
     #[test]
+    fn the_columns_that_the_page_asks_for_have_no_note() {
+        assert_eq!(preview("User name;Name;Group;Role;E-mail\nanna;Anna Berg;7b;viewer;anna@example.com").notes, []);
+    }
+
+    #[test]
     fn everything_that_is_skipped_or_guessed_has_a_note() {
         let import = preview(
             "Our school\nlogin_id;role;exitDate\nanna;;01.02.2020\nben;;01.02.2020\ncem;teacher;\ndan;teacher;soon\n\

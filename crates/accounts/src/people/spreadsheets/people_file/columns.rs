@@ -92,7 +92,9 @@ impl Column {
             Self::Enabled | Self::Locked | Self::Status | Self::ExitDate => "account-status",
             Self::Name | Self::Email | Self::Role | Self::Ignored => return None,
         };
-        (column != self || rank >= OWN.len()).then_some(meaning)
+        // The page and the guide ask for a column "Name" beside the user name.
+        let is_as_asked = column == self || (column == Column::Name && self == Self::DisplayName);
+        (!is_as_asked || rank >= OWN.len()).then_some(meaning)
     }
 }
 
