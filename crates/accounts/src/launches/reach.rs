@@ -15,7 +15,9 @@ pub(crate) fn check_route(person: &Person, method: &Method, path: &str) -> Resul
     }
     let is_open = match parts.as_slice() {
         ["collections", _, "copy" | "pin"] => false,
-        ["videos" | "uploads" | "media" | "duplicates", ..] | ["collections", _, ..] | ["lti", "session", ..] => true,
+        ["videos" | "uploads" | "broadcasts" | "media" | "duplicates", ..]
+        | ["collections", _, ..]
+        | ["lti", "session", ..] => true,
         [
             "session" | "site" | "collections" | "search" | "questions" | "continue" | "history" | "my-videos"
             | "download",

@@ -40,6 +40,15 @@ const SLICES_AT_ONCE: u64 = 30;
 
 /// Begins a broadcast of a caller who may upload.
 pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Result<VideoRecord, ApiError> {
+    if let Identity::Person(person) = caller
+        && let Some(course) = person.learning.only
+        && (new.stream.is_some() || new.collection != Some(course))
+    {
+        return Err(ApiError::new(
+            ProblemType::Forbidden,
+            "A launch from a learning platform goes live only in its course.",
+        ));
+    }
     let mut video = VideoRecord::uploading(VideoId::generate(), caller.user_id(), "");
     let stream = if let Some(id) = new.stream { Some(streams::find_managed(app, caller, id).await?) } else { None };
     if let Some(stream) = &stream {

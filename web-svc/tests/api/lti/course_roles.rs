@@ -84,3 +84,19 @@ async fn guests_only_watch() {
     assert!(guest.json(&teacher.course_path()).await["listed_hand_in_links"].is_null());
     guest.join(&campus.people.anonymous.sign_in("viewer").await, 409).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_instructors_go_live_and_only_in_their_course() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let teacher = campus.instructor("tom", "bio").await;
+    let other = campus.instructor("tom", "art").await;
+    let anna = campus.learner("anna", "bio").await;
+    let broadcasts = "/api/v1/broadcasts";
+    let course = teacher.json(&teacher.course_path()).await["id"].take();
+    anna.send(Method::POST, broadcasts, json!({"collection": course}), 403).await;
+    other.send(Method::POST, broadcasts, json!({"collection": course}), 403).await;
+    teacher.send(Method::POST, broadcasts, json!({}), 403).await;
+    teacher.send(Method::POST, broadcasts, json!({"collection": course, "stream": course}), 403).await;
+    let video = teacher.send(Method::POST, broadcasts, json!({"collection": course}), 201).await;
+    assert_eq!([&video["collection"], &video["visibility"]], [&course, &json!("private")]);
+}
