@@ -59,6 +59,8 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         hidden_from_audience: false,
         attendance: None,
         hand_in: None,
+        is_handed_in: false,
+        speech_is_off: false,
         saved: None,
         duplicate_of: None,
         transcription: None,

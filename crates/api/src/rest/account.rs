@@ -146,7 +146,7 @@ pub struct User {
     /// How often the person gets their notices by mail. Absent means `never`.
     #[serde(default, skip_serializing_if = "MailNotices::is_never")]
     pub mail_notices: MailNotices,
-    /// The language of the person's mails, if it is known.
+    /// The language of the person's mails, if it is known. A language without a translation gets English.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     /// The time at which the account was created.

@@ -73,7 +73,7 @@ pub struct Activity {
     pub kind: ActivityKind,
     /// A more exact name than `kind`, if there is one: `collection-audience-changed`, `collection-editors-changed`,
     /// `collection-deleted`, `collection-link-created`, `collection-link-ended`, `hand-in-link-created`, `hand-in-link-ended`,
-    /// `attendance-started`, `attendance-stopped`, `links-handed-over`,
+    /// `hand-in-link-changed`, `attendance-started`, `attendance-stopped`, `links-handed-over`,
     /// `owner-changed`, `video-moved-in`, `video-moved-out`, `video-scheduled` or `video-released`. For streams:
     /// `stream-created`, `stream-key-replaced`, `stream-audience-changed`, `stream-deleted`, `stream-link-created` or
     /// `stream-link-ended`. For people: `person-imported`,

@@ -12,7 +12,7 @@ use super::{
     schema::Name,
     video::{Audience, SharedWith, Video, Visibility},
 };
-use crate::{CollectionId, VideoId, json_object};
+use crate::{CollectionId, LinkId, VideoId, json_object};
 
 /// Paths of the API for collections.
 pub mod route {
@@ -134,12 +134,16 @@ pub struct Collection {
     /// editors, or add a guest link. Absent in lists of collections, and if the caller may not manage it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub foreign_loans: Vec<NamedVideo>,
-    /// The open hand-in links that the collection shows to people who are signed in. Absent in lists of collections.
+    /// The open hand-in links that the collection shows to people who are signed in. Lists of collections have them only
+    /// with `hand_ins=true`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub listed_hand_in_links: Vec<ListedHandInLink>,
     /// The videos that the caller has handed in, the earliest first. Absent in lists of collections.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub own_hand_ins: Vec<OwnHandIn>,
+    /// The number of comments in its discussions. Absent in lists of collections, and if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub comment_count: Option<u32>,
     /// The number of videos, including loans and shortcuts.
     pub video_count: usize,
     /// The length of all videos, in milliseconds.
@@ -286,6 +290,9 @@ pub struct CollectionQuery {
     /// List only collections whose `due_at` is to come, or has passed within the last 7 days.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub due: bool,
+    /// List only collections that show an open hand-in link, and fill in their `listed_hand_in_links`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hand_ins: bool,
     /// List only archived collections, or only others. Only people who manage an archived collection find it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archived: Option<bool>,
@@ -304,6 +311,12 @@ pub struct EntryQuery {
     /// List only videos with this tag.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tag: Option<String>,
+    /// List only handed-in videos that wait for their release, or only other videos.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unreleased: Option<bool>,
+    /// List only the videos that were handed in through this link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hand_in_link: Option<LinkId>,
     /// Begin after this video. The list is empty if the video is not in it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<VideoId>,

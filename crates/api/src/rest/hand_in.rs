@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::statistics::MissingPerson;
-use crate::{LinkId, VideoId};
+use crate::{CollectionId, LinkId, VideoId};
 
 /// Paths of the API for hand-in links.
 pub mod route {
@@ -74,6 +74,26 @@ pub struct NewHandInLink {
     pub listed: bool,
 }
 
+/// Changes to a hand-in link. Absent fields stay unchanged.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct HandInLinkPatch {
+    /// A name of at most 64 characters. Empty for none. Videos that have arrived keep the former name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub name: Option<String>,
+    /// The time at which the link ends. It must be in the future, and makes an expired link work again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<Timestamp>,
+    /// The maximum size of all files, in bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1)]
+    pub quota_bytes: Option<u64>,
+    /// True shows the link in the collection, to everybody who is signed in and can watch it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed: Option<bool>,
+}
+
 /// Parameters of the list of hand-in links.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -113,6 +133,9 @@ pub struct ListedHandInLink {
     pub path: String,
     /// The time at which the link ends.
     pub expires_at: Timestamp,
+    /// True if a video of the caller has arrived through it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_own_hand_in: bool,
 }
 
 /// A video that the caller has handed in while signed in. They can watch it.
@@ -134,6 +157,9 @@ pub struct OwnHandIn {
 pub struct OpenHandInLink {
     /// The title of the collection.
     pub title: String,
+    /// The collection, if the caller finds it in lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub collection: Option<CollectionId>,
     /// The name of the link.
     #[schema(required)]
     pub name: Option<String>,
@@ -160,7 +186,10 @@ pub struct HandedIn {
     pub from: Option<String>,
     /// True if the sender was signed in. Otherwise, they have typed the name.
     pub was_signed_in: bool,
-    /// The name of the link through which it arrived.
+    /// The link through which it arrived. It may no longer exist.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link: Option<LinkId>,
+    /// The name of that link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<String>,
     /// While this is false, only the owner, the editors of its home, administrators and a sender who was signed in can watch

@@ -31,7 +31,7 @@ pub struct Notice {
     pub unread: bool,
     /// The number of videos or comments. The other fields describe the latest one.
     pub count: usize,
-    /// The notice as a sentence: in German if `Accept-Language` prefers that, and otherwise in English.
+    /// The notice as a sentence, in the first language of `Accept-Language` that the server knows, or else in English.
     pub text: String,
     /// The path of the page that shows it.
     pub path: String,

@@ -87,6 +87,9 @@ pub struct RoleCount {
     pub with_password: u32,
     /// The number of people who have a password and a second factor.
     pub with_second_factor: u32,
+    /// The number of people who have no password yet, but have got a link for choosing one.
+    #[serde(default)]
+    pub with_password_link: u32,
 }
 
 /// All leaders of a group.

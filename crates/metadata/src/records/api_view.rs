@@ -80,6 +80,8 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         available_from: record.available_from,
         available_until: record.available_until,
         hand_in: None,
+        is_handed_in: record.hand_in.is_some(),
+        speech_is_off: false,
         can_own: false,
         saved: None,
         duplicate_of: None,

@@ -63,6 +63,8 @@ pub struct VideoListing {
     pub state: Option<VideoState>,
     /// Only videos with this visibility.
     pub visibility: Option<Visibility>,
+    /// Only these few videos.
+    pub among: Option<Vec<VideoId>>,
 }
 
 impl VideoListing {
@@ -90,6 +92,10 @@ impl VideoListing {
         }
         if let Some(visibility) = self.visibility {
             query.push(" AND +v.visibility = ").push_bind(enum_name(&visibility));
+        }
+        if let Some(ids) = &self.among {
+            query.push(" AND v.id IN (SELECT value FROM json_each(");
+            query.push_bind(super::library::json_list(ids)).push("))");
         }
         match_text(&mut query, self.search.as_deref(), self.tag.as_deref()).then_some(query)
     }
@@ -213,7 +219,8 @@ impl Store {
 
     /// Returns true if it is faster to sort the videos that the viewer reaches than to read the library until a page is full.
     async fn reaches_few(&self, listing: &VideoListing) -> Result<bool, StoreError> {
-        let has_filter = listing.deleted || listing.tag.is_some() || listing.search.is_some();
+        let has_filter =
+            listing.deleted || listing.tag.is_some() || listing.search.is_some() || listing.among.is_some();
         if has_filter || !matches!(listing.viewer, ListViewer::Public | ListViewer::Person { .. }) {
             return Ok(false);
         }

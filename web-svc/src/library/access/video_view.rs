@@ -50,8 +50,9 @@ pub(crate) async fn view_through(
             video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);
         }
         video.shared_with = Some(people::names(app, People::of(&record.access)).await?);
+        video.speech_is_off = !app.membership.has_speech();
         if let Some(transcription) = &mut video.transcription {
-            transcription.speech_is_off = transcription.state.is_open() && !app.membership.has_speech();
+            transcription.speech_is_off = transcription.state.is_open() && video.speech_is_off;
         }
         if record.deleted_at.is_none() {
             video.audience = Some(audience(app, caller, Watchable::Video(record, collections.into())).await?);
@@ -59,6 +60,7 @@ pub(crate) async fn view_through(
         video.hand_in = record.hand_in.as_ref().map(|hand_in| HandedIn {
             from: hand_in.from.clone(),
             was_signed_in: hand_in.sender.is_some(),
+            link: Some(hand_in.link),
             assignment: hand_in.assignment.clone(),
             released: hand_in.is_released,
         });

@@ -85,6 +85,7 @@ impl Visit<'_> {
             foreign_loans: Vec::new(),
             listed_hand_in_links: Vec::new(),
             own_hand_ins: Vec::new(),
+            comment_count: None,
             video_count: videos.len(),
             duration_ms: videos.iter().filter_map(|video| video.duration_ms).sum(),
             unreleased_count: videos.iter().filter(|video| video.is_unreleased).count(),
@@ -110,14 +111,13 @@ impl Visit<'_> {
         if link.is_none_or(|link| link.download) && self.has_downloads(videos, shown.can_manage).await? {
             shown.download = Some(collection_address(app, collection.id, link).await?);
         }
-        // These links work without an account, and the guests of a platform may only watch.
-        let is_guest = link.is_some() || matches!(caller, Identity::Person(person) if person.is_platform_guest());
-        if !is_guest && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection) {
-            shown.listed_hand_in_links = hand_ins::listed(collection);
+        if link.is_none() && hand_ins::finds_links(caller, collection) {
+            shown.listed_hand_in_links = hand_ins::listed(app, caller, collection).await?;
             shown.own_hand_ins = hand_ins::sent_by(app, caller, &collection.hand_in_links).await?;
         }
         if shown.can_manage {
             shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);
+            shown.comment_count = Some(app.store.count_comments_in(collection.id).await?);
             shown.course = course(app, collection).await?;
             let borrowed = Borrowed::of(app, caller, collection.id).await?;
             (shown.lent_count, shown.foreign_loans) =

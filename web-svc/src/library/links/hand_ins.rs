@@ -3,26 +3,29 @@
 use std::collections::{BTreeSet, HashSet};
 
 use jiff::{SignedDuration, Timestamp};
-use triton_accounts::{Identity, is_visible};
+use triton_accounts::{Action, Identity, is_visible, may_collection};
 use triton_api::{
     CollectionId, LinkId, ProblemType, UserId, clock,
     rest::{
         feature::Feature,
-        hand_in::{ListedHandInLink, MissingHandIns, NewHandInLink, OwnHandIn},
+        hand_in::{HandInLinkPatch, ListedHandInLink, MissingHandIns, NewHandInLink, OwnHandIn},
         share::NewShareLink,
     },
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect},
+    journal::{Change, Expect, decide},
     records::{CollectionLinkTarget, CollectionRecord, LinkRecord, Refusal},
     store::StoreError,
 };
 
-use super::{Links, collection_link_key, new_link, open_collection};
+use super::{Links, check_end, checked_name, collection_link_key, new_link, open_collection};
 use crate::{
     app::App,
-    library::{collections::expected, videos::lifecycle::CommitError},
+    library::{
+        collections::{self, expected},
+        videos::lifecycle::CommitError,
+    },
 };
 
 const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
@@ -46,14 +49,50 @@ pub(crate) async fn create(
     if downloads_off {
         app.membership.require(Feature::HandInDownloads)?;
     }
-    if new.quota_bytes == Some(0) {
-        return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
-    }
+    check_quota(new.quota_bytes)?;
     let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
     let quota_bytes = Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT));
     let link = LinkRecord { quota_bytes, downloads_off, is_listed: new.listed, ..link };
     Links::HandIn(id).add(app, caller, link).await
+}
+
+/// Changes a link that nobody has ended. It may have expired.
+pub(crate) async fn edit(
+    app: &App,
+    caller: &Identity,
+    collection: CollectionId,
+    id: LinkId,
+    patch: HandInLinkPatch,
+) -> Result<LinkRecord, ApiError> {
+    check_end(patch.expires_at)?;
+    check_quota(patch.quota_bytes)?;
+    let name = patch.name.as_deref().map(checked_name).transpose()?;
+    let edit = |list: &mut Vec<LinkRecord>| {
+        let link = list.iter_mut().find(|link| link.id == id && link.ended_at.is_none());
+        let link = link.ok_or_else(|| ApiError::not_found("There is no such link."))?;
+        if let Some(name) = &name {
+            link.name.clone_from(name);
+        }
+        // A link that works again rests on the caller's right, because its maker may have lost theirs.
+        if patch.expires_at.is_some() && !link.is_live(clock::now()) {
+            link.created_by = caller.user_id();
+        }
+        link.expires_at = patch.expires_at.or(link.expires_at);
+        link.quota_bytes = patch.quota_bytes.or(link.quota_bytes);
+        link.is_listed = patch.listed.unwrap_or(link.is_listed);
+        Ok((link.clone(), Change::new()))
+    };
+    let link = decide(&*app.journal, || Links::HandIn(collection).prepare(app, caller, &edit)).await?;
+    app.accounts.note(caller, vec![collections::noted("hand-in-link-changed", collection)]).await;
+    Ok(link)
+}
+
+fn check_quota(quota_bytes: Option<u64>) -> Result<(), ApiError> {
+    if quota_bytes == Some(0) {
+        return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
+    }
+    Ok(())
 }
 
 pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
@@ -70,15 +109,32 @@ pub(crate) fn page_path(link: &LinkRecord) -> String {
     format!("/hand-in/{}", link.token)
 }
 
-/// The open links that the collection shows to its audience.
-pub(crate) fn listed(collection: &CollectionRecord) -> Vec<ListedHandInLink> {
-    let shown = open_links(collection).iter().filter(|link| link.is_listed && link.is_live(clock::now()));
-    let view = |link: &LinkRecord| ListedHandInLink {
-        name: link.name.clone(),
-        path: page_path(link),
-        expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
-    };
-    shown.map(view).collect()
+/// Returns true if the caller may learn the listed links, which work without an account. Guests of a platform only watch.
+pub(crate) fn finds_links(caller: &Identity, collection: &CollectionRecord) -> bool {
+    let is_guest = matches!(caller, Identity::Person(person) if person.is_platform_guest());
+    !is_guest && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection)
+}
+
+/// The open links that the collection shows to the caller.
+pub(crate) async fn listed(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+) -> Result<Vec<ListedHandInLink>, StoreError> {
+    let mut shown = Vec::new();
+    if !finds_links(caller, collection) {
+        return Ok(shown);
+    }
+    for link in open_links(collection).iter().filter(|link| link.is_listed && link.is_live(clock::now())) {
+        let arrived = app.store.handed_in_through(link.id).await?;
+        shown.push(ListedHandInLink {
+            name: link.name.clone(),
+            path: page_path(link),
+            expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
+            has_own_hand_in: arrived.iter().any(|(_, sender, _)| *sender == caller.viewer_id()),
+        });
+    }
+    Ok(shown)
 }
 
 /// The videos that the caller has handed in through these links, the earliest first.

@@ -8,6 +8,7 @@ pub(crate) mod hand_ins;
 pub(crate) mod routes;
 pub(crate) mod stream_links;
 
+use jiff::Timestamp;
 use triton_accounts::{Action, Identity, NotedChange, links, may, may_collection};
 use triton_api::{
     CollectionId, LinkId, ProblemType, StreamId, clock,
@@ -191,15 +192,8 @@ pub(crate) fn collection_link_key(token: &str) -> RecordKey {
 
 /// Checks the details of a link, and gives it a token.
 async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
-    let unprocessable = |detail: String| ApiError::new(ProblemType::Unprocessable, detail);
-    let name = new.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
-    if name.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
-        return Err(unprocessable(format!("The name of a link has at most {NAME_CHARS_MAX} characters.")));
-    }
-    let now = clock::now();
-    if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
-        return Err(unprocessable("`expires_at` is in the past.".to_owned()));
-    }
+    let name = checked_name(new.name.as_deref().unwrap_or_default())?;
+    check_end(new.expires_at)?;
     let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
         Some(password) => Some(app.accounts.hash_link_password(password).await?),
         None => None,
@@ -207,11 +201,11 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
     Ok(LinkRecord {
         id: LinkId::generate(),
         token: links::new_secret(),
-        name: name.map(str::to_owned),
+        name,
         password_hash,
         download: new.download,
         expires_at: new.expires_at,
-        created_at: now,
+        created_at: clock::now(),
         created_by: caller.user_id(),
         ended_at: None,
         quota_bytes: None,
@@ -220,6 +214,23 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         all_broadcasts: false,
         broadcast: None,
     })
+}
+
+/// `None` for an empty name.
+fn checked_name(name: &str) -> Result<Option<String>, ApiError> {
+    let name = name.trim();
+    if name.chars().count() > NAME_CHARS_MAX {
+        let detail = format!("The name of a link has at most {NAME_CHARS_MAX} characters.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    Ok((!name.is_empty()).then(|| name.to_owned()))
+}
+
+fn check_end(expires_at: Option<Timestamp>) -> Result<(), ApiError> {
+    if expires_at.is_some_and(|expires_at| expires_at <= clock::now()) {
+        return Err(ApiError::new(ProblemType::Unprocessable, "`expires_at` is in the past."));
+    }
+    Ok(())
 }
 
 /// Finds the video of a link that works. The caller checks the password.

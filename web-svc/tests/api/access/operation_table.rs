@@ -154,6 +154,7 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "listHandInLinks"
         | "listMissingHandIns"
         | "createHandInLink"
+        | "editHandInLink"
         | "deleteHandInLink"
         | "showStream"
         | "editStream"

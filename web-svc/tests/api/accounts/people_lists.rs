@@ -90,6 +90,9 @@ async fn pages_and_searches_find_the_same_people_as_reading_all() {
     assert_eq!(admin.status(Method::DELETE, &path).await, 204);
     assert_eq!(members_of("band").await, None);
     assert!(paged(&admin, "/api/v1/users?q=zz").await.is_empty());
-    let creators = json!({"role": "creator", "with_password": 2, "with_second_factor": 0});
-    assert_eq!(admin.json("/api/v1/role-counts").await["items"][1], creators);
+    let creators = json!({"role": "creator", "with_password": 2, "with_second_factor": 0, "with_password_link": 0});
+    let counts = admin.json("/api/v1/role-counts").await["items"].clone();
+    assert_eq!(counts[1], creators);
+    let viewers = counts.as_array().unwrap().iter().find(|count| count["role"] == "viewer").unwrap();
+    assert!(viewers["with_password_link"].as_u64().unwrap() >= 70, "the imported people are missing: {viewers}");
 }

@@ -6,7 +6,10 @@ use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 
 use super::{School, VIDEOS, collection, id, titles, token};
-use crate::{NO_ENCODING, support::callers::Caller};
+use crate::{
+    NO_ENCODING,
+    support::{callers::Caller, test_app::pass_hours},
+};
 
 fn tus(sender: &Caller, method: Method, path: &str, token: &str) -> RequestBuilder {
     sender.request(method, path).header("tus-resumable", "1.0.0").header("hand-in-token", token)
@@ -30,9 +33,13 @@ pub(crate) async fn append(sender: &Caller, upload: &str, token: &str, file: &[u
 pub(crate) async fn hand_in(school: &School, sender: &Caller) -> String {
     let links = collection(&school.course, "/hand-in-links");
     let link = token(&school.people.owner.send(Method::POST, &links, json!({}), 201).await);
+    send_clip(school, sender, &link).await
+}
+
+async fn send_clip(school: &School, sender: &Caller, link: &str) -> String {
     let file = std::fs::read(&school.clip).unwrap();
-    let upload = begin(sender, &link, file.len()).await.unwrap();
-    assert_eq!(append(sender, &upload, &link, &file).await, 204);
+    let upload = begin(sender, link, file.len()).await.unwrap();
+    assert_eq!(append(sender, &upload, link, &file).await, 204);
     upload.rsplit('/').next().unwrap().to_owned()
 }
 
@@ -61,7 +68,9 @@ async fn handed_in_video_waits_for_its_release() {
         videos.push(editor.json(&video).await);
     }
     let facts = |video: &Value| ["owner", "visibility", "hand_in"].map(|field| video[field].clone());
-    let from = |name, was_signed_in| json!({"from": name, "was_signed_in": was_signed_in, "released": false});
+    let link_id = id(&editor.json(&links).await["items"][0]);
+    let from =
+        |name, was_signed_in| json!({"from": name, "was_signed_in": was_signed_in, "link": link_id, "released": false});
     assert_eq!(facts(&videos[0]), [json!("owner"), json!("private"), from("Mia", false)]);
     assert_eq!(videos[1]["hand_in"], from("pupil", true));
     assert_eq!(editor.json(&collection(course, "")).await["unreleased_count"], 2);
@@ -70,6 +79,7 @@ async fn handed_in_video_waits_for_its_release() {
     editor.send(Method::PATCH, VIDEOS, json!({"ids": [id(&videos[0])], "set": {"released": true}}), 200).await;
     let listed = guest.json(&collection(course, "/videos")).await;
     assert_eq!((titles(&listed), &listed["items"][0]["hand_in"]), (vec!["Homework"], &Value::Null));
+    assert_eq!(listed["items"][0]["is_handed_in"], true);
     school.edit(&id(&videos[1]), json!({"visibility": "public"})).await;
     assert_eq!(people.owner.status(Method::DELETE, &collection(course, "")).await, 204);
     assert!(titles(&pupil.json(VIDEOS).await).is_empty());
@@ -164,4 +174,77 @@ async fn pupils_find_the_link_and_their_own_video_and_the_teacher_sees_who_is_mi
     }
     school.edit_course(json!({"visibility": "public"})).await;
     assert!(people.anonymous.json(&home).await["listed_hand_in_links"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lists_keep_lessons_and_the_hand_ins_of_each_link_apart() {
+    let school = School::start(NO_ENCODING).await;
+    let School { editor, pupil, course, .. } = &school;
+    let lesson = school.lecture("Cells").await;
+    let link = editor.send(Method::POST, &collection(course, "/hand-in-links"), json!({}), 201).await;
+    let poem = send_clip(&school, pupil, &token(&link)).await;
+    let other = hand_in(&school, pupil).await;
+    school.edit(&other, json!({"released": true})).await;
+
+    let ids = async |query: &str| {
+        let page = editor.json(&collection(course, &format!("/videos?{query}"))).await;
+        page["items"].as_array().unwrap().iter().map(id).collect::<Vec<_>>()
+    };
+    assert_eq!(ids("unreleased=false").await, [lesson, other]);
+    assert_eq!(ids("unreleased=true").await, [poem.as_str()]);
+    assert_eq!(ids(&format!("hand_in_link={}", id(&link))).await, [poem]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn pupils_find_the_open_links_of_all_their_collections() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let links = collection(course, "/hand-in-links");
+    let list = "/api/v1/collections?hand_ins=true";
+    editor.send(Method::POST, &links, json!({"name": "Hidden"}), 201).await;
+    assert!(titles(&pupil.json(list).await).is_empty());
+
+    let link = token(&editor.send(Method::POST, &links, json!({"name": "Poem", "listed": true}), 201).await);
+    let shown = async || pupil.json(list).await["items"][0]["listed_hand_in_links"][0].clone();
+    assert_eq!([&shown().await["name"], &shown().await["has_own_hand_in"]], [&json!("Poem"), &Value::Null]);
+    send_clip(&school, pupil, &link).await;
+    assert_eq!(shown().await["has_own_hand_in"], true);
+
+    school.edit_course(json!({"visibility": "public"})).await;
+    assert!(titles(&people.anonymous.json(list).await).is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn link_names_its_collection_only_to_people_who_find_it() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let link = editor.send(Method::POST, &collection(course, "/hand-in-links"), json!({}), 201).await;
+    let page = format!("/api/v1/hand-in-links/{}", token(&link));
+    assert_eq!(pupil.json(&page).await["collection"], json!(course));
+    school.edit_course(json!({"visibility": "unlisted"})).await;
+    assert!(people.anonymous.json(&page).await["collection"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn later_date_opens_an_expired_link_again_but_no_ended_one() {
+    let school = School::start(NO_ENCODING).await;
+    let School { people, editor, course, .. } = &school;
+    let links = collection(course, "/hand-in-links");
+    let in_an_hour = triton_api::clock::now() + jiff::SignedDuration::from_hours(1);
+    let created = editor.send(Method::POST, &links, json!({"name": "Poem", "expires_at": in_an_hour}), 201).await;
+    let link = format!("{links}/{}", id(&created));
+    let page = format!("/api/v1/hand-in-links/{}", token(&created));
+    let later = json!({"expires_at": "2100-01-01T00:00:00Z"});
+    pass_hours(2);
+    assert_eq!(people.anonymous.status(Method::GET, &page).await, 404);
+    editor.send(Method::PATCH, &link, json!({"expires_at": in_an_hour}), 422).await;
+
+    school.edit_course(json!({"archived": true})).await;
+    editor.send(Method::PATCH, &link, later.clone(), 409).await;
+    school.edit_course(json!({"archived": false})).await;
+    editor.send(Method::PATCH, &link, later.clone(), 200).await;
+    assert_eq!(people.anonymous.json(&page).await["name"], "Poem");
+
+    assert_eq!(editor.status(Method::DELETE, &link).await, 204);
+    editor.send(Method::PATCH, &link, later, 404).await;
 }

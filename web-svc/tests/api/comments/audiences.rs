@@ -4,9 +4,12 @@ use reqwest::Method;
 use serde_json::json;
 
 use super::{allow, lesson, notices, questions, read, write};
-use crate::api::{
-    accounts::many_people::token,
-    collections::{School, collection, hand_ins, loans},
+use crate::{
+    api::{
+        accounts::many_people::token,
+        collections::{School, collection, hand_ins, loans},
+    },
+    support::callers::Caller,
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -85,4 +88,9 @@ async fn private_threads_and_feedback_stay_private() {
     assert_eq!(read(classmate, &homework, "").await, ["It is copied", "Nice"]);
     assert_eq!(read(sender, &homework, "").await, ["Speak up", "I will"]);
     assert!(!sender.json(&format!("{homework}/comments?comment={feedback}")).await.to_string().contains(course));
+
+    let count = async |caller: &Caller| caller.json(&collection(course, "")).await["comment_count"].as_u64();
+    let before = count(editor).await.unwrap();
+    write(classmate, &homework, json!({"text": "Sorry"}), 201).await;
+    assert_eq!([count(editor).await, count(classmate).await], [Some(before + 1), None]);
 }

@@ -83,6 +83,21 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn list_of_live_videos_has_a_broadcast_for_its_audience_until_it_ends() {
+    let (web, people, room) = start(&[]).await;
+    web.video().of(&people.owner).create().await;
+    let sender = room.send(ENDLESS, &room.clip(2, "128:72", ""), "").await;
+    let path = room.next_video("").await;
+    let list = "/api/v1/videos?live=true&all=true";
+    let listed = room.owner.json(list).await["items"].take();
+    assert!(listed.as_array().unwrap().len() == 1 && path.ends_with(listed[0]["id"].as_str().unwrap()), "{listed}");
+    assert_eq!(people.viewer.json(list).await["items"], json!([]));
+    room.end(&path).await;
+    assert_stopped(sender, "was ended");
+    eventually(SETTLE_DEADLINE, async || room.owner.json(list).await["items"] == json!([])).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn encoder_that_continues_a_broadcast_clears_the_last_refusal() {
     let (_web, _people, room) = start(&[]).await;
     let clip = room.clip(1, "128:72", "");

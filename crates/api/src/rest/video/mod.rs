@@ -317,6 +317,12 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub hand_in: Option<HandedIn>,
+    /// True if the video arrived through a hand-in link. Its owner is then not its author.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_handed_in: bool,
+    /// True if no web service can write automatic captions now. Absent unless the caller manages the video.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub speech_is_off: bool,
     /// True if the caller may give the video to somebody else, and delete it permanently.
     #[serde(default)]
     #[schema(required)]

@@ -124,6 +124,7 @@ pub enum VideoSort {
 /// Parameters of the list of videos.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent parameters of the API")]
 pub struct VideoQuery {
     /// Words to search for in titles, descriptions and tags. The last word may be incomplete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -165,6 +166,9 @@ pub struct VideoQuery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(inline)]
     pub visibility: Option<Visibility>,
+    /// List only broadcasts that are running.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub live: bool,
 }
 
 /// The frame of a video that becomes its preview image.

@@ -27,6 +27,8 @@ pub struct CollectionListing {
     pub mine: bool,
     /// Only collections that are due after this time.
     pub due_after: Option<Timestamp>,
+    /// Only collections that show their audience a hand-in link that works.
+    pub with_listed_hand_in_link: bool,
     /// Only archived collections, or only others.
     pub archived: Option<bool>,
     /// Words that the title contains.
@@ -49,6 +51,10 @@ pub struct EntryListing {
     pub link: Option<LinkId>,
     pub search: Option<String>,
     pub tag: Option<String>,
+    /// Only hand-ins that wait for their release, or only other videos.
+    pub unreleased: Option<bool>,
+    /// Only videos that have arrived through this link.
+    pub hand_in_link: Option<LinkId>,
     /// The language whose alphabet decides the order of titles.
     pub language: Option<Language>,
 }
@@ -114,6 +120,14 @@ impl Store {
             query.push(" AND (SELECT unixepoch(r.value ->> '$.due_at') FROM records r");
             query.push(" WHERE r.key = 'collection/' || collections.id) > ").push_bind(time.as_second());
         }
+        if listing.with_listed_hand_in_link {
+            query.push(
+                " AND EXISTS (SELECT 1 FROM records r, json_each(r.value, '$.hand_in_links') link
+                   WHERE r.key = 'collection/' || collections.id AND link.value ->> 'is_listed'
+                     AND link.value ->> 'ended_at' IS NULL AND unixepoch(link.value ->> 'expires_at') >= ",
+            );
+            query.push_bind(clock::now().as_second()).push(")");
+        }
         let all: Vec<(String, String)> = self.json_rows(query, "listing collections").await?;
         let search = folded_tag(&listing.search);
         let matches = |title: &str| search.is_empty() || search.split(' ').all(|word| folded_tag(title).contains(word));
@@ -143,6 +157,12 @@ impl Store {
                WHERE NOT EXISTS (SELECT 1 FROM video_loans l WHERE l.video = videos.row_id AND l.collection = ",
         );
         query.push_bind(id).push(")) entry CROSS JOIN videos v USING (row_id) WHERE v.state <> ").push_bind(DELETED);
+        if let Some(unreleased) = listing.unreleased {
+            query.push(" AND +v.is_unreleased = ").push_bind(unreleased);
+        }
+        if let Some(link) = listing.hand_in_link {
+            query.push(" AND +v.hand_in_link = ").push_bind(link.to_string());
+        }
         if !listing.is_in_charge {
             query.push(" AND ifnull(entry.from_ms, 0) <= ").push_bind(now_ms);
         }

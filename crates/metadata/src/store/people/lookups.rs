@@ -130,10 +130,17 @@ impl Store {
     /// Counts the active people with a role. This reads the rows of all people.
     pub async fn role_count(&self, role: Role) -> Result<RoleCount, StoreError> {
         let query = sqlx::query(
-            "SELECT count(*) FILTER (WHERE has_password), count(*) FILTER (WHERE has_password AND has_second_factor)
+            "SELECT count(*) FILTER (WHERE has_password), count(*) FILTER (WHERE has_password AND has_second_factor),
+                    count(*) FILTER (WHERE NOT has_password AND EXISTS (
+                        SELECT 1 FROM records WHERE key = 'user/' || people.id AND value ->> 'password_link' IS NOT NULL))
              FROM people NOT INDEXED WHERE role = ? AND is_active",
         );
         let row = query.bind(enum_name(&role)).fetch_one(&self.readers).await.during("counting a role")?;
-        Ok(RoleCount { role, with_password: row.get(0), with_second_factor: row.get(1) })
+        Ok(RoleCount {
+            role,
+            with_password: row.get(0),
+            with_second_factor: row.get(1),
+            with_password_link: row.get(2),
+        })
     }
 }

@@ -26,6 +26,7 @@ use crate::{
     library::{
         access::{AuthorizedCollection, Manage, Own, Viewer, Watch},
         collections::{self, collection_view::Visit, entries},
+        links::hand_ins,
         videos::routes::video_list::{cursor, language, page_limit, position},
     },
     teaching::statistics::attendance,
@@ -65,6 +66,7 @@ pub(super) async fn list(
                 viewer,
                 mine,
                 due_after,
+                with_listed_hand_in_link: query.hand_ins,
                 archived: query.archived,
                 search,
                 language,
@@ -79,7 +81,13 @@ pub(super) async fn list(
     let mut listed = visible(&app, &caller, &ids).await?;
     listed.retain(|collection| !collection.is_archived || is_in_charge_of(&caller, collection));
     let summaries = listed.iter().map(|one| Box::pin(summary(&app, &caller, one, &pinned, language.clone())));
-    let items = list_items::build(summaries.collect()).await?;
+    let mut items = list_items::build(summaries.collect()).await?;
+    if query.hand_ins {
+        for (item, collection) in items.iter_mut().zip(&listed) {
+            item.listed_hand_in_links = hand_ins::listed(&app, &caller, collection).await?;
+        }
+        items.retain(|item| !item.listed_hand_in_links.is_empty());
+    }
     Ok(Json(Page { items, next_cursor }))
 }
 

@@ -60,8 +60,14 @@ pub(super) async fn list(
     headers: HeaderMap,
 ) -> Result<Json<Page<Video>>, ApiError> {
     let limit = page_limit(query.limit.or(Some(LIMIT_DEFAULT)))?;
-    let filter =
-        EntryListing { search: query.q, tag: query.tag, language: language(&headers), ..EntryListing::default() };
+    let filter = EntryListing {
+        search: query.q,
+        tag: query.tag,
+        unreleased: query.unreleased,
+        hand_in_link: query.hand_in_link,
+        language: language(&headers),
+        ..EntryListing::default()
+    };
     let mut videos = entries::listed(&app, &caller, &collection, filter).await?;
     if let Some(after) = query.after {
         videos.drain(..videos.iter().position(|video| video.id == after).map_or(videos.len(), |at| at + 1));

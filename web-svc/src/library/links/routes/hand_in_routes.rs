@@ -3,10 +3,13 @@
 use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
-use triton_accounts::Identity;
+use triton_accounts::{Identity, finds};
 use triton_api::{
     CollectionId, LinkId, Page, clock,
-    rest::hand_in::{HandInLink, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink, route},
+    rest::hand_in::{
+        HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink,
+        route,
+    },
 };
 use triton_http::{
     ApiError,
@@ -90,6 +93,30 @@ pub(super) async fn create(
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, &link).await?)))
 }
 
+/// Change a hand-in link.
+///
+/// It keeps its address and its videos. A later `expires_at` gives people more time, also after the link has expired.
+#[utoipa::path(
+    patch, path = route::LINK, tag = "collections", operation_id = "editHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
+    request_body = HandInLinkPatch,
+    responses(
+        (status = 200, description = "The changed link.", body = HandInLink),
+        (status = 404, description = "The collection or the link does not exist, or somebody has ended the link."),
+        (status = 409, description = "The link would work again, but the collection is archived or has ended."),
+        (status = 422, description = "The name, the end or the quota is not allowed."),
+    )
+)]
+pub(super) async fn edit(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+    headers: HeaderMap,
+    Json(patch): Json<HandInLinkPatch>,
+) -> Result<Json<HandInLink>, ApiError> {
+    let link = hand_ins::edit(&app, &caller, collection.id, link_id, patch).await?;
+    view(&app, &headers, &link).await.map(Json)
+}
+
 /// End a hand-in link.
 ///
 /// The videos that have arrived stay.
@@ -156,6 +183,7 @@ pub(super) async fn open(
         (bytes_left_for_hand_in(&app, &open).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
     let allow_download = Some(!open.link.downloads_off);
     Ok(Json(OpenHandInLink {
+        collection: finds(&caller, &open.collection).then_some(open.collection.id),
         title: open.collection.title,
         name: open.link.name,
         owner,

@@ -21,7 +21,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(guest_link_routes::restore))
         .routes(routes!(guest_link_routes::open))
         .routes(routes!(hand_in_routes::list, hand_in_routes::create))
-        .routes(routes!(hand_in_routes::delete))
+        .routes(routes!(hand_in_routes::edit, hand_in_routes::delete))
         .routes(routes!(hand_in_routes::missing))
         .routes(routes!(hand_in_routes::open))
         .routes(routes!(stream_link_routes::list, stream_link_routes::create))

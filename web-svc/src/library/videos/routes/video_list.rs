@@ -5,7 +5,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use http::{HeaderMap, header};
 use triton_accounts::{Identity, list_viewer};
 use triton_api::{
-    Language, Page, UserId,
+    Language, Page, UserId, VideoId,
     rest::video::{Video, VideoQuery, VideoSort, route},
 };
 use triton_http::{
@@ -59,6 +59,7 @@ pub(super) async fn list(
     let limit = page_limit(query.limit)?;
     let sort = query.sort.unwrap_or_default();
     let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
+    let among = if query.live { Some(running_broadcasts(&app).await?) } else { None };
     let VideoQuery { q: search, before, deleted, tag, state, visibility, .. } = query;
     let language = language(&headers);
     // Ask for one more entry than needed, to find out if there is a next page.
@@ -74,6 +75,7 @@ pub(super) async fn list(
         tag,
         state,
         visibility,
+        among,
     };
     let mut videos = app.store.videos(&listing).await?;
     let more = videos.len() > usize::try_from(limit).unwrap_or(usize::MAX);
@@ -82,6 +84,12 @@ pub(super) async fn list(
     let views = videos.iter().map(|(video, _)| Box::pin(view(&app, &caller, video)));
     let items = list_items::build(views.collect()).await?;
     Ok(Json(Page { items, next_cursor }))
+}
+
+async fn running_broadcasts(app: &App) -> Result<Vec<VideoId>, ApiError> {
+    let mut videos = app.store.arriving_broadcasts().await?;
+    videos.retain(|video| video.arriving().is_some_and(|broadcast| !broadcast.is_over()));
+    Ok(videos.iter().map(|video| video.id).collect())
 }
 
 /// The filter for a person's own videos. The videos of deleted people need a request of their own, because scripts
