@@ -5,6 +5,7 @@
   import Avatar from '../components/Avatar.svelte';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
+  import { singleKeys } from '../lib/keyboard/single-keys.svelte';
   import { language, languageChoices } from '../lib/language.svelte';
   import { session } from '../lib/session.svelte';
   import { themeChoice, type Theme } from '../lib/theme.svelte';
@@ -34,13 +35,25 @@
       choices: languageChoices(),
       onChoose: (locale) => language.choose(locale as typeof language.current),
     },
+    ...(isPhone.current ? [] : [singleKeyChoice()]),
     ...ownPlaces(),
   ]);
 
+  function singleKeyChoice(): MenuEntry {
+    return {
+      heading: m.player_single_keys(),
+      value: singleKeys.areOn ? 'on' : 'off',
+      choices: [
+        { value: 'on', label: m.shell_on() },
+        { value: 'off', label: m.player_off() },
+      ],
+      onChoose: (value) => singleKeys.choose(value === 'on'),
+    };
+  }
+
   function ownPlaces(): MenuEntry[] {
-    const { main, administration } = places();
     // Wider screens have a sidebar for them.
-    const withoutTab = isPhone.current ? [...main, ...administration].filter((place) => !place.hasTab) : [];
+    const withoutTab = isPhone.current ? places().main.filter((place) => !place.isInBar) : [];
     const links: MenuEntry[] = withoutTab.map(({ name, icon, path }) => ({ label: name, icon, href: path }));
     if (session.open) links.push({ label: m.shell_protect(), icon: ShieldCheck, href: '/setup' });
     if (site.current.legal_url) links.push({ label: m.shell_legal(), icon: Scale, href: site.current.legal_url });

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Search, X } from 'lucide';
   import Icon from '../components/Icon.svelte';
+  import { singleKeys } from '../lib/keyboard/single-keys.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { searchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
@@ -70,7 +71,7 @@
     const inField = event.target instanceof Element && event.target.matches('input, textarea, select, [contenteditable]');
     // Phones show the field only on the search page.
     const isVisible = field?.offsetParent != null;
-    if (event.key !== '/' || event.ctrlKey || event.metaKey || event.altKey || inField || !isVisible) return;
+    if (event.key !== '/' || event.ctrlKey || event.metaKey || event.altKey || inField || !isVisible || !singleKeys.allow(event)) return;
     event.preventDefault();
     field?.select();
   }
@@ -105,7 +106,7 @@
       <Icon icon={X} small />
     </button>
   {:else}
-    <kbd aria-hidden="true">/</kbd>
+    {#if singleKeys.areOn}<kbd aria-hidden="true">/</kbd>{/if}
   {/if}
   {#if isOpen && Suggestions && field}
     <!-- The search of the page needs no suggestions until somebody changes it. -->

@@ -7,6 +7,7 @@
   import { site } from '../site/site.svelte';
   import Brand from './Brand.svelte';
   import DropAnywhere from './DropAnywhere.svelte';
+  import PlaceTabs from './PlaceTabs.svelte';
   import SideBar from './SideBar.svelte';
   import { sidebar } from './sidebar-width.svelte';
   import TabBar from './TabBar.svelte';
@@ -46,6 +47,7 @@
     <TopBar />
     <SideBar />
     <main class="sheet" id="main" tabindex="-1" bind:this={main}>
+      <PlaceTabs {page} />
       {#if session.isAdmin}
         {#await loadBanner() then banner}
           {#if banner}<banner.default />{/if}

@@ -1,33 +1,38 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import Icon from '../components/Icon.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import LegalLink from '../site/LegalLink.svelte';
-  import { places, type Place } from './places';
+  import { currentPlace, places } from './places';
+  import { checkUsed } from './used-places.svelte';
 
-  const { main, administration } = $derived(places());
+  const { main } = $derived(places());
+  const page = $derived(navigation.route.page);
+  const current = $derived(currentPlace(main, page));
+  /** The session loads again whenever the tab is shown. */
+  const mayUpload = $derived(session.mayUpload);
+
+  $effect(() => {
+    const opened = page;
+    if (mayUpload) untrack(() => checkUsed(opened));
+  });
 
   /** If this code does not arrive, the list of collections still has the pinned ones. */
   const loadPinned = () => import('../collections/Pinned.svelte').catch(() => null);
 </script>
 
-{#snippet link(place: Place)}
-  <a class="nav-item" href={place.path} aria-current={navigation.route.page === place.page ? 'page' : undefined}>
-    <Icon icon={place.icon} /><span class="label">{place.name}</span>
-  </a>
-{/snippet}
-
 <nav class="sidebar" aria-label={m.shell_main_menu()}>
-  {#each main as place (place.page)}{@render link(place)}{/each}
+  {#each main as place (place.page)}
+    <a class="nav-item" href={place.path} aria-current={place === current ? 'page' : undefined}>
+      <Icon icon={place.icon} /><span class="label">{place.name}</span>
+    </a>
+  {/each}
   {#if session.user}
     {#await loadPinned() then pinned}
       {#if pinned}<pinned.default />{/if}
     {/await}
-  {/if}
-  {#if administration.length > 0}
-    <p class="nav-heading">{m.shell_administration()}</p>
-    {#each administration as place (place.page)}{@render link(place)}{/each}
   {/if}
   <LegalLink />
 </nav>

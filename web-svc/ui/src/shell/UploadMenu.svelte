@@ -1,6 +1,6 @@
 <!-- The Upload button of the top bar with its menu, and the sign of a running recording. -->
 <script lang="ts">
-  import { ChevronDown, Upload, Video } from 'lucide';
+  import { ChevronDown, Radio, Upload, Video } from 'lucide';
   import Icon from '../components/Icon.svelte';
   import Menu from '../components/Menu.svelte';
   import { formatPercent } from '../lib/format';
@@ -34,6 +34,7 @@
       entries={[
         { label: m.shell_upload_files(), icon: Upload, href: '/upload' },
         { label: m.shell_record(), icon: Video, href: '/record' },
+        { label: m.live_go(), icon: Radio, href: '/record?live=1' },
       ]}
     >
       <Icon icon={ChevronDown} />

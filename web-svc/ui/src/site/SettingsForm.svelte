@@ -178,7 +178,7 @@
     }
 
     .preview {
-      position: sticky;
+      position: var(--sticky);
       top: calc(var(--topbar) + var(--space-6));
       grid-area: 1 / 2 / 3;
       align-self: start;

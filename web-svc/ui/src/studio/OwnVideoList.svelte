@@ -84,7 +84,9 @@
     ...(selected.some(({ state }) => state === 'failed')
       ? [{ label: m.shell_try_again(), icon: RotateCw, run: () => void changes.retry(selected) }]
       : []),
-    { label: m.edit_speech_start(), icon: Captions, run: () => void changes.transcribe(selected) },
+    ...(selected.every((video) => video.speech_is_off)
+      ? []
+      : [{ label: m.edit_speech_start(), icon: Captions, run: () => void changes.transcribe(selected) }]),
     { label: m.watch_download(), icon: Download, run: () => download(selected) },
     { label: m.home_delete(), icon: Trash2, run: () => void changes.delete(selected) },
   ]);
@@ -263,7 +265,7 @@
   }
 
   .toolbar {
-    position: sticky;
+    position: var(--sticky);
     z-index: 3;
     top: var(--topbar);
     margin-top: var(--space-2);
@@ -271,7 +273,7 @@
   }
 
   .panel {
-    position: sticky;
+    position: var(--sticky);
     top: calc(var(--topbar) + var(--space-6));
     flex: 0 0 24rem;
     max-height: calc(100dvh - var(--topbar) - 2 * var(--space-6));

@@ -293,7 +293,7 @@
 
   /* Stay beside a long list while it scrolls. */
   .beside {
-    position: sticky;
+    position: var(--sticky);
     top: calc(var(--topbar) + var(--space-6));
     max-height: calc(100dvh - var(--topbar) - var(--space-6) - var(--space-4));
     overflow-y: auto;

@@ -70,7 +70,7 @@ test('an administrator adds a person, changes their role, and sees who changed w
   const password = await test.step('the first password is shown once', async () => {
     const dialog = page.getByRole('dialog', { name: 'Add a person' });
     await admin.visit('/');
-    await page.getByRole('navigation').getByRole('link', { name: 'People' }).click();
+    await page.getByRole('navigation').getByRole('link', { name: 'Administration' }).click();
     await expect(page.locator(`[data-person=${ADMIN.name}]`)).toBeVisible();
     await button(page, 'Add a person').click();
     await dialog.getByRole('radio', { name: /^Create the account yourself/ }).check();

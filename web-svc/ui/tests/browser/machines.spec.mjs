@@ -196,6 +196,7 @@ test('a laptop with a cluster secret says what the page needs', async ({ install
   const refused = page.waitForResponse('**/api/v1/admin/health');
   await session.visit('/');
   expect((await refused).status()).toBe(401);
+  await page.getByRole('link', { name: 'Administration' }).click();
   await page.getByRole('link', { name: 'Machines' }).click();
   await expect(page.getByRole('heading', { name: 'This page needs an account' })).toBeVisible();
 });

@@ -33,7 +33,7 @@ test('the settings have a preview, and reach every page after saving', async ({ 
     const preview = page.getByRole('region', { name: 'Preview' });
     const file = page.locator('[type=file]');
     await session.visit('/');
-    await page.getByRole('link', { name: 'Settings' }).click();
+    await page.getByRole('link', { name: 'Administration' }).click();
     await page.getByLabel('Name').fill(NAME);
     await file.setInputFiles({ name: 'logo.svg', mimeType: 'image/svg+xml', buffer: Buffer.from('<svg/>') });
     await expect(page.getByText('SVG pictures can contain scripts')).toBeVisible();
