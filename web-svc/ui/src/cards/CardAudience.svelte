@@ -26,16 +26,16 @@
     }
     const visibility = widestVisibility(shared);
     const guests = hasGuests(shared) ? [m.sharing_links()] : [];
-    if (visibility === 'unlisted') return { icon: Link, text: '' };
+    if (visibility === 'unlisted') return { icon: Link, text: '', label: audienceName(visibility) };
     if (visibility !== 'private') return guests.length > 0 ? { icon: Link, text: formatList(guests) } : null;
     const names = chosenNames(shared);
-    return { icon: Lock, text: names ? formatList([...names, ...guests]) || m.home_not_shared() : '' };
+    return { icon: Lock, text: names ? formatList([...names, ...guests]) || m.home_not_shared() : '', label: m.sharing_restricted() };
   });
 </script>
 
 {#if mark}
   <span class={['audience', { chosen: mark.text }]} title={whoCanWatch(shared)}>
     <Icon icon={mark.icon} />
-    {#if mark.text}{mark.text}{:else}<span class="visually-hidden">{audienceName(widestVisibility(shared))}</span>{/if}
+    {#if mark.text}{mark.text}{:else}<span class="visually-hidden">{mark.label}</span>{/if}
   </span>
 {/if}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { tick } from 'svelte';
   import { AUDIENCES, audienceName, type AudienceChoice } from '../api/audiences';
   import type { SharedWith as SharedWithList, Visibility } from '../api/video';
   import Icon from '../components/Icon.svelte';
@@ -13,8 +14,10 @@
     onChange(value: AudienceChoice, text: string): void;
     /** The name of the video's owner. Leave it out if the signed-in person is the owner. */
     owner?: string | null;
+    /** True shows only the current choice, until the person asks for the others. */
+    folds?: boolean;
   }
-  const { value, onChange, owner = null }: Props = $props();
+  const { value, onChange, owner = null, folds = false }: Props = $props();
 
   const group = $props.id();
   // Without accounts, the other two mean nothing; one that was chosen earlier stays visible.
@@ -29,6 +32,13 @@
   const selected = $derived(pending ?? value.visibility);
   let byArrow = false;
   let list: HTMLElement | undefined = $state();
+  let isUnfolded = $state(false);
+
+  async function unfold(): Promise<void> {
+    isUnfolded = true;
+    await tick();
+    list?.querySelector<HTMLElement>(':checked')?.focus();
+  }
 
   /** People with a screen reader select a choice to hear it. Meanwhile, nobody else must be able to watch the video. */
   function select(visibility: Visibility): void {
@@ -63,17 +73,24 @@
 <div class="audience">
   <fieldset class="field">
     <legend>{m.sharing_who()}</legend>
-    <!-- svelte-ignore a11y_no_static_element_interactions -->
-    <div class="choices" bind:this={list} onkeydown={onKeyDown} onkeyup={() => (byArrow = false)}>
-      {#each choices as choice (choice)}
-        {@const { icon, name, explanation } = AUDIENCES[choice]}
-        <label class="choice">
-          <Icon {icon} />
-          <span><strong>{name()}</strong><span class="hint">{explanation()}</span></span>
-          <input class="check" type="radio" name={group} value={choice} checked={choice === selected} onclick={() => select(choice)} />
-        </label>
-      {/each}
-    </div>
+    {#if folds && !isUnfolded && selected}
+      <div class="choices">
+        <button class="choice" type="button" onclick={unfold}>
+          {@render about(selected)}
+          <span class="change">{m.sharing_change()}</span>
+        </button>
+      </div>
+    {:else}
+      <!-- svelte-ignore a11y_no_static_element_interactions -->
+      <div class="choices" bind:this={list} onkeydown={onKeyDown} onkeyup={() => (byArrow = false)}>
+        {#each choices as choice (choice)}
+          <label class="choice">
+            {@render about(choice)}
+            <input class="check" type="radio" name={group} value={choice} checked={choice === selected} onclick={() => select(choice)} />
+          </label>
+        {/each}
+      </div>
+    {/if}
   </fieldset>
   {#if session.open}
     <p class="muted">{m.sharing_needs_accounts()} <a href="/setup">{m.shell_protect()}</a></p>
@@ -82,10 +99,27 @@
   {/if}
 </div>
 
+{#snippet about(choice: Visibility)}
+  {@const { icon, name, explanation } = AUDIENCES[choice]}
+  <Icon {icon} />
+  <span><strong>{name()}</strong><span class="hint">{explanation()}</span></span>
+{/snippet}
+
 <style>
   .audience {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--space-4);
+  }
+
+  button.choice {
+    border-radius: calc(var(--radius-m) - 1px);
+    color: var(--text);
+    font-weight: 400;
+  }
+
+  .change {
+    color: var(--accent);
+    font-weight: 600;
   }
 </style>

@@ -63,7 +63,7 @@
 
 <Dialog title={m.sharing_title({ title: video.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>
   {#if video.can_manage}
-    <ShareWays {changes} owner={video.owner} {reasons} {guests} {embed} bind:tab />
+    <ShareWays {changes} owner={video.owner} {reasons} {more} {guests} {embed} bind:tab />
   {:else if isOpen}
     {@render embed()}
   {/if}
@@ -86,8 +86,9 @@
       </div>
     </div>
   {/if}
-  <VideoLoans video={current} onChange={refresh} />
 {/snippet}
+
+{#snippet more()}<VideoLoans video={current} onChange={refresh} />{/snippet}
 
 {#snippet guests()}<GuestLinks {links} {changes} {allowsDownload} {isHomeOpen} openText={m.sharing_links_open()} />{/snippet}
 

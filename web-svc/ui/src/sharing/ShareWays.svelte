@@ -15,11 +15,13 @@
     owner: string | null;
     /** Facts that also decide who can watch. They stand above the choices. */
     reasons?: Snippet;
+    /** Follows the people, so that it does not push their field out of sight. */
+    more?: Snippet;
     guests: Snippet;
     embed: Snippet;
     editors?: Snippet;
   }
-  let { tab = $bindable(), changes, owner, reasons, guests, embed, editors }: Props = $props();
+  let { tab = $bindable(), changes, owner, reasons, more, guests, embed, editors }: Props = $props();
 
   onDestroy(async () => {
     const last = changes;
@@ -46,9 +48,10 @@
             {#key changes.done}<Undo text={m.sharing_saved_short()} onUndo={changes.done.undo} onEnd={() => (changes.done = null)} />{/key}
           {/if}
         </div>
-        <Audience value={changes.current} {owner} onChange={(value, text) => changes.choose(value, text)} />
+        <Audience folds value={changes.current} {owner} onChange={(value, text) => changes.choose(value, text)} />
       </div>
       {#if changes.attempt.error}<Notice error={changes.attempt.error} />{/if}
+      {@render more?.()}
     </Tabs.Content>
     <Tabs.Content value="links">{@render guests()}</Tabs.Content>
     <Tabs.Content value="embed">{@render embed()}</Tabs.Content>

@@ -57,7 +57,7 @@
   <CollectionField bind:this={homeField} bind:value={home} />
   {#if loading.error}<Notice error={loading.error} />{/if}
   {#if home}<p class="muted">{m.live_collection_hint({ title: home.title })}</p>{/if}
-  <Audience value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
+  <Audience folds value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
   {#if first}<p class="muted">{m.live_change_hint()}</p>{/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   <div class="form-buttons"><button class="button primary" type="submit" disabled={saving.busy || loading.busy}>{action}</button></div>

@@ -50,6 +50,7 @@ test('a private video plays for its owner, who has to sign in again after the se
 
   await test.step('the owner makes it private', async () => {
     const dialog = await openShareDialog(owner, video);
+    await dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button').click();
     await dialog.getByRole('radio', { name: /^Only people I choose/ }).check();
     await expect(button(dialog, 'Undo')).toBeVisible();
     await expect(dialog.getByText('Nobody else can open the link yet.')).toBeVisible();

@@ -23,6 +23,7 @@ const test = base.extend({
 });
 
 const dialogOf = (page) => page.getByRole('dialog', { name: /^Share/ });
+const unfold = (dialog) => dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button').click();
 const chosenPeople = (dialog) => dialog.getByRole('radio', { name: /^Only people I choose/ });
 const everyone = (dialog) => dialog.getByRole('radio', { name: /^Everyone(?! with)/ });
 
@@ -141,6 +142,7 @@ test('the embed code plays on another website', async ({ shared, openSession }) 
 
   await test.step('a public video needs no link', async () => {
     await dialog.getByRole('tab', { name: 'People' }).click();
+    await unfold(dialog);
     await everyone(dialog).check();
     await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
     await dialog.getByRole('tab', { name: 'Website' }).click();
@@ -173,6 +175,7 @@ test('the menu of a card shares the video, and says who can open a copied link',
 
   await test.step('the card shows a new audience', async () => {
     await pickFromCard('Share');
+    await unfold(dialog);
     await chosenPeople(dialog).check();
     await expect(dialog.getByText('Nobody else can open the link yet.')).toBeVisible();
     await page.keyboard.press('Escape');
@@ -186,6 +189,7 @@ test('the menu of a card shares the video, and says who can open a copied link',
     expect(await readClipboard(page)).toBe(`${owner.base}/v/${video}`);
     await owner.picture('link-copied');
     await button(page, 'Change').click();
+    await unfold(dialog);
     await everyone(dialog).check();
     await expect(dialog.getByText('Everyone can open the link.')).toBeVisible();
     await page.keyboard.press('Escape');
@@ -200,6 +204,7 @@ test('the menu of a card shares the video, and says who can open a copied link',
     await card.getByRole('link').hover();
     await loaded;
     await pickFromCard('Share');
+    await unfold(dialog);
     await dialog.getByRole('radio', { name: /^Anyone with the link/ }).check();
     await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
     await page.keyboard.press('Escape');
@@ -248,10 +253,13 @@ test('the choice of the audience needs a confirmation after arrow keys, and name
   const dialog = await openShareDialog(shared, 'People');
 
   await test.step('closing the dialog confirms nothing', async () => {
+    await unfold(dialog);
+    await expect(chosenPeople(dialog)).toBeFocused();
     await chosenPeople(dialog).press('ArrowDown');
     await expect(everyone(dialog)).toBeChecked();
     await button(dialog, 'Close').click();
     await button(page, 'Share').click();
+    await unfold(dialog);
     await expect(chosenPeople(dialog)).toBeChecked();
   });
 

@@ -194,6 +194,7 @@ test('a video is described and shared during its upload', async ({ session, writ
     await expect(page.getByText('Link copied. The link works only on this computer.')).toBeVisible();
     await page.getByRole('button', { name: 'Share: Summer concert' }).click();
     const dialog = page.getByRole('dialog', { name: 'Share “Summer concert”' });
+    await dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button').click();
     await dialog.getByRole('radio', { name: /^Everyone/ }).check();
     await expect(dialog.getByText('Saved', { exact: true })).toBeVisible();
     await page.keyboard.press('Escape');
