@@ -29,6 +29,7 @@ export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promi
   if (query.visibility) params.set('visibility', query.visibility);
   if (query.all) params.set('all', 'true');
   if (query.mine) params.set('mine', 'true');
+  if (query.live) params.set('live', 'true');
   if (query.tag) params.set('tag', query.tag);
   if (query.deleted) params.set('deleted', 'true');
   const suffix = params.size > 0 ? `?${params}` : '';

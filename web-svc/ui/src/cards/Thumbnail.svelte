@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { CircleAlert, Film } from 'lucide';
+  import { CircleAlert, Film, Radio } from 'lucide';
   import { isGrowing, isPlayable, thumbnailUrl, type Video } from '../api/video';
   import { formatDuration, formatLeft } from '../lib/format';
   import { m } from '../paraglide/messages';
@@ -32,7 +32,7 @@
   {:else if video.state === 'failed' && !isPlayable(video)}
     <span class="soon"><Icon icon={CircleAlert} size_px={28} />{m.home_failed()}</span>
   {:else if isPlayable(video) || video.live}
-    <span class="soon"><Icon icon={Film} size_px={28} /></span>
+    <span class="soon"><Icon icon={video.live ? Radio : Film} size_px={28} /></span>
   {:else}
     <span class="soon">
       <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>

@@ -24,6 +24,9 @@
     return untrack(() => opened?.open());
   });
 
+  const live = $derived(lists?.live ?? []);
+  const newest = $derived(lists?.newest.items.filter((video) => !live.some(({ id }) => id === video.id)) ?? []);
+
   /** A video can be in both lists. */
   const cardList: CardList = {
     remove(id) {
@@ -54,6 +57,12 @@
 
 <h1 class="visually-hidden">{m.shell_home()}</h1>
 
+{#if live.length > 0}
+  <CardRow title={m.live_now()} count={live.length}>
+    {#each live as video, i (video.id)}<VideoCard {video} urgent={i === 0} />{/each}
+  </CardRow>
+{/if}
+
 {#if session.hasAccount}
   {#await loadDue() then row}
     {#if row}<row.default />{/if}
@@ -72,7 +81,7 @@
   <Notice error={lists.newest.error}>
     <button class="button" type="button" onclick={() => void lists.newest.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
   </Notice>
-{:else if lists.newest.empty}
+{:else if lists.newest.empty && live.length === 0}
   <NoVideos />
 {:else}
   {#if lists.begun.length > 0}
@@ -82,13 +91,13 @@
       {/each}
     </CardRow>
   {/if}
-  <section class="section">
+  <section class="section" hidden={newest.length === 0}>
     <div class="section-head">
       <h2>{m.home_new()}</h2>
       {#if lists.newest.nextCursor}<a class="button quiet" href="/videos">{m.home_see_all()}</a>{/if}
     </div>
     <ul class={['grid', { 'whole-lines': lists.newest.nextCursor }]}>
-      {#each lists.newest.items as video, i (video.id)}
+      {#each newest as video, i (video.id)}
         <VideoCard {video} urgent={i === 0 && lists.begun.length === 0} entries={videoEntries(video, cardList)} />
       {/each}
     </ul>

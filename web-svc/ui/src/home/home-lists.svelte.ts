@@ -1,9 +1,10 @@
 /** The lists of the home page. */
 
 import { flushSync } from 'svelte';
-import { getVideo } from '../api/client';
+import { getVideo, listVideos } from '../api/client';
 import { forgetLocalPosition, listLocalPositions } from '../api/local-positions';
 import { RequestFailed } from '../api/problem';
+import type { Video } from '../api/video';
 import { deletePosition, listContinue, savePosition, type SeenVideo } from '../api/watching';
 import { hideCard, removeWithUndo } from '../cards/video-actions';
 import type { Page } from '../cards/video-pages';
@@ -14,19 +15,21 @@ import { isBegun, takeLastWatched } from '../watch/resume';
 import { VideoList } from './video-list.svelte';
 
 /** Enough for the longest row. */
-const BEGUN_VIDEOS = 12;
+const ROW_VIDEOS = 12;
 /** For people without an account, each of them is a request. */
 const LOCAL_VIDEOS = 8;
 /** Whole lines with 2, 3, 4, 6 and 8 columns. */
 export const NEW_VIDEOS = 24;
-/** The videos that somebody has begun may delay the page for this long. */
-const BEGUN_WAIT_MS = 1_500;
+/** The rows of live and of begun videos may delay the page for this long. */
+const ROW_WAIT_MS = 1_500;
 const HAD_BEGUN = 'had-begun';
 
 export class HomeLists {
+  live: Video[] = $state.raw([]);
   begun: SeenVideo[] = $state.raw([]);
   readonly newest: VideoList;
   readonly #isSignedIn: boolean;
+  #isLiveKnown: boolean = $state(false);
   #isBegunKnown: boolean = $state(false);
 
   constructor(isSignedIn: boolean) {
@@ -34,15 +37,16 @@ export class HomeLists {
     this.newest = new VideoList({ all: isSignedIn }, NEW_VIDEOS);
   }
 
-  /** True when both lists are there. They appear together, so that nothing moves. */
+  /** True when all lists are there. They appear together, so that nothing moves. */
   get ready(): boolean {
-    return this.#isBegunKnown && (this.newest.items.length > 0 || !this.newest.loading);
+    return this.#isLiveKnown && this.#isBegunKnown && (this.newest.items.length > 0 || !this.newest.loading);
   }
 
   /** Call the answer when the page goes. */
   open(): () => void {
     const watched = takeLastWatched();
     if (watched && this.#isBegunKnown) this.#showWatched(watched);
+    void this.#loadLive();
     void this.#loadBegun();
     return this.newest.open();
   }
@@ -61,11 +65,24 @@ export class HomeLists {
     }
   }
 
+  async #loadLive(): Promise<void> {
+    const timer = setTimeout(() => (this.#isLiveKnown = true), ROW_WAIT_MS);
+    // The home page is useful without this list.
+    const fresh = await listVideos({ live: true, all: this.#isSignedIn, limit: ROW_VIDEOS }).catch(() => null);
+    clearTimeout(timer);
+    // An older web service ignores the filter.
+    const live = fresh?.items.filter((video) => video.live) ?? [];
+    // At the top of the page, people must notice that a lesson has begun.
+    if (this.#isLiveKnown && scrollY > 0) holdStill(() => (this.live = live));
+    else this.live = live;
+    this.#isLiveKnown = true;
+  }
+
   async #loadBegun(): Promise<void> {
-    const timer = setTimeout(() => (this.#isBegunKnown = true), BEGUN_WAIT_MS);
+    const timer = setTimeout(() => (this.#isBegunKnown = true), ROW_WAIT_MS);
     const shown = this.begun;
     // The home page is useful without this list.
-    const fresh = await (this.#isSignedIn ? listContinue({ limit: BEGUN_VIDEOS }) : listBegunHere()).catch(() => null);
+    const fresh = await (this.#isSignedIn ? listContinue({ limit: ROW_VIDEOS }) : listBegunHere()).catch(() => null);
     clearTimeout(timer);
     // Somebody may have changed the list in the meantime.
     if (fresh && shown === this.begun) {
@@ -80,7 +97,7 @@ export class HomeLists {
   #showWatched(watched: SeenVideo): void {
     const { id, duration_ms } = watched.video;
     const others = this.begun.filter(({ video }) => video.id !== id);
-    const begun = isBegun(watched.position_ms, duration_ms ?? 0) ? [watched, ...others].slice(0, BEGUN_VIDEOS) : others;
+    const begun = isBegun(watched.position_ms, duration_ms ?? 0) ? [watched, ...others].slice(0, ROW_VIDEOS) : others;
     // If somebody has scrolled down, a row that comes or goes would change the place to which they return.
     const keepsPlace = begun.length > 0 === this.begun.length > 0;
     if (keepsPlace || navigation.opensAtTop) this.begun = begun;
