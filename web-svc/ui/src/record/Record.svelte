@@ -3,6 +3,7 @@
   import { VideoOff } from 'lucide';
   import { untrack } from 'svelte';
   import BroadcastFigures from '../broadcast/BroadcastFigures.svelte';
+  import LiveQuestions from '../broadcast/LiveQuestions.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import { uploadPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -26,15 +27,19 @@
     collection?: string;
     /** The stream on which the person goes live. */
     stream?: string;
+    /** True if the person has come to go live. */
+    live?: boolean;
   }
-  const { collection, stream }: Props = $props();
+  const { collection, stream, live = false }: Props = $props();
 
   const obstacle = findObstacle();
   /** The session loads again whenever the tab is shown, which must not clear the title. */
   const mayUpload = $derived(session.mayUpload);
   const home = $derived(recorder.collection ? destinations.get(recorder.collection) : undefined);
   const { recording, liveStream } = $derived(recorder);
-  const heading = $derived(liveStream || recording?.isBroadcast ? m.live_go() : m.shell_record());
+  const heading = $derived(recorder.isForLive || recording?.isBroadcast ? m.live_go() : m.shell_record());
+  const liveId = $derived(recording?.isBroadcast && recording.isRunning ? recording.upload.id : null);
+  const offersQuestions = $derived(recorder.isForLive && !liveStream && !recording && session.hasAccount && !home?.allow_comments);
   const activity = $derived(recording?.isBroadcast ? m.live_badge() : m.record_recording());
   const title = $derived(recordingStatus.label ? `${recordingStatus.label} · ${activity}` : heading);
 
@@ -43,8 +48,11 @@
 
   $effect(() => {
     if (!mayUpload) return;
-    const [into, on] = [collection, stream];
-    untrack(() => recorder.prepare(into, on));
+    const [into, on, isLive] = [collection, stream, live];
+    untrack(() => {
+      recorder.prepare(into, on, isLive);
+      if (recorder.isForLive && !recorder.recording && !obstacle) recorder.capture.openCamera();
+    });
     // If the collection is gone, the server says so at the start.
     if (into) void loadDestination(into).catch(() => undefined);
   });
@@ -68,12 +76,25 @@
       <div class="column">
         <Preview capture={recorder.capture} recording={recorder.recording} />
         <RecordButtons />
-        {#if recording?.isBroadcast && recording.isRunning && recording.upload.id}<BroadcastFigures id={recording.upload.id} />{/if}
+        {#if offersQuestions}
+          <div>
+            <label class="check-row">
+              <input class="switch" type="checkbox" role="switch" bind:checked={recorder.takesQuestions} />{m.live_take_questions()}
+            </label>
+            <p class="muted hint">{m.live_take_questions_hint()}</p>
+          </div>
+        {/if}
+        {#if liveId}<BroadcastFigures id={liveId} />{/if}
         <RecordNotices />
       </div>
-      <div class="column panel">
-        {#if !recorder.recording}<DeviceChoice capture={recorder.capture} disabled={recorder.isStarting} />{/if}
-        {#if liveStream}<StreamSummary id={liveStream} />{:else}<RecordDetails {home} />{/if}
+      <div class="column">
+        {#if liveId && session.hasAccount && !recorder.isAllowingQuestions}
+          {#key liveId}<LiveQuestions id={liveId} />{/key}
+        {/if}
+        <div class="column panel">
+          {#if !recorder.recording}<DeviceChoice capture={recorder.capture} disabled={recorder.isStarting} />{/if}
+          {#if liveStream}<StreamSummary id={liveStream} />{:else}<RecordDetails {home} offersCollection={!collection} />{/if}
+        </div>
       </div>
     </div>
   {/if}
@@ -82,6 +103,10 @@
 <style>
   h1 {
     margin-bottom: var(--space-4);
+  }
+
+  .hint {
+    font-size: var(--text-s);
   }
 
   .record-page,

@@ -21,7 +21,8 @@
     if (recording?.isRunning) return { icon: Square, label: m.record_stop(), run: () => recording.stop() };
     if (recording?.stage === 'refused') return { icon: Download, label: m.record_save_file(), run: () => void recording.saveFile() };
     if (recording) return { icon: Square, label: recording.isBroadcast ? m.live_end() : m.record_stop(), run: null };
-    if (capture.stream && recorder.liveStream) return { icon: Radio, label: m.live_go(), run: recorder.isStarting ? null : goLive };
+    if (recorder.isForLive && (capture.stream || capture.isOpening))
+      return { icon: Radio, label: m.live_go(), run: recorder.isStarting || !capture.stream ? null : goLive };
     if (capture.stream)
       return { icon: Circle, label: m.record_start(), run: recorder.isStarting ? null : () => void recorder.start('recording') };
     const run = capture.isOpening ? null : () => void capture.open();
@@ -52,7 +53,7 @@
   <button bind:this={mainButton} class="button primary" type="button" aria-disabled={!main.run} onclick={() => main.run?.()}>
     <Icon icon={main.icon} />{main.label}
   </button>
-  {#if capture.stream && !recording && !recorder.liveStream && !launch.token}
+  {#if capture.stream && !recording && !recorder.isForLive && !launch.token}
     <button class="button" type="button" aria-disabled={recorder.isStarting} onclick={goLive}><Icon icon={Radio} />{m.live_go()}</button>
   {/if}
   {#if recording?.isRunning && !recording.isBroadcast}

@@ -2,21 +2,32 @@
 <script lang="ts">
   import type { Collection } from '../api/collections';
   import { TITLE_CHARS_MAX } from '../api/video';
+  import CollectionField from '../collections/CollectionField.svelte';
   import CopyField from '../components/CopyField.svelte';
   import Notice from '../components/Notice.svelte';
   import { launch } from '../lib/launch';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import Audience from '../sharing/Audience.svelte';
+  import { destinations } from '../upload/collect/destinations.svelte';
   import { recorder } from './recorder.svelte';
 
   interface Props {
     home: Collection | undefined;
+    /** False if the person has come from a collection. */
+    offersCollection: boolean;
   }
-  const { home }: Props = $props();
+  const { home, offersCollection }: Props = $props();
 
-  const { draft, recording } = $derived(recorder);
+  const { draft, recording, isForLive } = $derived(recorder);
   const id = $derived(recording?.stage === 'refused' ? recording.partId : recording?.upload.id);
+
+  function choose(chosen: Collection | null): void {
+    // The request that begins the broadcast has already named its audience.
+    if (recorder.isStarting) return;
+    if (chosen) destinations.set(chosen.id, chosen);
+    recorder.chooseCollection(chosen?.id);
+  }
 </script>
 
 {#if draft.error}<Notice error={draft.error} />{/if}
@@ -36,11 +47,13 @@
     oninput={(event) => draft.change({ title: event.currentTarget.value })}
   />
 </label>
-{#if !recording?.isBroadcast}<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>{/if}
-{#if !launch.token}
-  {#if !recording}<p class="hint">{m.live_go_hint()}</p>{/if}
+{#if !recording?.isBroadcast && !isForLive}<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>{/if}
+{#if isForLive && offersCollection && !recording && !launch.token}<CollectionField bind:value={() => home ?? null, choose} />{/if}
+<!-- The collection alone decides who watches live. -->
+{#if !launch.token && !(isForLive && recorder.collection)}
+  {#if !recording && !isForLive}<p class="hint">{m.live_go_hint()}</p>{/if}
   {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
-  <Audience value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
+  <Audience folds value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
 {/if}
 
 <style>

@@ -17,6 +17,8 @@
   const SPACE_WARNING_MS = 2 * 3_600_000;
   /** The page mentions the connection if this much of the recording is waiting. */
   const BACKLOG_WARNING_MS = 15_000;
+  /** Some browsers record without an error, but deliver no data. The others have delivered two pieces by this time. */
+  const NO_DATA_WARNING_MS = 7_000;
 
   const { recording } = $derived(recorder);
   const upload = $derived(recording?.upload);
@@ -54,6 +56,9 @@
   {@render warning(delay, hint, delayActions)}
 {/if}
 {#if recording?.isRunning}
+  {#if upload?.recorded_bytes === 0 && recording.elapsed_ms > NO_DATA_WARNING_MS}
+    {@render warning(m.record_no_data(), m.record_no_data_hint())}
+  {/if}
   {#each recorder.lost as device (device)}
     {@render warning(device === 'camera' ? m.record_camera_lost() : m.record_microphone_lost(), m.record_lost_hint())}
   {/each}

@@ -1,11 +1,14 @@
 /** The devices and the recording of this tab. They live as long as the tab, so that a recording goes on while people look at other pages. */
 
+import { changeVideo } from '../api/client';
 import { explain, type Explanation } from '../api/problem';
 import { regionalLocale } from '../lib/format';
 import { navigation } from '../lib/navigation.svelte';
 import { watchPath } from '../lib/route';
+import { session } from '../lib/session.svelte';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
+import { destinations } from '../upload/collect/destinations.svelte';
 import { VideoDraft } from '../upload/video-draft.svelte';
 import { keepScreenOn } from '../upload/wake-lock';
 import { Capture } from './capture/capture.svelte';
@@ -21,6 +24,11 @@ class Recorder {
   collection: string | undefined = $state();
   /** The stream on which the next broadcast is sent. */
   liveStream: string | undefined = $state();
+  /** True if the person has come to go live, and not to record. */
+  isForLive: boolean = $state(false);
+  /** True if the next broadcast turns its comments on. */
+  takesQuestions: boolean = $state(false);
+  isAllowingQuestions: boolean = $state(false);
   isStarting: boolean = $state(false);
   /** The reason why the last recording did not start. */
   error: Explanation | null = $state.raw(null);
@@ -28,13 +36,22 @@ class Recorder {
   lost: Device[] = $state.raw([]);
 
   /** Begins with new details, unless a recording is under way. */
-  prepare(collection: string | undefined, liveStream: string | undefined): void {
+  prepare(collection: string | undefined, liveStream: string | undefined, live: boolean): void {
     if (this.recording || this.isStarting) return;
-    this.collection = collection;
     this.liveStream = liveStream;
+    this.isForLive = live || liveStream !== undefined;
+    this.takesQuestions = live && !liveStream && session.hasAccount;
     this.error = null;
     this.draft = new VideoDraft('');
-    if (collection) this.draft.becomePrivate();
+    this.chooseCollection(collection);
+  }
+
+  /** A video in a collection begins with the collection's audience alone. People watch a broadcast at once, so it never begins wide. */
+  chooseCollection(collection: string | undefined): void {
+    this.collection = collection;
+    if (collection || this.isForLive) this.draft.becomePrivate();
+    // Without accounts, a private video could have no viewers.
+    if (!collection && this.isForLive && session.open) this.draft.details = { ...this.draft.details, visibility: 'unlisted' };
   }
 
   /** Switches the preview off. */
@@ -59,11 +76,22 @@ class Recorder {
       if (stream) this.recording = await Recording.start({ stream, draft, title, collection, broadcast, ...events });
       // A device has gone while the server was asked.
       if (capture.stream !== stream) this.recording?.discard();
+      else if (this.takesQuestions) void this.#allowQuestions();
     } catch (error) {
       this.error = hasStatus(error, [507]) ? explanation(m.record_no_space(), m.upload_quota_hint()) : explain(error);
     }
     this.isStarting = false;
     if (navigation.route.page !== 'record') this.leave();
+  }
+
+  async #allowQuestions(): Promise<void> {
+    const id = this.recording?.upload.id;
+    // The page offers the switch only if the collection has its comments off.
+    if (!id || (this.collection && destinations.get(this.collection)?.allow_comments)) return;
+    this.isAllowingQuestions = true;
+    // After a failure, the page says that comments are off, and offers to turn them on.
+    await changeVideo(id, { allow_comments: true }, null).catch(() => undefined);
+    this.isAllowingQuestions = false;
   }
 
   #onLost(device: Device): void {

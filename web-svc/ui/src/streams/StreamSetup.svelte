@@ -3,6 +3,7 @@
   import { Radio, RotateCw, Trash2 } from 'lucide';
   import { untrack } from 'svelte';
   import { changeStream, deleteStream, getStream, type NewStream, type Stream } from '../api/streams';
+  import LiveQuestions from '../broadcast/LiveQuestions.svelte';
   import Question from '../broadcast/Question.svelte';
   import CopyField from '../components/CopyField.svelte';
   import Icon from '../components/Icon.svelte';
@@ -83,6 +84,9 @@
         <StreamLinks {stream} />
       </div>
       <div>
+        {#if stream.is_live && stream.video && session.hasAccount}
+          {#key stream.video}<LiveQuestions id={stream.video} />{/key}
+        {/if}
         <section class="panel" aria-label={m.live_details()}>
           <h2>{m.live_details()}</h2>
           <CopyField label={m.live_page_link()} value={stream.url} />

@@ -10,7 +10,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { navigation } from '../lib/navigation.svelte';
-  import { livePath, recordPath, streamPath } from '../lib/route';
+  import { livePath, streamPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import Gate from '../shell/Gate.svelte';
@@ -44,7 +44,7 @@
 <Gate allowed={mayUpload}>
   <div class="head">
     <h1>{m.live_streams()}</h1>
-    <a class="button" href={recordPath()}><Icon icon={Video} />{m.live_go_in_browser()}</a>
+    <a class="button" href="/record?live=1"><Icon icon={Video} />{m.live_go_in_browser()}</a>
     <button class="button primary" type="button" onclick={() => (isCreating = true)}><Icon icon={Plus} />{m.live_new_stream()}</button>
   </div>
   {#if loading.error}

@@ -185,8 +185,6 @@ test('people broadcast from the browser, with and without a stream', async ({ se
 
   await test.step('the next broadcast comes from a camera, and starts for the guest', async () => {
     await owner.visit(`/record?stream=${stream.id}`);
-    await button(page, 'Camera').click();
-    await button(page, 'Turn on the camera').click();
     await button(page, 'Go live').click();
     await untilLoaded(guest.page);
     await expectProgress(guest.page);
@@ -198,6 +196,7 @@ test('people broadcast from the browser, with and without a stream', async ({ se
   await test.step('a shared screen needs no stream, and the tab offers its copy if somebody else ends the broadcast', async () => {
     await owner.visit('/record');
     await preview(page, 'Screen');
+    await page.getByRole('group', { name: 'Who can watch' }).getByRole('button').click();
     await page.getByRole('radio', { name: /^Anyone with the link/ }).click();
     await button(page, 'Go live').click();
     const id = await shownId(page);

@@ -4,19 +4,20 @@
   import { onMount } from 'svelte';
   import EmptyState from '../../components/EmptyState.svelte';
   import { navigation } from '../../lib/navigation.svelte';
-  import { recordPath } from '../../lib/route';
+  import { goLiveInPath, recordPath } from '../../lib/route';
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { openWithToken } from '../handover';
   import { course } from './open-course.svelte';
 
-  const { collection }: { collection?: string } = $props();
+  const { collection, live = false }: { collection?: string; live?: boolean } = $props();
 
   // The click that led here usually still permits a window.
   onMount(() => void (navigator.userActivation?.isActive && open()));
 
   function open(): boolean {
-    const isOpen = openWithToken(recordPath(collection), () => (course.returns += 1));
+    const path = live && collection ? goLiveInPath(collection) : recordPath(collection);
+    const isOpen = openWithToken(path, () => (course.returns += 1));
     if (isOpen) navigation.finish('/');
     return isOpen;
   }

@@ -113,6 +113,11 @@
     bottom: var(--space-3);
   }
 
+  .dot,
+  .level {
+    forced-color-adjust: none;
+  }
+
   .dot {
     width: 0.625rem;
     height: 0.625rem;

@@ -41,6 +41,14 @@ export class Capture {
     this.#applyChoice();
   }
 
+  /** Begins the preview without a click. The person has not chosen the camera, so later visits do not remember it. */
+  openCamera(): void {
+    if (this.stream || this.isOpening) return;
+    this.release('screen');
+    this.source = 'camera';
+    void this.open();
+  }
+
   chooseDevice(device: 'camera' | 'microphone', id: string): void {
     this.ids[device] = id;
     saveChoice(`record ${device}`, id);

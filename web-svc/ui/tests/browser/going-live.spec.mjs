@@ -1,0 +1,133 @@
+/** A teacher goes live for a class, and answers its questions. */
+
+import { countClicks } from './support/clicks.mjs';
+import { button, excuseRequests, heading } from './support/everyday-steps.mjs';
+import { expect, test } from './support/fixtures.mjs';
+import { LearningPlatform } from './support/learning-platform.mjs';
+import { ALLOW_DEVICES, FAKE_DEVICES, shownId, shrinkDevices } from './support/recording-steps.mjs';
+import { ADMIN, WIDTHS } from './support/session.mjs';
+
+const ADA = { name: 'ada', password: ADMIN.password };
+const QUESTION = 'We <b>cannot</b> hear you!';
+/** Playwright can lose a frame that moves between two processes. */
+const ONE_PROCESS = '--disable-site-isolation-trials';
+
+const goLiveLink = (within) => within.getByRole('main').getByRole('link', { name: 'Go live', exact: true });
+const questionsOf = (page) => page.getByRole('region', { name: 'Questions' });
+
+test('a teacher is live for a class in 2 clicks, and answers a question beside the preview', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const teacher = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
+  const pupil = await openSession();
+  await shrinkDevices(teacher.page, 10);
+  await teacher.setUp();
+  await teacher.send('PATCH', '/site', { default_visibility: 'public' });
+  await teacher.send('POST', '/users', { ...ADA, role: 'viewer', groups: ['7b'] });
+  const { id } = await teacher.send('POST', '/collections', { title: 'Biology', shared_with: { users: [], groups: ['7b'] } });
+  await pupil.signIn(ADA);
+
+  for (const [device, viewport] of Object.entries(WIDTHS)) {
+    await teacher.page.setViewportSize(viewport);
+    const video = await test.step(`on a ${device}, the class alone can watch`, () => goLive(teacher, id));
+    await test.step(`on a ${device}, a question arrives and gets its answer`, () => answer(teacher, pupil, video));
+    if (device === 'phone') await test.step('the home page of the pupil begins with it', () => findAtHome(pupil, video));
+    await teacher.picture('going-live');
+    await endLiveVideo(teacher.page);
+  }
+
+  await test.step('Streams preselects nobody, and offers the collection', async () => {
+    const { page } = teacher;
+    await teacher.visit('/streams');
+    await page.getByRole('link', { name: 'Go live in the browser' }).click();
+    await expect(page.getByRole('group', { name: 'Who can watch' })).toContainText('Only people I choose');
+    await teacher.picture('going-live-choice');
+    await page.getByLabel('Collection', { exact: true }).selectOption('Biology');
+    await expect(page.getByText('Who can watch: You and 7b')).toBeVisible();
+  });
+
+  await test.step('a browser that delivers no data is noticed', () => recordNothing(teacher.page));
+});
+
+test('an instructor goes live from a learning platform, in a window', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const session = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES, ONE_PROCESS] });
+  const { page } = session;
+  const platform = await LearningPlatform.start(installation.url);
+  const { url } = platform;
+  try {
+    await shrinkDevices(session.context, 10);
+    await session.setUp();
+    const addresses = { issuer: url, auth_url: `${url}/auth`, token_url: `${url}/token`, jwks_url: `${url}/keys` };
+    await session.send('POST', '/lti/platforms', { name: 'Campus', client_id: 'tube', deployment_ids: ['1'], ...addresses });
+    await session.context.clearCookies();
+    await page.goto(platform.pageOf({ name: 'Ms Rossi', role: 'Instructor', course: 'Biology' }));
+    const [popup] = await Promise.all([page.waitForEvent('popup'), goLiveLink(page.frames()[1]).click()]);
+    await expect(popup.getByText(/Who can watch: .*learners/)).toBeVisible();
+    await button(popup, 'Go live').click();
+    await expect(questionsOf(popup).getByText('Questions of your viewers appear here')).toBeVisible();
+    await expect(popup.getByText('0 viewers')).toBeVisible();
+  } finally {
+    platform.close();
+  }
+  excuseRequests(session, url);
+});
+
+/** Returns the id of the video. */
+async function goLive(teacher, collection) {
+  const { page } = teacher;
+  await teacher.visit(`/c/${collection}`);
+  const clicks = await countClicks(page);
+  await goLiveLink(page).click();
+  await expect(page.getByText('Who can watch: You and 7b')).toBeInViewport();
+  await expect(page.getByRole('switch', { name: 'Let viewers ask questions' })).toBeChecked();
+  await expect(button(page, 'Go live')).toBeInViewport();
+  await button(page, 'Go live').click();
+  const id = await shownId(page);
+  expect(await clicks()).toBe(2);
+  await expect(questionsOf(page).getByText('Questions of your viewers appear here')).toBeVisible();
+  const audience = { visibility: 'private', own: [{ kind: 'you' }], home: [{ name: '7b' }] };
+  await expect.poll(() => teacher.send('GET', `/videos/${id}`)).toMatchObject({ playable: true, allow_comments: true, audience });
+  return id;
+}
+
+async function answer({ page }, pupil, video) {
+  const questions = questionsOf(page);
+  await pupil.send('POST', `/videos/${video}/comments`, { text: QUESTION });
+  await expect(page.locator('.told', { hasText: `ada writes: ${QUESTION}` })).toBeAttached();
+  await expect(questions.getByText(QUESTION)).toBeInViewport();
+  await button(questions, 'Reply').click();
+  await questions.getByLabel('Your reply to ada').fill('Better now?');
+  await button(questions, 'Reply').click();
+  await expect(questions.getByText('Answered')).toBeVisible();
+  expect((await pupil.send('GET', `/videos/${video}/comments`)).items).toMatchObject([{ replies: [{ text: 'Better now?' }] }]);
+  await expect(button(page, 'End live video')).toBeVisible();
+}
+
+async function findAtHome(pupil, video) {
+  const { page } = pupil;
+  const card = page.locator(`[data-video="${video}"]`);
+  await page.setViewportSize(WIDTHS.phone);
+  const [poster] = await Promise.all([page.waitForResponse(/poster\.jpg/), pupil.visit('/')]);
+  expect(poster.status()).toBe(200);
+  await expect(page.getByRole('heading', { level: 2 }).first()).toHaveText('Live now');
+  await expect(card).toBeInViewport({ ratio: 1 });
+  await expect(card.getByText('Restricted')).toBeAttached();
+  await pupil.picture('home-live');
+}
+
+async function endLiveVideo(page) {
+  await button(page, 'End live video').click();
+  await button(page.getByRole('dialog'), 'End live video').click();
+  await expect(page).toHaveURL(/\/v\//);
+}
+
+async function recordNothing(page) {
+  await page.evaluate(() => void (MediaRecorder.prototype.start = () => undefined));
+  await button(page, 'Go live').click();
+  await expect(heading(page, 'Questions')).toBeVisible();
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 7_000;
+  });
+  await expect(page.getByRole('alert').getByText('Your browser is recording nothing')).toBeVisible();
+}
