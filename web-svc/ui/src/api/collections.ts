@@ -3,7 +3,7 @@
 import { announce } from './client';
 import { api, bodyOf } from './operations';
 import type { components, paths } from './schema';
-import type { VideoPage, VideoPatch } from './video';
+import type { Video, VideoPage, VideoPatch } from './video';
 
 type Schemas = components['schemas'];
 
@@ -14,6 +14,7 @@ export type CollectionPatch = Schemas['CollectionPatch'];
 export type NewCollection = Schemas['NewCollection'];
 export type ChangedVideos = Schemas['ChangedVideos'];
 export type HandInLink = Schemas['HandInLink'];
+export type ListedHandInLink = Schemas['ListedHandInLink'];
 export type MissingHandIns = Schemas['MissingHandIns'];
 export type MissingPerson = Schemas['MissingPerson'];
 export type OwnHandIn = Schemas['OwnHandIn'];
@@ -130,6 +131,18 @@ export function listMissingHandIns(id: string, link_id: string, group?: string):
 
 export function addHandInLink(id: string, link: NewHandInLink): Promise<HandInLink> {
   return bodyOf(api.POST('/api/v1/collections/{id}/hand-in-links', { params: { path: { id } }, body: link }));
+}
+
+export function changeHandInLink(id: string, link_id: string, body: Schemas['HandInLinkPatch']): Promise<HandInLink> {
+  return bodyOf(api.PATCH('/api/v1/collections/{id}/hand-in-links/{link_id}', { params: { path: { id, link_id } }, body }));
+}
+
+/** The videos that have arrived through a link. Without a link, all that wait for their release. */
+export async function listHandIns(id: string, link?: string): Promise<Video[]> {
+  const filter = link ? { hand_in_link: link } : { unreleased: true };
+  const videos = await listAll((cursor) => listCollectionVideos(id, { ...filter, cursor }));
+  // An older web service ignores the filter.
+  return videos.filter(({ hand_in }) => hand_in && (!link || hand_in.link === link));
 }
 
 export async function endHandInLink(id: string, linkId: string): Promise<void> {

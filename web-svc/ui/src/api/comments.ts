@@ -39,6 +39,6 @@ export async function closeDiscussion(id: string, choice: DiscussionChoice, clos
   await api.PATCH('/api/v1/videos/{id}/discussion', { params: { path: { id } }, body: { ...choice, closed } });
 }
 
-export function listQuestions(cursor?: string): Promise<Schemas['Page_OpenQuestion']> {
-  return bodyOf(api.GET('/api/v1/questions', { params: { query: { cursor } } }));
+export function listQuestions(cursor?: string, collection?: string): Promise<Schemas['Page_OpenQuestion']> {
+  return bodyOf(api.GET('/api/v1/questions', { params: { query: { cursor, collection } } }));
 }

@@ -100,3 +100,13 @@ export function attendanceOf({ id, attendance, loan, home, takes_attendance }: V
 export function revealsLocation(video: Video): boolean {
   return video.allow_download && noticesOf(video).some(({ kind }) => kind === 'location');
 }
+
+/** Returns true for a hand-in that the class cannot watch yet. Only the people who manage it learn this. */
+export function isWaitingHandIn({ hand_in }: Pick<Video, 'hand_in'>): boolean {
+  return hand_in?.released === false;
+}
+
+/** The name for a video's byline. The owner of a hand-in is the teacher, who did not make it. */
+export function authorOf({ owner, hand_in, is_handed_in }: Video): string | null {
+  return hand_in || is_handed_in ? null : (owner ?? null);
+}

@@ -9,7 +9,7 @@
 </script>
 
 <section class="panel">
-  <h2>{m.collections_hand_in_own()}</h2>
+  <h2>{m.desk_own_hand_ins()}</h2>
   <ul>
     {#each handIns as { id, file_name, assignment, created_at } (id)}
       <li>

@@ -22,8 +22,9 @@
     collection: Collection;
     /** The videos whose home is the collection. */
     atHome: Statistics['videos'];
+    hasSwitch?: boolean;
   }
-  const { collection, atHome }: Props = $props();
+  const { collection, atHome, hasSwitch = true }: Props = $props();
 
   const PAGE_SIZE = 100;
   const saving = new Attempt();
@@ -82,10 +83,12 @@
         name={m.statistics_attendance()}
       />{/if}
   </div>
-  <label class="check-row">
-    <input class="switch" type="checkbox" role="switch" checked={isOn} onclick={onSwitch} />{m.statistics_record()}
-  </label>
-  <p class="muted">{m.statistics_record_hint()}</p>
+  {#if hasSwitch}
+    <label class="check-row">
+      <input class="switch" type="checkbox" role="switch" checked={isOn} onclick={onSwitch} />{m.statistics_record()}
+    </label>
+    <p class="muted">{m.statistics_record_hint()}</p>
+  {/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   {#if isOn && collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   {#if isOn && !namesEverybody}<p class="muted">{m.statistics_named_only()}</p>{/if}

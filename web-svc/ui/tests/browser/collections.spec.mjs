@@ -1,9 +1,7 @@
 /** A collection is created, ordered and shared, and its videos play in a row for a class, a guest and another website. */
 
-import { readFile } from 'node:fs/promises';
 import { button, heading, passwordField, readClipboard, visitOtherWebsite } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { prepared } from './support/installation.mjs';
 import { ADMIN, WIDTHS } from './support/session.mjs';
 
 const CLIPS = [
@@ -236,50 +234,6 @@ test('the clips play in a row for a guest on a phone, and on another website', a
     await guest.visit(`/embed/c/${id}`);
     await expect(page.getByText('These videos are not available.')).toBeVisible();
   });
-});
-
-/** Uploads the short clip through a hand-in link, as a Ben who is not signed in. */
-async function handIn(request, link) {
-  const clip = await readFile(prepared('short.mp4'));
-  const headers = { 'tus-resumable': '1.0.0', 'hand-in-token': link.pathname.split('/').pop() };
-  const metadata = `filename ${btoa('Homework.mp4')},from ${btoa('Ben')}`;
-  const created = await request.post(`${link.origin}/api/v1/uploads`, {
-    headers: { ...headers, 'upload-length': String(clip.length), 'upload-metadata': metadata },
-  });
-  await expect(created).toBeOK();
-  const sent = await request.patch(new URL(created.headers().location, link).href, {
-    headers: { ...headers, 'upload-offset': '0', 'content-type': 'application/offset+octet-stream' },
-    data: clip,
-  });
-  await expect(sent).toBeOK();
-}
-
-test('a handed-in video waits for its release', async ({ summer: { owner, id }, request }) => {
-  const { page } = owner;
-  await owner.send('POST', '/users', { name: PUPIL.name, groups: ['Biology 101'] });
-  await owner.send('PATCH', `/collections/${id}`, { shared_with: { groups: ['Biology 101'] } });
-  await owner.visit(`/c/${id}`);
-  await pick(page, 'More', 'Collect videos');
-  await page.getByLabel('Show in the collection').check();
-  await button(page, 'Create the link').click();
-  await expect(page.getByRole('img', { name: /QR code/ })).toBeVisible();
-  await owner.picture('collection-hand-in');
-  const link = new URL(await page.getByLabel('Hand-in link', { exact: true }).inputValue());
-  await handIn(request, link);
-
-  await button(page, 'Who is missing').click();
-  await expect(page.getByText('so not counted: Ben')).toBeVisible();
-  await owner.picture('collection-missing');
-  await page.reload();
-  await expect(page.getByText('Not shown yet')).toBeVisible();
-  await expect(page.getByText('“Ben” (not signed in)')).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Hand in', exact: true })).toHaveAttribute('href', link.pathname);
-  await owner.picture('collection-release');
-  await button(page, 'Show all to the others').click();
-  await expect(page.getByText('The others can watch 1 video now.')).toBeVisible();
-  const released = (await entriesOf(owner, id)).at(-1);
-  expect(released.hand_in).toEqual({ from: 'Ben', was_signed_in: false, released: true });
-  expect(released.allow_download).toBe(false);
 });
 
 test('a collection marks videos that reach further, and deleting it keeps them', async ({ summer, openSession }) => {

@@ -179,10 +179,11 @@ async function confirmCopy({ video, session, page, launch }, custom) {
   await session.picture('lti-unconfirmed');
   await button(frame, 'Confirm for this course').click();
   await frame.getByRole('link', { name: copy.course }).first().click();
-  await expect(frame.getByRole('link', { name: 'Upload videos' })).toBeVisible();
+  await expect(button(frame, 'Add')).toBeVisible();
   await expect(heading(frame, 'Mitosis')).toBeVisible();
   await session.picture('lti-course');
-  await frame.getByRole('link', { name: 'Upload videos' }).click();
+  await button(frame, 'Add').click();
+  await frame.getByRole('menuitem', { name: 'Upload videos' }).click();
   await frame.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
   await expect(frame.locator('[data-stage=received]')).toBeVisible();
 }

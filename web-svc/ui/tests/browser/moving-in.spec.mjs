@@ -138,7 +138,7 @@ test('a dropped folder becomes a collection, takes more files, and says which ar
 
   await test.step('a file that is dropped on the collection joins it', async () => {
     await teacher.visit(`/c/${id}`);
-    await expect(page.getByRole('link', { name: 'Upload videos' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Add', exact: true })).toBeVisible();
     await dropFromDisk(teacher, await write('Day 2.mp4'));
     await expect(page.getByRole('heading', { name: '1 video uploaded' })).toBeVisible(CHECKED);
     expect(await videosOf(teacher, id)).toMatchObject([{ title: 'Day 1' }, { title: 'Day 2' }]);

@@ -198,7 +198,7 @@ for (const [device, viewport] of Object.entries(WIDTHS)) {
     await owner.visit('/');
     const clicksToList = await countClicks(page);
     await page.getByRole('main').getByRole('link', { name: title }).click();
-    await page.getByRole('main').getByRole('link', { name: 'Who has watched' }).click();
+    await page.getByRole('main').getByRole('link', { name: 'People' }).click();
     expect(await clicksToList()).toBe(2);
     const missing = page.getByRole('list', { name: 'Not begun: 1' }).getByText('Ada Lovelace');
     await expect.poll(async () => (await missing.boundingBox()).y, 'the name needs no scrolling').toBeLessThan(viewport.height - 100);

@@ -1,32 +1,25 @@
 <script lang="ts">
-  import { ArrowUpDown, Bookmark, Film, Inbox, Layers, Lock, RotateCw } from 'lucide';
+  import { Layers, Lock, RotateCw } from 'lucide';
   import { untrack } from 'svelte';
-  import { revealsLocation } from '../../api/video';
-  import LoadMore from '../../cards/LoadMore.svelte';
+  import Assignments from '../../assignments/Assignments.svelte';
+  import OpenAssignments from '../../assignments/OpenAssignments.svelte';
   import SkeletonCards from '../../cards/SkeletonCards.svelte';
-  import { videoEntries } from '../../cards/video-actions';
-  import VideoCard from '../../cards/VideoCard.svelte';
+  import QuestionList from '../../comments/QuestionList.svelte';
   import EmptyState from '../../components/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/Notice.svelte';
-  import { Attempt } from '../../lib/attempt.svelte';
-  import { launch } from '../../lib/launch';
   import { navigation } from '../../lib/navigation.svelte';
-  import { collectionPath, loginPath, savedPath } from '../../lib/route';
+  import { loginPath, type DeskTab } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { m } from '../../paraglide/messages';
-  import { whoCanWatch } from '../../sharing/who-can-watch';
   import { pageTitle } from '../../site/site.svelte';
+  import PeopleTab from '../../statistics/PeopleTab.svelte';
   import { uploadStatus } from '../../upload/upload-status.svelte';
-  import FindField from '../FindField.svelte';
-  import HiddenShortcuts from '../loans/HiddenShortcuts.svelte';
   import LoanStart from '../loans/LoanStart.svelte';
-  import Arrange from './Arrange.svelte';
-  import Assignments from './Assignments.svelte';
   import CollectionHead from './CollectionHead.svelte';
-  import CollectionResults from './CollectionResults.svelte';
-  import { entryActions, releaseAll } from './entry-actions';
-  import { OpenCollection } from './open-collection.svelte';
+  import DeskTabs from './DeskTabs.svelte';
+  import Lessons from './Lessons.svelte';
+  import { hasDesk, OpenCollection } from './open-collection.svelte';
 
   interface Props {
     /** Null stands for the person's saved videos. */
@@ -34,20 +27,20 @@
     q?: string;
     /** Opens the share dialog. */
     share?: boolean;
+    tab?: DeskTab;
   }
-  const { id, q = '', share = false }: Props = $props();
-
-  /** Uploads that wait for their turn have no video yet, so the page looks for new ones this often. */
-  const ARRIVALS_MS = 3_000;
+  const { id, q = '', share = false, tab }: Props = $props();
 
   // App.svelte creates the page anew for each collection.
   const key = untrack(() => id);
   const page = $derived(navigation.keep(`collection ${key}`, () => new OpenCollection(key)));
   const { collection, videos } = $derived(page);
   const title = $derived(key ? (collection?.title ?? m.collections_one()) : m.collections_saved());
-  const located = $derived(videos?.items.filter((video) => video.audience?.withheld === 'hand-in' && revealsLocation(video)) ?? []);
-  const releasing = new Attempt();
-  let isArranging = $state(false);
+  const shownTab = $derived.by(() => {
+    if (!collection || !hasDesk(collection)) return undefined;
+    const isMissing = (tab === 'people' && !collection.takes_attendance) || (tab === 'questions' && !page.questions);
+    return isMissing ? undefined : tab;
+  });
 
   $effect(() => {
     const opened = page;
@@ -59,21 +52,6 @@
     uploadStatus.destination = { id: collection.id, title: collection.title };
     return () => (uploadStatus.destination = undefined);
   });
-
-  let wasSending = false;
-  $effect(() => {
-    if (isArranging) return;
-    const timer = setInterval(() => {
-      if (uploadStatus.sending || wasSending) void page.load();
-      wasSending = uploadStatus.sending;
-    }, ARRIVALS_MS);
-    wasSending ||= untrack(() => uploadStatus.sending);
-    return () => clearInterval(timer);
-  });
-
-  function find(words: string): void {
-    navigation.replace(key ? collectionPath(key, words) : savedPath(words));
-  }
 </script>
 
 <svelte:head><title>{pageTitle(title)}</title></svelte:head>
@@ -100,62 +78,24 @@
 {:else}
   <CollectionHead {collection} {title} {page} {share} />
   {#if page.error}<Notice error={page.error} />{/if}
-  <Assignments {collection} />
-  <HiddenShortcuts {collection} {page} />
+  {#if hasDesk(collection)}
+    <DeskTabs {collection} {page} chosen={shownTab} />
+  {:else}
+    <OpenAssignments {collection} />
+  {/if}
+
+  {#if shownTab === 'assignments'}
+    <Assignments {collection} {page} />
+  {:else if shownTab === 'questions' && page.questions}
+    <QuestionList questions={page.questions} />
+  {:else if shownTab === 'people'}
+    <PeopleTab {collection} />
+  {:else}
+    <Lessons {collection} {videos} {page} {q} />
+  {/if}
+
   {#if page.scheduling}
     <LoanStart id={collection.id} video={page.scheduling} onSave={() => page.load()} onClose={() => (page.scheduling = null)} />
-  {/if}
-  {#if collection.unreleased_count > 0}
-    <div class="notice">
-      <Icon icon={Inbox} />
-      <div>
-        <strong>{m.collections_waiting({ count: collection.unreleased_count })}</strong>
-        <p>{m.collections_waiting_hint({ who: whoCanWatch(collection) })}</p>
-        {#if located.length > 0}<p>{m.sharing_locations({ count: located.length })}</p>{/if}
-      </div>
-      <button
-        class="button"
-        type="button"
-        disabled={releasing.busy}
-        onclick={() => void releasing.run(() => releaseAll(collection.id, page))}
-      >
-        {m.collections_release_all()}
-      </button>
-    </div>
-    {#if releasing.error}<Notice error={releasing.error} />{/if}
-  {/if}
-  {#if videos.empty && collection.is_saved}
-    <EmptyState title={m.collections_saved_empty()} icon={Bookmark} level={2}>
-      <p>{m.collections_saved_empty_hint()}</p>
-    </EmptyState>
-  {:else if videos.empty}
-    <EmptyState title={m.collections_no_videos()} icon={Film} level={2}>
-      {#if collection.can_manage}<p>{m.collections_no_videos_add()}</p>{/if}
-    </EmptyState>
-  {:else}
-    <div class="chips tools">
-      {#if !isArranging && !launch.token}<FindField label={m.collections_search()} {q} onFind={find} />{/if}
-      {#if (collection.can_manage || collection.is_saved) && !q && videos.items.length > 1}
-        <button class={['button', isArranging ? 'primary' : 'quiet']} type="button" onclick={() => (isArranging = !isArranging)}>
-          {#if isArranging}{m.shell_done()}{:else}<Icon icon={ArrowUpDown} />{m.collections_arrange()}{/if}
-        </button>
-      {/if}
-    </div>
-    {#if q}
-      <CollectionResults {collection} {q} {page} />
-    {:else}
-      {#if isArranging}
-        <Arrange {collection} {videos} {page} />
-      {:else}
-        <ul class="grid" aria-busy={videos.loading}>
-          {#each videos.items as video (video.id)}
-            {@const entries = videoEntries(video, page, entryActions(video, page))}
-            <VideoCard {video} {collection} position_ms={video.position_ms} level={2} {entries} />
-          {/each}
-        </ul>
-      {/if}
-      <LoadMore list={videos} />
-    {/if}
   {/if}
 {/if}
 
@@ -163,14 +103,5 @@
   .waiting {
     max-width: 17rem;
     margin-bottom: var(--space-8);
-  }
-
-  .notice,
-  .tools {
-    margin-bottom: var(--space-5);
-  }
-
-  .tools {
-    justify-content: space-between;
   }
 </style>

@@ -7,7 +7,6 @@
     CopyPlus,
     Download,
     Ellipsis,
-    Inbox,
     Pencil,
     Pin,
     PinOff,
@@ -16,29 +15,24 @@
     Share2,
     StepForward,
     Trash2,
-    Upload,
-    UserCheck,
   } from 'lucide';
   import { untrack } from 'svelte';
-  import { changeCollection, deleteCollection, getCollection, type Collection } from '../../api/collections';
+  import { changeCollection, getCollection, type Collection } from '../../api/collections';
   import { explain } from '../../api/problem';
   import { isAhead, isPlayable } from '../../api/video';
-  import Dialog from '../../components/Dialog.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/Menu.svelte';
-  import Notice from '../../components/Notice.svelte';
-  import { Attempt } from '../../lib/attempt.svelte';
   import { copyText } from '../../lib/clipboard';
   import { formatMoment, formatRough } from '../../lib/format';
   import { launch } from '../../lib/launch';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/navigation.svelte';
-  import { collectionPath, statisticsPath, uploadPath, watchPath } from '../../lib/route';
+  import { collectionPath, statisticsPath, watchPath } from '../../lib/route';
   import { session } from '../../lib/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
   import CourseMembers from '../../lti/platforms/CourseMembers.svelte';
   import { m } from '../../paraglide/messages';
-  import AttendanceLoss from '../../statistics/AttendanceLoss.svelte';
+  import { isWithheld } from '../../sharing/reach';
   import Description from '../../watch/Description.svelte';
   import { saveAutoplay } from '../../watch/panel/autoplay';
   import CollectionAudience from '../CollectionAudience.svelte';
@@ -48,9 +42,10 @@
   import EndNotices from '../ends/EndNotices.svelte';
   import UseAgain from '../loans/UseAgain.svelte';
   import { pins } from '../pins.svelte';
-  import HandInLinks from '../share/HandInLinks.svelte';
   import MissingRole from '../share/MissingRole.svelte';
-  import type { OpenCollection } from './open-collection.svelte';
+  import DeleteQuestion from './DeleteQuestion.svelte';
+  import DeskButtons from './DeskButtons.svelte';
+  import { hasDesk, type OpenCollection } from './open-collection.svelte';
 
   interface Props {
     collection: Collection;
@@ -61,18 +56,19 @@
   }
   const { collection, title, page, share }: Props = $props();
 
-  const deleting = new Attempt();
-  let dialog: 'edit' | 'hand-in' | 'copy' | 'deletion' | null = $state(null);
-  let isAsking = $state(false);
+  let dialog: 'edit' | 'copy' | 'deletion' | 'delete' | null = $state(null);
   // The dialog's library is larger than this page, so it loads when somebody shares.
   let ShareCollection: (typeof import('../share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
 
   const { id, is_saved, can_manage } = $derived(collection);
-  const first = $derived(page.videos?.items.find(isPlayable));
+  const first = $derived(page.videos?.items.find((video) => isPlayable(video) && !isWithheld(video)));
 
   const facts = $derived.by(() => {
-    const { video_count: count, duration_ms, owner } = collection;
-    const length = duration_ms > 0 ? `, ${formatRough(duration_ms)}` : '';
+    const { video_count, duration_ms, owner } = collection;
+    // The server's figures include the hand-ins that wait in their assignments.
+    const waiting = hasDesk(collection) ? collection.unreleased_count : 0;
+    const count = video_count - waiting;
+    const length = duration_ms > 0 && waiting === 0 ? `, ${formatRough(duration_ms)}` : '';
     const isMine = session.open || owner === session.user?.display_name;
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());
@@ -95,7 +91,6 @@
     if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
     if (is_saved || !can_manage) return found;
     found.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('collection', id) });
-    add(m.collections_hand_in(), Inbox, () => (dialog = 'hand-in'));
     add(m.collections_edit(), Pencil, () => (dialog = 'edit'));
     if (!launch.token) add(m.loans_copy(), CopyPlus, () => (dialog = 'copy'));
     if (collection.archived) add(m.ends_bring_back(), ArchiveRestore, () => orExplain(() => archive(false)));
@@ -109,7 +104,7 @@
     if (!can_own) return found;
     found.push('line');
     add(m.ends_deletion(), CalendarX, () => (dialog = 'deletion'));
-    return [...found, { label: m.collections_delete(), icon: Trash2, onSelect: () => (isAsking = true), danger: true }];
+    return [...found, { label: m.collections_delete(), icon: Trash2, onSelect: () => (dialog = 'delete'), danger: true }];
   });
 
   $effect(() => {
@@ -133,12 +128,6 @@
     ShareCollection = code?.default ?? null;
   }
 
-  /** The page shows some of the links. */
-  function closeHandInLinks(): void {
-    dialog = null;
-    untrack(() => void page.load());
-  }
-
   async function togglePin(): Promise<void> {
     const pinned = !collection.pinned;
     await pins.pin(id, pinned);
@@ -153,16 +142,9 @@
   async function copyFeed(path: string): Promise<void> {
     toaster.show((await copyText(location.origin + path)) ? m.sharing_copied() : m.shell_copy_failed());
   }
-
-  async function remove(): Promise<void> {
-    await deleteCollection(id);
-    void pins.load();
-    toaster.show(m.collections_deleted({ title }));
-    navigation.replace('/collections');
-  }
 </script>
 
-<header>
+<header class={{ desk: hasDesk(collection) }}>
   <Cover {collection} />
   <div>
     <h1>{title}</h1>
@@ -188,21 +170,12 @@
           <Icon icon={Play} />{m.collections_play_all()}
         </a>
       {/if}
-      {#if !is_saved}
-        {#if !launch.token}
+      {#if hasDesk(collection)}<DeskButtons {collection} {page} />{/if}
+      <div class="last">
+        {#if !is_saved && !launch.token}
           <button class="button" type="button" onclick={() => void orExplain(openSharing)}>
             <Icon icon={Share2} />{m.watch_share()}
           </button>
-        {/if}
-        {#if can_manage}
-          <a class={['button', { primary: collection.video_count === 0 }]} href={uploadPath(id)}>
-            <Icon icon={Upload} />{m.collections_upload()}
-          </a>
-        {/if}
-      {/if}
-      <div class="last">
-        {#if can_manage && collection.takes_attendance}
-          <a class="button" href={statisticsPath('collection', id)}><Icon icon={UserCheck} />{m.statistics_attendance()}</a>
         {/if}
         {#if entries.length > 0}<Menu label={m.watch_more()} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
       </div>
@@ -217,25 +190,12 @@
 {/if}
 {#if dialog === 'edit'}
   <CollectionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
-{:else if dialog === 'hand-in'}
-  <HandInLinks {collection} onClose={closeHandInLinks} />
 {:else if dialog === 'copy'}
   <UseAgain {collection} onClose={() => (dialog = null)} />
 {:else if dialog === 'deletion'}
   <DeletionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
-{/if}
-{#if isAsking}
-  <Dialog title={m.collections_delete_title({ title })} bind:open={isAsking}>
-    <p>{m.collections_delete_hint()}</p>
-    {#if collection.takes_attendance}<AttendanceLoss cause="collection" collections={[{ id, title }]} />{/if}
-    {#if deleting.error}<Notice error={deleting.error} />{/if}
-    {#snippet footer()}
-      <button class="button" type="button" data-focus onclick={() => (isAsking = false)}>{m.home_keep()}</button>
-      <button class="button danger" type="button" disabled={deleting.busy} onclick={() => void deleting.run(remove)}>
-        {m.collections_delete()}
-      </button>
-    {/snippet}
-  </Dialog>
+{:else if dialog === 'delete'}
+  <DeleteQuestion {collection} onClose={() => (dialog = null)} />
 {/if}
 
 <style>
@@ -273,8 +233,9 @@
       gap: var(--space-4);
     }
 
-    /* Without a picture, it would only push the buttons down. */
-    header > :global(.thumb:has(.soon)) {
+    /* It would only push the buttons and the tabs down. */
+    header > :global(.thumb:has(.soon)),
+    .desk > :global(.thumb) {
       display: none;
     }
   }

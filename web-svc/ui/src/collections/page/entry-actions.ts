@@ -1,27 +1,19 @@
 /** Actions on the videos of a collection, for its editors. */
 
 import { CalendarClock, Check, FolderOutput, Handshake, ListX } from 'lucide';
-import {
-  changeAllVideos,
-  changeVideos,
-  listAll,
-  listCollectionVideos,
-  placeVideos,
-  removeEntry,
-  type Collection,
-} from '../../api/collections';
+import { changeAllVideos, changeVideos, listCollectionVideos, placeVideos, removeEntry, type Collection } from '../../api/collections';
 import { lendVideos, scheduleLoan } from '../../api/loans';
 import { explain } from '../../api/problem';
 import { isLentTo, pendingEdit, type Video } from '../../api/video';
-import { removeWithUndo } from '../../cards/video-actions';
+import { removeWithUndo, type CardList } from '../../cards/video-actions';
 import type { MenuEntry } from '../../components/Menu.svelte';
 import { toaster } from '../../lib/toast.svelte';
 import { m } from '../../paraglide/messages';
 import { awaitsRelease } from '../../sharing/reach';
 import type { OpenCollection } from './open-collection.svelte';
 
-/** The entries that the menu of a card has only on the page of a collection. */
-export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
+/** The entries that the menu of a card has only on the page of a collection. `list` shows the card. */
+export function entryActions(video: Video, page: OpenCollection, list: CardList = page): MenuEntry[] {
   const { collection } = page;
   if (!collection) return [];
   const { id, is_saved, can_manage } = collection;
@@ -38,13 +30,13 @@ export function entryActions(video: Video, page: OpenCollection): MenuEntry[] {
   if (isLentTo(video, id) && can_manage) {
     const hint = video.can_manage ? undefined : m.loans_remove_final();
     entries.push({ label: m.loans_start(), icon: CalendarClock, onSelect: () => (page.scheduling = video) });
-    entries.push({ label: m.loans_remove(), hint, icon: ListX, onSelect: () => void takeOut(video, id, page) });
+    entries.push({ label: m.loans_remove(), hint, icon: ListX, onSelect: () => void takeOut(video, id, page, list) });
   } else if (!isAtHome && (is_saved || can_manage)) {
     const label = is_saved ? m.collections_unsave() : m.collections_remove_shortcut();
-    entries.push({ label, icon: ListX, onSelect: () => void takeOut(video, id, page) });
+    entries.push({ label, icon: ListX, onSelect: () => void takeOut(video, id, page, list) });
   } else if (isAtHome && video.can_manage) {
     const hint = video.takes_attendance ? m.collections_take_out_loss() : undefined;
-    entries.push({ label: m.collections_take_out(), hint, icon: FolderOutput, onSelect: () => void takeOut(video, id, page) });
+    entries.push({ label: m.collections_take_out(), hint, icon: FolderOutput, onSelect: () => void takeOut(video, id, page, list) });
   }
   return entries;
 }
@@ -62,14 +54,7 @@ export async function lendInPlace(videos: Video[], { id, title }: Collection, pa
   toaster.show(m.loans_added({ title }));
 }
 
-/** Releases all handed-in videos of the collection, also those that the page has not loaded. */
-export async function releaseAll(id: string, page: OpenCollection): Promise<void> {
-  const videos = await listAll((cursor) => listCollectionVideos(id, { cursor }));
-  const waiting = videos.filter((video) => video.collection === id && video.audience?.withheld === 'hand-in');
-  await release(waiting, page);
-}
-
-async function release(videos: Video[], page: OpenCollection): Promise<void> {
+export async function release(videos: Video[], page: OpenCollection): Promise<void> {
   // Viewers would get the others as they were before the edit.
   const ready = videos.filter((video) => !pendingEdit(video));
   const skipped = ready.length < videos.length ? m.collections_edit_first({ count: videos.length - ready.length }) : '';
@@ -82,11 +67,11 @@ async function release(videos: Video[], page: OpenCollection): Promise<void> {
   toaster.show(`${m.collections_released({ count: ready.length })} ${skipped}`.trim(), () => set(false));
 }
 
-function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> {
+function takeOut(video: Video, id: string, page: OpenCollection, list: CardList): Promise<void> {
   const { title } = video;
   const [isAtHome, isLent] = [video.collection === id, isLentTo(video, id)];
   const items = page.videos?.items ?? [];
-  const follower = items[items.indexOf(video) + 1]?.id;
+  const follower = items.includes(video) ? items[items.indexOf(video) + 1]?.id : undefined;
   const remove = async (): Promise<void> => {
     await (isAtHome ? changeVideos([video.id], { collection: null }) : removeEntry(id, video.id));
   };
@@ -98,5 +83,5 @@ function takeOut(video: Video, id: string, page: OpenCollection): Promise<void> 
   // An editor loses the right to manage somebody else's video when it leaves.
   const canUndo = isAtHome ? video.can_own && page.collection?.can_manage : !isLent || video.can_manage;
   const text = page.collection?.is_saved ? m.collections_unsaved({ title }) : m.collections_taken_out({ title });
-  return removeWithUndo(text, () => page.remove(video.id), remove, canUndo ? restore : null);
+  return removeWithUndo(text, () => list.remove(video.id), remove, canUndo ? restore : null);
 }

@@ -1,12 +1,17 @@
 /** The collection of a page with its videos, as reactive state. */
 
 import { getVideo, isAborted } from '../../api/client';
-import { getCollection, getSaved, listCollectionVideos, type Collection } from '../../api/collections';
+import { getCollection, getSaved, listCollectionVideos, listHandInLinks, type Collection, type HandInLink } from '../../api/collections';
+import type { OpenQuestion } from '../../api/comments';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import { isPlayable, type Video } from '../../api/video';
 import { positionSaved } from '../../api/watching';
+import type { PagedList } from '../../cards/paged-list.svelte';
 import type { CardList } from '../../cards/video-actions';
+import { openQuestions } from '../../comments/open-questions';
 import { VideoList } from '../../home/video-list.svelte';
+import { session } from '../../lib/session.svelte';
+import { isWithheld } from '../../sharing/reach';
 import { isFinished } from '../../watch/resume';
 import { pins } from '../pins.svelte';
 
@@ -14,9 +19,18 @@ const PAGE_VIDEOS = 100;
 /** Some of the next videos may not play yet. */
 const FOLLOWING_MAX = 10;
 
+/** Returns true if the page has tabs, and the buttons for teaching. */
+export function hasDesk({ can_manage, is_saved }: Collection): boolean {
+  return can_manage && !is_saved;
+}
+
 export class OpenCollection implements CardList {
   collection: Collection | null = $state.raw(null);
+  /** Without the hand-ins that wait in their assignments. */
   videos: VideoList | null = $state.raw(null);
+  /** Only the people who manage the collection get these two. */
+  assignments: HandInLink[] = $state.raw([]);
+  questions: PagedList<OpenQuestion> | null = $state.raw(null);
   /** The video with which the person continues. */
   resume: Video | null = $state.raw(null);
   /** The lent video whose start somebody is changing. */
@@ -55,7 +69,7 @@ export class OpenCollection implements CardList {
     const { signal } = this.#abort;
     try {
       const collection = await (this.#id ? getCollection(this.#id, signal) : getSaved(signal));
-      await this.#loadVideos(collection.id, signal);
+      await Promise.all([this.#loadVideos(collection, signal), this.#loadDesk(collection, signal)]);
       this.show(collection);
       this.resume = await this.#findResume(collection, signal);
     } catch (error) {
@@ -97,18 +111,20 @@ export class OpenCollection implements CardList {
   /** Changes the figures at once, because the card goes before the server knows. */
   #count(video: Video, change: 1 | -1): void {
     if (!this.collection) return;
-    const { video_count, duration_ms, unreleased_count } = this.collection;
+    const { video_count, duration_ms } = this.collection;
     this.collection = {
       ...this.collection,
       video_count: video_count + change,
       duration_ms: duration_ms + change * (video.duration_ms ?? 0),
-      unreleased_count: unreleased_count + (video.hand_in?.released === false ? change : 0),
     };
   }
 
   /** The old list stays until the new one is as long, so that the page keeps its place. */
-  async #loadVideos(id: string, signal: AbortSignal): Promise<void> {
-    const videos = new VideoList({}, PAGE_VIDEOS, ({ cursor, limit }, stop) => listCollectionVideos(id, { cursor, limit }, stop));
+  async #loadVideos(collection: Collection, signal: AbortSignal): Promise<void> {
+    const unreleased = hasDesk(collection) ? false : undefined;
+    const videos = new VideoList({}, PAGE_VIDEOS, ({ cursor, limit }, stop) =>
+      listCollectionVideos(collection.id, { cursor, limit, unreleased }, stop),
+    );
     const shown = this.videos?.items.length ?? 0;
     do await videos.load();
     while (videos.nextCursor && !videos.error && videos.items.length < shown && !signal.aborted);
@@ -118,13 +134,23 @@ export class OpenCollection implements CardList {
     this.videos = videos;
   }
 
+  async #loadDesk(collection: Collection, signal: AbortSignal): Promise<void> {
+    if (!hasDesk(collection)) return;
+    const questions = openQuestions(collection.id);
+    const [assignments] = await Promise.all([listHandInLinks(collection.id), session.open || questions.load()]);
+    signal.throwIfAborted();
+    this.assignments = assignments;
+    this.questions = session.open ? null : questions;
+  }
+
   /** The video that the person has watched last, or the one after it if they have finished it. */
   async #findResume({ id, last_watched }: Collection, signal: AbortSignal): Promise<Video | null> {
     if (!last_watched) return null;
     const known = this.videos?.items.find((video) => video.id === last_watched);
     const last = known ?? (await getVideo(last_watched, signal, id)).video;
+    if (isWithheld(last)) return null;
     if (!isFinished(last)) return last;
     const following = await listCollectionVideos(id, { after: last.id, limit: FOLLOWING_MAX }, signal);
-    return following.items.find(isPlayable) ?? null;
+    return following.items.find((video) => isPlayable(video) && !isWithheld(video)) ?? null;
   }
 }
