@@ -1,6 +1,6 @@
 <script lang="ts">
   import { CornerUpRight, EllipsisVertical } from 'lucide';
-  import { dateOf, isLentTo, type Video } from '../api/video';
+  import { authorOf, dateOf, isLentTo, type Video } from '../api/video';
   import { formatDate, formatVideoDate, speakDuration } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -34,7 +34,7 @@
   const isLent = $derived(collection !== undefined && isLentTo(video, collection.id));
   // A handed-in video belongs to the collection's owner, but people look for its sender.
   const origin = $derived(originOf(video));
-  const person = $derived(origin || session.open || isAtHome ? null : video.owner);
+  const person = $derived(session.open || isAtHome ? null : authorOf(video));
   let hovered = $state(false);
 </script>
 

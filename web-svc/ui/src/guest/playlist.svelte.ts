@@ -2,7 +2,7 @@
 
 import { getCollection, listCollectionVideos } from '../api/collections';
 import { openCollectionLink, type SharedCollection } from '../api/share-urls';
-import { isPlayable, type Video } from '../api/video';
+import { isPlayable, isWaitingHandIn, type Video } from '../api/video';
 import { appendPage } from '../cards/video-pages';
 import { GuestLink } from './guest-link.svelte';
 
@@ -89,7 +89,13 @@ export class Playlist extends GuestLink<SharedCollection> {
     return items;
   }
 
+  /** A teacher who is signed in also gets waiting hand-ins, which must not play in front of the class. */
   async #loadPage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {
+    const page = await this.#loadWholePage(password, cursor, signal);
+    return { ...page, items: page.items.filter((video) => !isWaitingHandIn(video)) };
+  }
+
+  async #loadWholePage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {
     if ('token' in this.#source) return openCollectionLink(this.#source.token, password, cursor, signal);
     const { id } = this.#source;
     const [collection, page] = await Promise.all([getCollection(id, signal), listCollectionVideos(id, { cursor }, signal)]);

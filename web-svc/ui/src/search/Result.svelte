@@ -1,6 +1,7 @@
 <script lang="ts">
   import { EllipsisVertical } from 'lucide';
   import { searchVideos, type FoundVideo } from '../api/watching';
+  import { authorOf } from '../api/video';
   import { originOf } from '../cards/origin';
   import StoryboardPreview from '../cards/StoryboardPreview.svelte';
   import Thumbnail from '../cards/Thumbnail.svelte';
@@ -73,7 +74,7 @@
   </a>
   <div class="what">
     <h2><a href={path}><Marked parts={markMatched(title, found.matched_words)} /></a></h2>
-    <p class="muted">{[originOf(video) || (session.open ? null : video.owner), formatVideoDate(video)].filter(Boolean).join(' · ')}</p>
+    <p class="muted">{[originOf(video) || (session.open ? null : authorOf(video)), formatVideoDate(video)].filter(Boolean).join(' · ')}</p>
     {#if video.description}<p class="muted about"><Marked parts={markMatched(video.description, found.matched_words)} /></p>{/if}
     <div class="more"><Menu label={m.shell_more_about({ title })} entries={videoEntries(video, cardList)}><Icon icon={EllipsisVertical} /></Menu></div>
   </div>

@@ -2,6 +2,7 @@
   import { Inbox } from 'lucide';
   import { changeVideo } from '../api/client';
   import { pendingEdit, type Video } from '../api/video';
+  import HandInSteps from '../assignments/HandInSteps.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -48,6 +49,7 @@
   </button>
 </div>
 {#if attempt.error}<Notice error={attempt.error} />{/if}
+{#if video.hand_in}<HandInSteps {video} />{/if}
 
 <style>
   .notice {

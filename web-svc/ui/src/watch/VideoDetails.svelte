@@ -2,7 +2,7 @@
   import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import { attendanceOf, canBeCut, dateOf, isAhead, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
+  import { attendanceOf, authorOf, canBeCut, dateOf, isAhead, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
   import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
@@ -12,6 +12,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDate, formatDuration, formatMoment } from '../lib/format';
   import { launch } from '../lib/launch';
+  import { loadOrExplain } from '../lib/load-code';
   import { navigation } from '../lib/navigation.svelte';
   import { collectionPath, cutPath, editPath, statisticsPath, videosPath, watchPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
@@ -28,7 +29,6 @@
   import FileNotices from './FileNotices.svelte';
   import PendingEdit from './PendingEdit.svelte';
   import Progress from './Progress.svelte';
-  import Release from './Release.svelte';
   import TechnicalDetails from './TechnicalDetails.svelte';
   import type { WatchedVideo } from './watched-video.svelte';
 
@@ -47,6 +47,8 @@
     name: whoCanWatch(video),
   });
   const second = $derived(Math.floor(player.linkTime_s));
+  const needsRelease = $derived(Boolean(video.hand_in) || video.audience?.withheld === 'draft');
+  const release = $derived(needsRelease ? loadOrExplain(() => import('./Release.svelte')) : null);
   let detailsOpen = $state(false);
 
   const siteEntries: MenuEntry[] = $derived([
@@ -116,14 +118,14 @@
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
   <div class="about">
     <div class="facts">
-      {#if video.owner && !session.open}<strong>{video.owner}</strong>{/if}
+      {#if authorOf(video) && !session.open}<strong>{authorOf(video)}</strong>{/if}
       {#if video.loan}
         <a class="home" href={collectionPath(video.loan.collection)}>{video.loan.title}</a>
       {:else if video.collection && video.home?.title}
         <a class="home" href={collectionPath(video.collection)}>{video.home.title}</a>
       {/if}
       <time datetime={dateOf(video)} title={formatDate(dateOf(video))}>
-        {video.recorded_at ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
+        {video.recorded_at && !video.live ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
       </time>
       {#if !video.can_manage && isAhead(video.available_until)}
         <span>{m.ends_until({ time: formatMoment(video.available_until ?? '') })}</span>
@@ -149,7 +151,9 @@
   {#if video.live && video.can_manage}<div class="pending"><BroadcastPanel id={video.id} onEnded={() => void watched.renew()} /></div>{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
   {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
-  {#if video.hand_in || video.audience?.withheld === 'draft'}<Release {video} onChange={(changed) => watched.replace(changed)} />{/if}
+  {#await release then loaded}
+    {#if loaded}<loaded.default {video} onChange={(changed) => watched.replace(changed)} />{/if}
+  {/await}
   <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
   {#if video.slide_count}<SlideStrip {video} {player} />{/if}
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}

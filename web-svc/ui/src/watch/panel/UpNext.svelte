@@ -1,5 +1,7 @@
 <script lang="ts">
-  import type { Video } from '../../api/video';
+  import { authorOf, isWaitingHandIn, type Video } from '../../api/video';
+  import CardAudience from '../../cards/CardAudience.svelte';
+  import { originOf } from '../../cards/origin';
   import Thumbnail from '../../cards/Thumbnail.svelte';
   import { formatVideoDate } from '../../lib/format';
   import { launch } from '../../lib/launch';
@@ -8,8 +10,9 @@
   import { session } from '../../lib/session.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../player/player-state.svelte';
+  import { isWithheld } from '../../sharing/reach';
   import { readAutoplay, saveAutoplay } from './autoplay';
-  import { nextVideos, type NextVideos } from './next-videos';
+  import { nextVideos, playsNext, type NextVideos } from './next-videos';
 
   interface Props {
     video: Video;
@@ -27,12 +30,13 @@
   let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
+  const assignment = $derived((isWaitingHandIn(video) && video.hand_in?.link) || undefined);
   const source = $derived(collection ?? video.loan?.collection ?? video.collection);
 
   $effect(() => {
     if (!session.settled) return;
     const abort = new AbortController();
-    nextVideos(id, created_at, source, abort.signal).then(
+    nextVideos({ id, created_at, assignment }, source, abort.signal).then(
       (found) => (following = found),
       // The page is complete without it.
       () => undefined,
@@ -41,7 +45,7 @@
   });
 
   $effect(() => {
-    const [next] = videos ?? [];
+    const next = playsNext(videos ?? []);
     // Do not leave the page while somebody is typing, such as a correction of the captions.
     const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
     if (player.ended && autoplay && next && !isBusy) navigation.go(pathOf(next));
@@ -72,12 +76,14 @@
   </div>
   <ul class="tab-list">
     {#each videos as next (next.id)}
+      {@const person = originOf(next) || (session.open ? null : authorOf(next))}
       <li data-video={next.id}>
         <a class="video-line" href={pathOf(next)}>
           <Thumbnail video={next} position_ms={next.position_ms} />
           <span>
             <span class="title">{next.title || m.shell_untitled()}</span>
-            <span class="muted">{#if next.owner && !session.open}{next.owner} ·{' '}{/if}{formatVideoDate(next)}</span>
+            <span class="muted">{#if person}{person} ·{' '}{/if}{formatVideoDate(next)}</span>
+            {#if isWithheld(next)}<span class="card-meta"><CardAudience shared={next} /></span>{/if}
           </span>
         </a>
       </li>

@@ -3,10 +3,18 @@
 import { listVideos, type VideoQuery } from '../../api/client';
 import { getCollection, listCollectionVideos, type Collection } from '../../api/collections';
 import { RequestFailed } from '../../api/problem';
-import { isPlayable, type Video } from '../../api/video';
+import { isPlayable, isWaitingHandIn, type Video } from '../../api/video';
 import { session } from '../../lib/session.svelte';
+import { isWithheld } from '../../sharing/reach';
 
 const SHOWN_MAX = 20;
+
+export interface CurrentVideo {
+  id: string;
+  created_at: string;
+  /** The link of a hand-in that waits for its release. */
+  assignment?: string;
+}
 
 export interface NextVideos {
   /** Null if the videos are from no collection. */
@@ -14,17 +22,24 @@ export interface NextVideos {
   videos: Video[];
 }
 
-export async function nextVideos(id: string, created_at: string, collection: string | null, signal: AbortSignal): Promise<NextVideos> {
-  const following = collection ? await nextInCollection(id, collection, signal) : null;
-  return following ?? { from: null, videos: await nextByAge(id, created_at, signal) };
+/** Hand-ins that the class cannot watch yet follow only each other, within their assignment. */
+export async function nextVideos(current: CurrentVideo, collection: string | null, signal: AbortSignal): Promise<NextVideos> {
+  const following = collection ? await nextInCollection(current, collection, signal) : null;
+  return following ?? { from: null, videos: await nextByAge(current, signal) };
+}
+
+/** The first video that may play by itself. The screen may be a projector, so it is never one that the audience cannot watch. */
+export function playsNext(videos: Video[]): Video | undefined {
+  return videos.find((video) => !isWithheld(video));
 }
 
 /** Returns null if the person cannot open the collection, as after a link that somebody has passed on. */
-async function nextInCollection(id: string, collection: string, signal: AbortSignal): Promise<NextVideos | null> {
+async function nextInCollection({ id, assignment }: CurrentVideo, collection: string, signal: AbortSignal): Promise<NextVideos | null> {
+  const filter = assignment ? { hand_in_link: assignment } : { unreleased: false };
   try {
     const [from, page] = await Promise.all([
       getCollection(collection, signal),
-      listCollectionVideos(collection, { after: id, limit: SHOWN_MAX }, signal),
+      listCollectionVideos(collection, { ...filter, after: id, limit: SHOWN_MAX }, signal),
     ]);
     return { from, videos: page.items.filter(isPlayable) };
   } catch (error) {
@@ -34,13 +49,13 @@ async function nextInCollection(id: string, collection: string, signal: AbortSig
 }
 
 /** The viewer's own private and unlisted videos are among them. */
-async function nextByAge(id: string, created_at: string, signal: AbortSignal): Promise<Video[]> {
+async function nextByAge({ id, created_at }: CurrentVideo, signal: AbortSignal): Promise<Video[]> {
   const list = async (query: VideoQuery): Promise<Video[]> => {
     // Without accounts, videos have no owner.
     const own = session.open ? { all: true } : { mine: true };
     const queries = session.mayUpload ? [query, { ...query, ...own }] : [query];
     const pages = await Promise.all(queries.map((one) => listVideos({ ...one, limit: SHOWN_MAX + 1 }, signal)));
-    const videos = pages.flatMap((page) => page.items).filter((video) => video.id !== id && isPlayable(video));
+    const videos = pages.flatMap((page) => page.items).filter((video) => video.id !== id && isPlayable(video) && !isWaitingHandIn(video));
     return unique(videos.sort((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at)));
   };
   const older = await list({ before: created_at });
