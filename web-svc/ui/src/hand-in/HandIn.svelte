@@ -5,6 +5,7 @@
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { formatBytes, regionalLocale } from '../lib/format';
+  import { collectionPath } from '../lib/route';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { pageTitle } from '../site/site.svelte';
@@ -104,7 +105,7 @@
     {/if}
     <div class="outcome" role="status">
       {#if isComplete}
-        {@render outcome(CircleCheck, m.hand_in_done({ count: done }), m.hand_in_done_hint())}
+        {@render outcome(CircleCheck, m.hand_in_done({ count: done }), link.collection ? m.hand_in_done_find() : m.hand_in_done_hint())}
       {:else if hasEnded}
         {@render outcome(Link2Off, m.hand_in_ended(), m.hand_in_ended_hint())}
       {:else if isSending}
@@ -123,6 +124,9 @@
         </button>
         {#if files.length === 0}<p class="muted">{m.hand_in_space({ size: formatBytes(link.bytes_left) })}</p>{/if}
       </div>
+    {/if}
+    {#if link.collection && !isSending}
+      <a class={['button', { primary: isComplete }]} href={collectionPath(link.collection)}>{m.hand_in_back({ title: link.title })}</a>
     {/if}
     {#if link.own_hand_ins}<OwnHandIns handIns={link.own_hand_ins} />{/if}
   </form>
@@ -171,7 +175,9 @@
     text-align: center;
   }
 
-  .buttons .button {
+  .button {
+    height: auto;
     min-height: 2.75rem;
+    white-space: normal;
   }
 </style>
