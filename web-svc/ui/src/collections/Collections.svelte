@@ -15,6 +15,7 @@
   import CollectionCard from './CollectionCard.svelte';
   import CollectionForm from './CollectionForm.svelte';
   import FindField from './FindField.svelte';
+  import OnlyArchived from './ends/OnlyArchived.svelte';
   import { pins } from './pins.svelte';
 
   let q = $state('');
@@ -55,22 +56,23 @@
   {/if}
 </div>
 
-{#snippet archiveChip()}
-  <button class="chip" type="button" aria-pressed={archived} onclick={() => (archived = !archived)}>{m.ends_archived()}</button>
+{#snippet empty()}
+  <EmptyState title={m.collections_empty()} icon={Layers} level={2}>
+    <p>{session.mayUpload ? m.collections_empty_create() : m.collections_empty_hint()}</p>
+  </EmptyState>
 {/snippet}
 
 {#if list?.empty && !isFiltered && pinned.length === 0}
-  <EmptyState title={m.collections_empty()} icon={Layers} level={2}>
-    <p>{session.mayUpload ? m.collections_empty_create() : m.collections_empty_hint()}</p>
-    {#if session.mayUpload}{@render archiveChip()}{/if}
-  </EmptyState>
+  {#if session.mayUpload}<OnlyArchived {all} {empty} onShowAll={() => (archived = true)} />{:else}{@render empty()}{/if}
 {:else}
   <div class="chips">
     <FindField label={m.collections_find()} {q} onFind={(words) => (q = words)} />
     {#if session.hasAccount && session.mayUpload}
       <button class="chip" type="button" aria-pressed={mine} onclick={() => (mine = !mine)}>{m.home_mine()}</button>
     {/if}
-    {#if session.mayUpload}{@render archiveChip()}{/if}
+    {#if session.mayUpload}
+      <button class="chip" type="button" aria-pressed={archived} onclick={() => (archived = !archived)}>{m.ends_archived()}</button>
+    {/if}
   </div>
   {#if list?.empty && isFiltered}<EmptyState title={m.collections_not_found()} icon={SearchX} level={2} />{/if}
   <!-- Phones have no sidebar, so the pinned collections come first here. -->
