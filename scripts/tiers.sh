@@ -4,6 +4,9 @@
 # Clippy compiles our crates, and so lints them in the same pass. `cargo clippy` would go through all dependencies again.
 export RUSTC_WORKSPACE_WRAPPER=clippy-driver
 
+# Tests count the frames of broadcasts, so a busy machine must not drop any.
+export TRITON_TEST_KEEP_FRAMES=1
+
 # With a list of packages, cargo would choose other features of the dependencies, and compile them again. The only default
 # feature is jemalloc, which takes minutes to build.
 readonly WORKSPACE=(--workspace --locked --no-default-features)

@@ -103,7 +103,8 @@ async fn broadcast_is_recovered_without_any_catalog_and_backed_up() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn slow_machine_drops_frames_and_keeps_the_original() {
-    let web = WebService::start(&[NO_ENCODING, &[RTMP]].concat()).await;
+    let arguments = [NO_ENCODING, &[RTMP]].concat();
+    let web = WebService::start_with(&arguments, |program| program.env("TRITON_TEST_KEEP_FRAMES", "0")).await;
     let room = public_room(&web).await;
     let (clip, picture) = (room.file("flv"), ["-f", "lavfi", "-i", "testsrc2=s=854x480:r=25:d=2"].map(str::to_owned));
     make(&clip, &picture, "-c:v libx264 -preset ultrafast -b:v 2M");
