@@ -159,6 +159,7 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
     await page.getByLabel('Order').selectOption('recorded');
     await expect(headings).toHaveText(['August 2025', 'Clip 3', 'July 2025', 'Clip 1']);
     await owner.picture('videos-by-month');
+    await page.getByRole('link', { name: 'Collections' }).click();
     await page.getByRole('link', { name: 'Saved' }).click();
     await expect(headings).toHaveText(['Clip 3']);
   });

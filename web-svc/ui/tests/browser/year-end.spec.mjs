@@ -35,8 +35,9 @@ for (const [device, viewport] of Object.entries(WIDTHS)) {
     await page.setViewportSize(viewport);
     await admin.visit('/');
     if (isPhone) await click('button', /mira/);
-    await click(isPhone ? 'menuitem' : 'link', 'People');
-    await click('link', 'End of the year');
+    await click(isPhone ? 'menuitem' : 'link', 'Administration');
+    if (isPhone) await click('button', 'More: People');
+    await click(isPhone ? 'menuitem' : 'link', 'End of the year');
     await page.getByLabel('Their accounts').selectOption('remove');
     clicks += 2;
     await inspect('year-plan');
