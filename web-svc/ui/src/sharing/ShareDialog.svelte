@@ -79,7 +79,7 @@
         {:else}
           <strong>{video.home?.title ? m.sharing_in_named({ title: video.home.title }) : m.sharing_in_collection()}</strong>
         {/if}
-        <p>{whoCanWatch(current)}. {#if video.home}{m.sharing_home_adds()}{/if}</p>
+        <p>{m.collections_audience({ who: whoCanWatch(current) })}. {#if video.home}{m.sharing_home_adds()}{/if}</p>
         {#if video.collection && video.home?.shared_with}
           <a href="{collectionPath(video.collection)}?share">{m.sharing_share_collection()}</a>
         {/if}

@@ -21,7 +21,7 @@ it.each([
   [{ own: [YOU, GUESTS], home: [CLASS, GUESTS], lent: [CLASS] }, 'You, Biology 101 and guests with a link'],
   [{ own: [EVERYONE], withheld: 'ended' }, 'Only the owner and the editors, because its time has ended. Before: Everyone'],
   [{ editors: [STAFF] }, 'You. Editors: staff'],
-  [{ own: [EVERYONE], withheld: 'draft' }, 'Only the owner and the editors until it is shown to the others. Then: Everyone'],
+  [{ own: [EVERYONE], withheld: 'draft' }, 'Not shown yet. Later: Everyone'],
 ])('the page says who can watch in one list: %#', (audience, text) => {
   // American English has a comma before the last item.
   expect(whoCanWatch(video(audience)).replace(', and ', ' and ')).toBe(text);
