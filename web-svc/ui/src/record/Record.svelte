@@ -92,13 +92,19 @@
           {#key liveId}<LiveQuestions id={liveId} />{/key}
         {/if}
         <div class="column panel">
-          {#if !recorder.recording}<DeviceChoice capture={recorder.capture} disabled={recorder.isStarting} />{/if}
+          <!-- The camera is on already, so the audience is the open question. -->
+          {#if !recorder.isForLive}{@render devices()}{/if}
           {#if liveStream}<StreamSummary id={liveStream} />{:else}<RecordDetails {home} offersCollection={!collection} />{/if}
+          {#if recorder.isForLive}{@render devices()}{/if}
         </div>
       </div>
     </div>
   {/if}
 </Gate>
+
+{#snippet devices()}
+  {#if !recording}<DeviceChoice capture={recorder.capture} disabled={recorder.isStarting} />{/if}
+{/snippet}
 
 <style>
   h1 {

@@ -80,13 +80,13 @@
     <div class="parts">
       <div>
         <Refusal {stream} onReopened={(reopened) => (stream = reopened)} />
+        {#if stream.is_live && stream.video && session.hasAccount}
+          {#key stream.video}<LiveQuestions id={stream.video} />{/key}
+        {/if}
         <Sending {stream} />
         <StreamLinks {stream} />
       </div>
       <div>
-        {#if stream.is_live && stream.video && session.hasAccount}
-          {#key stream.video}<LiveQuestions id={stream.video} />{/key}
-        {/if}
         <section class="panel" aria-label={m.live_details()}>
           <h2>{m.live_details()}</h2>
           <CopyField label={m.live_page_link()} value={stream.url} />

@@ -94,7 +94,9 @@ async function answer({ page }, pupil, video) {
   const questions = questionsOf(page);
   await pupil.send('POST', `/videos/${video}/comments`, { text: QUESTION });
   await expect(page.locator('.told', { hasText: `ada writes: ${QUESTION}` })).toBeAttached();
-  await expect(questions.getByText(QUESTION)).toBeInViewport();
+  await expect(questions.getByText(QUESTION)).toBeVisible();
+  const [preview, panel] = await Promise.all([page.locator('.preview').boundingBox(), questions.boundingBox()]);
+  expect(panel.x > preview.x + preview.width, 'the questions are beside the preview').toBe(page.viewportSize().width > WIDTHS.phone.width);
   await button(questions, 'Reply').click();
   await questions.getByLabel('Your reply to ada').fill('Better now?');
   await button(questions, 'Reply').click();
