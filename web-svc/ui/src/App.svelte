@@ -3,6 +3,7 @@
   import Toast from './components/Toast.svelte';
   import { explain } from './api/problem';
   import Notice from './components/Notice.svelte';
+  import { keepFocus } from './lib/keyboard/focus';
   import { language } from './lib/language.svelte';
   import { launch } from './lib/launch';
   import { isReachable } from './lib/load-code';
@@ -40,6 +41,7 @@
   let failure: unknown = $state.raw(null);
   let main: HTMLElement | undefined = $state();
 
+  keepFocus();
   void session.load();
   prepareFirstPage(navigation.route);
 

@@ -3,6 +3,7 @@
   import { Check } from 'lucide';
   import { flushSync } from 'svelte';
   import Icon from './Icon.svelte';
+  import { focusFirstEntry } from './menu-focus';
   import type { MenuEntry } from './Menu.svelte';
 
   interface Props {
@@ -41,6 +42,7 @@
       sideOffset={6}
       collisionPadding={8}
       preventScroll={false}
+      onfocus={focusFirstEntry}
       onInteractOutside={ignoreButton}
       onCloseAutoFocus={returnFocus}
     >

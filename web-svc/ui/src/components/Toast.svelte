@@ -1,6 +1,16 @@
 <script lang="ts">
+  import { revealFocus } from '../lib/keyboard/focus';
+  import { openDialog, tell } from '../lib/tell';
   import { toaster, type Toast } from '../lib/toast.svelte';
   import Undo from './Undo.svelte';
+
+  $effect(() => {
+    const text = toaster.current?.text;
+    if (!text) return;
+    // The action may be about to close its dialog.
+    const timer = setTimeout(() => (openDialog() ? tell(text) : revealFocus()));
+    return () => clearTimeout(timer);
+  });
 
   async function undo(toast: Toast): Promise<void> {
     await toast.undo?.();

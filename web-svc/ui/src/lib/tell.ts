@@ -11,13 +11,13 @@ export function tell(text: string): void {
     const region = document.createElement('div');
     region.className = 'visually-hidden told';
     region.setAttribute('aria-live', 'polite');
-    activeLayer().append(region);
+    (openDialog() ?? document.body).append(region);
     setTimeout(() => (region.textContent = text), PAUSE_MS);
     setTimeout(() => region.remove(), KEPT_MS);
   }, PAUSE_MS);
 }
 
-/** Everything outside of a modal dialog or of the full screen is inert, also a live region. */
-export function activeLayer(): Element {
-  return document.activeElement?.closest(':modal') ?? [...document.querySelectorAll(':modal')].at(-1) ?? document.body;
+/** Everything outside of a modal dialog is inert, also a live region. */
+export function openDialog(): Element | null {
+  return document.activeElement?.closest('dialog:modal') ?? document.querySelector('dialog:modal');
 }

@@ -112,7 +112,7 @@
 
   @media (min-width: 40rem) {
     header {
-      position: sticky;
+      position: var(--sticky);
       z-index: var(--layer-bar);
       top: 0;
       padding-inline: var(--space-6);

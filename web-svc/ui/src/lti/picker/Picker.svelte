@@ -188,7 +188,7 @@
   }
 
   .foot {
-    position: sticky;
+    position: var(--sticky);
     z-index: 2;
     bottom: 0;
     display: grid;
