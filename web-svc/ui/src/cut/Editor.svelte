@@ -4,6 +4,7 @@
   import { getWaveform, type Uncut, type Waveform } from '../api/editing';
   import type { Video } from '../api/video';
   import { Attempt } from '../lib/attempt.svelte';
+  import { singleKeys } from '../lib/keyboard/single-keys.svelte';
   import { m } from '../paraglide/messages';
   import type { WatchedVideo } from '../watch/watched-video.svelte';
   import KeyList from './KeyList.svelte';
@@ -47,7 +48,7 @@
 
   function onKeyDown(event: KeyboardEvent): void {
     const command = commandFor(event);
-    if (!command || event.defaultPrevented || document.querySelector('dialog[open]')) return;
+    if (!command || !singleKeys.allow(event) || event.defaultPrevented || document.querySelector('dialog[open]')) return;
     const typed = 'input:not([type=checkbox]), select, textarea, [role=menu]';
     const own = event.key === ' ' ? `${typed}, input, button, summary` : typed;
     if (event.target instanceof Element && event.target.closest(own)) return;

@@ -1,11 +1,13 @@
 <!-- The keys of the editor. The list starts folded on devices that usually have no keyboard. -->
 <script lang="ts">
+  import SingleKeysSwitch from '../components/SingleKeysSwitch.svelte';
   import { m } from '../paraglide/messages';
   import { SHORTCUTS } from './keys';
 </script>
 
 <details open={matchMedia('(hover: hover)').matches}>
   <summary>{m.cut_keys()}</summary>
+  <SingleKeysSwitch />
   <dl>
     {#each SHORTCUTS as { label, shown } (label)}
       <div>
@@ -27,8 +29,9 @@
 
   dl {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr));
+    grid-template-columns: repeat(auto-fill, minmax(min(17rem, 100%), 1fr));
     gap: 0 var(--space-8);
+    margin-top: var(--space-2);
     font-size: var(--text-s);
   }
 

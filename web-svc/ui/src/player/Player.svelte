@@ -5,6 +5,7 @@
   import { thumbnailUrl, type Playback, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import { formatLeft } from '../lib/format';
+  import { singleKeys } from '../lib/keyboard/single-keys.svelte';
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { reportPlayed } from '../statistics/played-reports';
@@ -112,7 +113,7 @@
   });
 
   function onKeyDown(event: KeyboardEvent): void {
-    if (event.defaultPrevented || isForFocusedControl(event)) return;
+    if (event.defaultPrevented || !singleKeys.allow(event) || isForFocusedControl(event)) return;
     const action = actionFor(event);
     if (action?.do === 'volume-by' && !ownsArrows()) return;
     if (!action || (document.querySelector('dialog[open]') && !(helpOpen && action.do === 'help'))) return;
@@ -337,6 +338,14 @@
   .big-play :global(.icon) {
     margin-left: 4px;
     fill: currentcolor;
+  }
+
+  /* The timeline would cover its lower edge. */
+  @media (max-width: 23.99rem) {
+    .big-play {
+      width: 3rem;
+      height: 3rem;
+    }
   }
 
   /* Below the title, and below the way back on phones. */

@@ -102,6 +102,15 @@ test('the keyboard controls the player', async ({ session }) => {
     await press('j', 'ten seconds back', isAt(5));
   });
 
+  await test.step('the timeline is easy to hit, and its arrows jump five seconds, too', async () => {
+    const timeline = page.locator('media-time-range');
+    expect((await timeline.boundingBox()).height).toBeGreaterThanOrEqual(24);
+    await timeline.getByRole('slider').focus();
+    await press('ArrowRight', 'five seconds forward', isAt(10));
+    await press('ArrowLeft', 'five seconds back', isAt(5));
+    await timeline.getByRole('slider').blur();
+  });
+
   await test.step('sound', async () => {
     await press('ArrowDown', 'outside of the player, the arrows scroll', (now) => now.volume === 1);
     await page.getByRole('button', { name: 'Mute' }).focus();
@@ -139,5 +148,15 @@ test('the keyboard controls the player', async ({ session }) => {
     await page.keyboard.type('k m 5');
     await expect(search).toHaveValue('k m 5');
     expect(await playing(page)).toMatchObject({ paused: true, muted: false, time_s: 3 });
+  });
+
+  await test.step('single keys stay off after a reload', async () => {
+    await page.getByRole('main').focus();
+    await page.keyboard.press('?');
+    await page.getByRole('switch', { name: 'Single-key shortcuts' }).uncheck();
+    await page.goto(`${page.url()}?t=0`);
+    await untilLoaded(page);
+    await page.keyboard.type('m5/');
+    await press('ArrowRight', 'only the arrow has had an effect', (now) => isAt(5)(now) && !now.muted);
   });
 });

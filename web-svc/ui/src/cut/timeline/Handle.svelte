@@ -46,35 +46,53 @@
 ></div>
 
 <style>
+  /* The target is twice as wide as the visible grip. */
   div {
     position: absolute;
     top: var(--ruler);
     bottom: 0;
-    width: 0.75rem;
-    background: linear-gradient(var(--on-accent), var(--on-accent)) center / 2px 1.25rem no-repeat var(--accent);
+    width: 1.5rem;
     cursor: ew-resize;
     forced-color-adjust: none;
     touch-action: none;
   }
 
-  .start {
+  div::before {
+    position: absolute;
+    /* In a short part, the target of the other handle must not cover this grip. */
+    z-index: 1;
+    width: 0.75rem;
+    height: 100%;
+    background: linear-gradient(var(--on-accent), var(--on-accent)) center / 2px 1.25rem no-repeat var(--accent);
+    content: '';
+  }
+
+  .start::before {
     border-radius: var(--radius-s) 0 0 var(--radius-s);
   }
 
   .end {
-    border-radius: 0 var(--radius-s) var(--radius-s) 0;
-    transform: translateX(-100%);
+    margin-left: -1.5rem;
   }
 
-  div:hover {
+  .end::before {
+    right: 0;
+    border-radius: 0 var(--radius-s) var(--radius-s) 0;
+  }
+
+  div:hover::before {
     background-color: var(--accent-strong);
   }
 
   @media (pointer: coarse) {
     div::after {
       position: absolute;
-      inset: 0 -0.75rem;
+      inset: 0 0 0 -0.75rem;
       content: '';
+    }
+
+    .end::after {
+      inset: 0 -0.75rem 0 0;
     }
   }
 </style>

@@ -27,6 +27,7 @@
     align-items: center;
     height: calc(var(--control) - 0.5rem);
     cursor: grab;
+    forced-color-adjust: none;
     touch-action: pan-y;
     user-select: none;
   }

@@ -141,6 +141,7 @@
   }
 
   .needle {
+    z-index: 1;
     top: 0.75rem;
     width: 2px;
     margin-left: -1px;

@@ -2,6 +2,7 @@
   import type { IconNode } from 'lucide';
   import type { HTMLButtonAttributes } from 'svelte/elements';
   import Icon from '../../components/Icon.svelte';
+  import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
 
   interface Props extends HTMLButtonAttributes {
     /** The accessible name, which the tooltip repeats. */
@@ -12,11 +13,12 @@
     element?: HTMLButtonElement;
   }
   let { label, shortcut, icon, element = $bindable(), class: classes, ...attributes }: Props = $props();
+  const key = $derived(singleKeys.areOn ? shortcut : undefined);
 </script>
 
-<button {...attributes} bind:this={element} class={['icon-button', classes]} type="button" aria-label={label} aria-keyshortcuts={shortcut}>
+<button {...attributes} bind:this={element} class={['icon-button', classes]} type="button" aria-label={label} aria-keyshortcuts={key}>
   <Icon {icon} />
-  <span class="tooltip" aria-hidden="true">{label}{#if shortcut}<kbd>{shortcut}</kbd>{/if}</span>
+  <span class="tooltip" aria-hidden="true">{label}{#if key}<kbd>{key}</kbd>{/if}</span>
 </button>
 
 <style>

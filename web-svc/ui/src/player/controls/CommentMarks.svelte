@@ -22,12 +22,13 @@
   button {
     position: absolute;
     z-index: 2;
-    bottom: -0.3125rem;
+    bottom: -0.4375rem;
     width: 1rem;
     height: 1rem;
     padding: 0;
     border: 0;
     background: radial-gradient(var(--media-text) 0 3px, rgb(0 0 0 / 60%) 3.5px 4.5px, transparent 5px);
+    forced-color-adjust: none;
     translate: -50%;
   }
 

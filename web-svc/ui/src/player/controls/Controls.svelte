@@ -266,7 +266,7 @@
 
     display: block;
     width: calc(100% - 0.5rem);
-    height: 1.25rem;
+    height: 1.5rem;
     margin: 0 0.25rem;
   }
 
@@ -387,6 +387,13 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+
+  /* Media Chrome shows the focus with a shadow, which contrast themes remove. */
+  @media (forced-colors: active) {
+    :is(media-time-range, media-volume-range):focus-within {
+      outline: 2px solid;
+    }
   }
 
   @media (pointer: coarse) {

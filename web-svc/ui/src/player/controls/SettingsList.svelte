@@ -3,6 +3,9 @@
   import { Check, ChevronLeft, Keyboard } from 'lucide';
   import { tick } from 'svelte';
   import Icon from '../../components/Icon.svelte';
+  import { focusFirstEntry } from '../../components/menu-focus';
+  import { usesKeyboard } from '../../lib/keyboard/focus';
+  import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
   import { m } from '../../paraglide/messages';
   import type { Setting } from './settings';
 
@@ -15,7 +18,7 @@
   let { open = $bindable(), button, settings, onHelp }: Props = $props();
 
   /** Phones have none, and browsers do not tell. Keyboards usually come with a mouse. */
-  const hasKeyboard = matchMedia('(any-hover: hover)').matches;
+  const hasKeyboard = matchMedia('(any-hover: hover)').matches || usesKeyboard();
   /** The setting whose choices are shown, by name. */
   let name: string | null = $state(null);
   let list: HTMLElement | null = $state(null);
@@ -63,6 +66,7 @@
       sideOffset={10}
       collisionPadding={8}
       preventScroll={false}
+      onfocus={focusFirstEntry}
       onkeydown={back}
       onEscapeKeydown={back}
       onInteractOutside={ignoreButton}
@@ -89,7 +93,7 @@
         {/each}
         {#if hasKeyboard}
           <DropdownMenu.Item class="menu-item" onSelect={onHelp}>
-            <Icon icon={Keyboard} />{m.player_keys()}<span class="end">?</span>
+            <Icon icon={Keyboard} />{m.player_keys()}{#if singleKeys.areOn}<span class="end">?</span>{/if}
           </DropdownMenu.Item>
         {/if}
       {/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import Dialog from '../../components/Dialog.svelte';
+  import SingleKeysSwitch from '../../components/SingleKeysSwitch.svelte';
   import { m } from '../../paraglide/messages';
   import { SHORTCUTS } from './shortcuts';
 
@@ -10,6 +11,7 @@
 </script>
 
 <Dialog title={m.player_keys()} bind:open>
+  <SingleKeysSwitch />
   <dl>
     {#each SHORTCUTS as shortcut, i (i)}
       <div>

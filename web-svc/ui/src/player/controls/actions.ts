@@ -47,6 +47,8 @@ export function perform(action: PlayerAction, media: HTMLVideoElement, controlle
 
 /** True when a key press is meant for what has the focus, for example a text field or an open menu. */
 export function isForFocusedControl(event: KeyboardEvent): boolean {
+  // The timeline's own step is a hundredth of the video, which can be anything from a frame to a minute.
+  if (event.target instanceof Element && event.target.matches('media-time-range')) return false;
   return event.composedPath().some((node) => {
     if (!(node instanceof Element)) return false;
     if (node instanceof HTMLElement && node.isContentEditable) return true;
