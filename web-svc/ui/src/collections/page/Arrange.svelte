@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { GripVertical } from 'lucide';
+  import { ArrowDown, ArrowUp, GripVertical, type IconNode } from 'lucide';
   import { flushSync, onDestroy } from 'svelte';
   import { changeCollection, listCollectionVideos, placeVideos, type Collection, type CollectionOrder } from '../../api/collections';
   import { explain } from '../../api/problem';
@@ -8,6 +8,7 @@
   import Thumbnail from '../../cards/Thumbnail.svelte';
   import Icon from '../../components/Icon.svelte';
   import type { VideoList } from '../../home/video-list.svelte';
+  import { revealFocus } from '../../lib/keyboard/focus';
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { OpenCollection } from './open-collection.svelte';
@@ -66,11 +67,14 @@
     const to = { ArrowUp: index - 1, ArrowDown: index + 1, Home: 0, End: Infinity }[event.key];
     if (to === undefined || drag.from !== null) return;
     event.preventDefault();
-    const handle = event.currentTarget;
+    moveWith(event.currentTarget, video, to);
+  }
+
+  function moveWith(button: HTMLElement, video: Video, to: number): void {
     flushSync(() => move(video, to));
-    // An element loses the focus when it moves in the document.
-    handle.focus();
-    handle.scrollIntoView({ block: 'nearest' });
+    // An element loses the focus when it moves in the document, and a held key repeats at once.
+    button.focus({ preventScroll: true });
+    revealFocus();
   }
 
   function onPointerDown(event: PointerEvent & { currentTarget: HTMLElement }, video: Video, index: number): void {
@@ -78,6 +82,19 @@
     if (row) drag.start(event, row, index, videos.items.length, (to) => move(video, to));
   }
 </script>
+
+{#snippet step(label: string, icon: IconNode, video: Video, to: number)}
+  <!-- At the end of the list, a disabled button would lose the focus. -->
+  <button
+    class="icon-button"
+    type="button"
+    aria-label={label}
+    aria-disabled={to < 0 || to >= videos.items.length}
+    onclick={(event) => moveWith(event.currentTarget, video, to)}
+  >
+    <Icon {icon} />
+  </button>
+{/snippet}
 
 <div class="chips">
   {#if !collection.is_saved}
@@ -102,16 +119,20 @@
       <Thumbnail {video} />
       <span class="title">{title}</span>
       {#if isManual}
-        <button
-          class="icon-button"
-          type="button"
-          aria-label={m.collections_handle({ title })}
-          aria-describedby={hintId}
-          onkeydown={(event) => onKeyDown(event, video, index)}
-          onpointerdown={(event) => onPointerDown(event, video, index)}
-        >
-          <Icon icon={GripVertical} />
-        </button>
+        <span class="buttons">
+          {@render step(m.edit_order_up({ title }), ArrowUp, video, index - 1)}
+          {@render step(m.edit_order_down({ title }), ArrowDown, video, index + 1)}
+          <button
+            class="icon-button handle"
+            type="button"
+            aria-label={m.collections_handle({ title })}
+            aria-describedby={hintId}
+            onkeydown={(event) => onKeyDown(event, video, index)}
+            onpointerdown={(event) => onPointerDown(event, video, index)}
+          >
+            <Icon icon={GripVertical} />
+          </button>
+        </span>
       {/if}
     </li>
   {/each}
@@ -153,6 +174,8 @@
     z-index: 2;
     background: var(--surface-raised);
     box-shadow: var(--shadow-menu);
+    /* Contrast themes show this in place of the shadow. */
+    outline: 1px solid transparent;
   }
 
   .number {
@@ -171,11 +194,23 @@
     display: none;
   }
 
-  button {
-    /* Bars cover the top and the bottom of the window. */
-    scroll-margin-block: 5rem;
+  .buttons {
+    display: flex;
+  }
+
+  .handle {
     cursor: grab;
     /* Otherwise, a finger would scroll the page. */
     touch-action: none;
+  }
+
+  @container sheet (max-width: 28rem) {
+    li {
+      grid-template-columns: minmax(1.5rem, auto) minmax(0, 1fr) auto;
+    }
+
+    li > :global(.thumb) {
+      display: none;
+    }
   }
 </style>
