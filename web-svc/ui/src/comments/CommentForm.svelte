@@ -4,6 +4,7 @@
   import { COMMENT_CHARS_MAX } from '../api/comments';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { usesKeyboard } from '../lib/keyboard/focus';
   import { m } from '../paraglide/messages';
 
   interface Props {
@@ -29,6 +30,8 @@
     event.preventDefault();
     const sent = text;
     if (attempt.busy || !sent.trim()) return;
+    // The button stays disabled until the field has text again.
+    if (usesKeyboard()) field?.focus();
     if ((await attempt.run(() => onSend(sent))) && text === sent) text = '';
   }
 

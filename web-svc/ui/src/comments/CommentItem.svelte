@@ -10,6 +10,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { formatAgo, formatDuration, formatMoment } from '../lib/format';
   import { inCourse } from '../lib/launch';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import { splitDescription } from '../watch/description-parts';
   import CommentForm from './CommentForm.svelte';
@@ -36,12 +37,12 @@
     const all: MenuEntry[] = [];
     if (is_own && open.mayWrite) all.push({ label: m.comments_edit(), icon: Pencil, onSelect: edit });
     if (manages && isFirst)
-      all.push({ label: pinned ? m.comments_unpin() : m.comments_pin(), icon: Pin, onSelect: () => mark({ pinned: !pinned }) });
+      all.push({ label: pinned ? m.comments_unpin() : m.comments_pin(), icon: Pin, onSelect: togglePin });
     if (manages && isFirst && !by_manager) {
       all.push({
         label: answered ? m.comments_mark_open() : m.comments_mark_answered(),
         icon: Check,
-        onSelect: () => mark({ answered: !answered }),
+        onSelect: toggleAnswered,
       });
     }
     if (is_own || manages) all.push({ label: m.comments_delete(), icon: Trash2, danger: true, onSelect: () => (isAsking = true) });
@@ -52,19 +53,34 @@
     [draft, isEditing] = [comment.text, true];
   }
 
-  function mark(marks: { pinned?: boolean; answered?: boolean }): void {
-    void attempt.run(() => changeComment(open.video, comment.id, marks).then(() => open.refresh()));
+  function change(request: () => Promise<unknown>, result: string): void {
+    void attempt.run(async () => {
+      await request();
+      await open.refresh();
+      tell(result);
+    });
+  }
+
+  function togglePin(): void {
+    const pinned = !comment.pinned;
+    change(() => changeComment(open.video, comment.id, { pinned }), pinned ? m.comments_told_pinned() : m.comments_told_unpinned());
+  }
+
+  function toggleAnswered(): void {
+    const answered = !comment.answered;
+    change(() => changeComment(open.video, comment.id, { answered }), answered ? m.comments_told_answered() : m.comments_told_open());
   }
 
   async function save(text: string): Promise<void> {
     await changeComment(open.video, comment.id, { text });
     await open.refresh();
     isEditing = false;
+    tell(m.comments_told_saved());
   }
 
   function remove(): void {
     isAsking = false;
-    void attempt.run(() => deleteComment(open.video, comment.id).then(() => open.refresh()));
+    change(() => deleteComment(open.video, comment.id), m.comments_told_deleted());
   }
 
   function jump(event: MouseEvent, time_s: number): void {

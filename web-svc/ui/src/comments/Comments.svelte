@@ -12,6 +12,7 @@
   import { Attempt } from '../lib/attempt.svelte';
   import { repeat } from '../lib/repeat';
   import { session } from '../lib/session.svelte';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
   import NewThread from './NewThread.svelte';
@@ -27,8 +28,12 @@
     comment?: string;
     /** Loads the video again. */
     onChange(): Promise<unknown>;
+    /** Reports if there is anything to show. */
+    onContent?(hasContent: boolean): void;
+    /** Runs before the page scrolls to a thread. */
+    onReveal?(): void;
   }
-  const { video, player, collection, comment, onChange }: Props = $props();
+  const { video, player, collection, comment, onChange, onContent, onReveal }: Props = $props();
 
   const TICK_MS = 1_000;
   /** Outside of a broadcast, only every so many ticks ask the server. */
@@ -71,6 +76,8 @@
     );
   });
 
+  $effect(() => onContent?.(Boolean(open.error || isShown)));
+
   $effect(() => {
     const linked = comment;
     void untrack(() => (linked ? follow(linked) : open.refresh()));
@@ -112,6 +119,7 @@
     const thread = await open.reveal(id);
     marked = thread?.id;
     if (!thread) return false;
+    onReveal?.();
     if (thread.at_ms !== null && !video.live) awaited_s = thread.at_ms / 1000;
     if (withReply) open.replyTo(thread.id);
     await tick();
@@ -129,16 +137,26 @@
     if (chosen) void open.choose(choiceOf(chosen));
   }
 
-  function change(request: () => Promise<unknown>): void {
-    void attempt.run(() => request().then(() => open.refresh()));
+  function change(request: () => Promise<unknown>, result: string): void {
+    void attempt.run(async () => {
+      await request();
+      await open.refresh();
+      tell(result);
+    });
   }
 
   function toggleClosed(): void {
-    change(() => closeDiscussion(video.id, open.choice, !page?.closed));
+    const closed = !page?.closed;
+    change(() => closeDiscussion(video.id, open.choice, closed), closed ? m.comments_told_closed() : m.comments_told_reopened());
   }
 
   function allowOnVideo(allow_comments: boolean): void {
-    change(() => changeVideo(video.id, { allow_comments }, null).then(onChange));
+    const result = allow_comments ? m.comments_told_on() : m.comments_told_off();
+    change(() => changeVideo(video.id, { allow_comments }, null).then(onChange), result);
+  }
+
+  function allowInCollection(id: string): void {
+    change(() => changeCollection(id, { allow_comments: true }), m.comments_told_on());
   }
 </script>
 
@@ -191,7 +209,7 @@
             {m.comments_allow_video()}
           </button>{/if}
         {#if id && can_manage}
-          <button class="button" type="button" onclick={() => change(() => changeCollection(id, { allow_comments: true }))}>
+          <button class="button" type="button" onclick={() => allowInCollection(id)}>
             {m.comments_allow_collection()}
           </button>
         {/if}

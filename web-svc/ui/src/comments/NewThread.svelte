@@ -4,6 +4,7 @@
   import type { Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import { formatDuration } from '../lib/format';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
   import CommentForm from './CommentForm.svelte';
@@ -37,6 +38,7 @@
     const at_ms = namesMoment && moment_ms > 0 ? moment_ms : undefined;
     await addComment(video.id, { ...open.choice, text, at_ms, private: wantsPrivacy || discussion.only_private });
     await open.refresh();
+    tell(m.comments_told_sent());
   }
 </script>
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { addComment, type Comment } from '../api/comments';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import CommentForm from './CommentForm.svelte';
   import CommentItem from './CommentItem.svelte';
@@ -21,6 +22,7 @@
     await addComment(open.video, { text, reply_to: thread.id });
     await open.refresh();
     [draft, open.replyingTo] = ['', null];
+    tell(m.comments_told_replied());
   }
 </script>
 
@@ -28,16 +30,21 @@
   <CommentItem comment={thread} {open} {duration_ms} {onTime} />
   <div class="replies">
     {#each thread.replies as comment (comment.id)}<CommentItem {comment} {open} {duration_ms} {onTime} />{/each}
-    {#if open.mayWrite && open.replyingTo === thread.id}
-      <CommentForm
-        label={m.comments_reply_to({ name: thread.author })}
-        action={m.comments_reply()}
-        bind:text={draft}
-        onSend={reply}
-        onCancel={() => (open.replyingTo = null)}
-      />
-    {:else if open.mayWrite}
-      <button class="button quiet" type="button" onclick={() => open.replyTo(thread.id)}>{m.comments_reply()}</button>
+    {#if open.mayWrite}
+      <!-- The focus stays in here when the form and the button replace each other. -->
+      <div>
+        {#if open.replyingTo === thread.id}
+          <CommentForm
+            label={m.comments_reply_to({ name: thread.author })}
+            action={m.comments_reply()}
+            bind:text={draft}
+            onSend={reply}
+            onCancel={() => (open.replyingTo = null)}
+          />
+        {:else}
+          <button class="button quiet" type="button" onclick={() => open.replyTo(thread.id)}>{m.comments_reply()}</button>
+        {/if}
+      </div>
     {/if}
   </div>
 </li>
@@ -50,7 +57,7 @@
   }
 
   .marked {
-    box-shadow: 0 0 0 1px var(--accent);
+    outline: 1px solid var(--accent);
   }
 
   .replies {
@@ -61,7 +68,8 @@
   }
 
   .quiet {
-    justify-self: start;
+    display: flex;
+    width: fit-content;
     margin: calc(-1 * var(--space-2)) 0 0 -0.875rem;
     color: var(--accent);
     font-size: var(--text-s);

@@ -6,6 +6,7 @@
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
 
   interface Props {
@@ -39,11 +40,13 @@
   async function turnDownloadsOff(): Promise<void> {
     const changed = await changeVideo(video.id, { allow_download: false }, null);
     allowsDownload = false;
+    tell(m.watch_told_downloads_off());
     onChange?.(changed.video);
   }
 
   async function release(): Promise<void> {
     const changed = await changeVideo(video.id, { released: true }, null);
+    tell(m.watch_told_shown());
     onChange?.(changed.video);
   }
 </script>

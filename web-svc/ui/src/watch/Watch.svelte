@@ -58,15 +58,20 @@
   const PATIENCE_MS = 1_500;
   let isLate = $state(false);
   const hasStarted = $derived(autoplay ? player.hasPicture : player.hasData);
-  const isPanelDue = $derived(hasStarted || isLate || (video !== null && !isPlayable(video)));
+  const isPanelDue = $derived(hasStarted || isLate || Boolean(comment) || (video !== null && !isPlayable(video)));
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
-  const areCommentsDue = $derived(session.user !== null && (isPanelDue || Boolean(comment)));
-  const comments = $derived(areCommentsDue ? import('../comments/Comments.svelte').catch(() => null) : null);
+  const areCommentsDue = $derived(session.user !== null && isPanelDue);
+  const comments = $derived(areCommentsDue ? loadComments() : null);
   const mayCount = $derived(session.hasCourses && !launch.token);
   const grade = $derived(mayCount ? loadOrExplain(() => import('../lti/grades/WebsiteGrade.svelte')) : null);
 
   let inTheatre = $state(readChoice(THEATRE) === 'on');
-  let tab: Tab = $state(untrack(() => (q ? 'transcript' : ((readChoice(TAB) as Tab | null) ?? 'next'))));
+  let tab = $state(untrack(() => (q ? 'transcript' : (readChoice(TAB) as Tab | null))));
+  const isHandIn = $derived(Boolean(video?.hand_in));
+  /** People open a hand-in for its feedback. Wide pages show the comments anyway, and keep the other tab. */
+  let wantsComments = $derived(Boolean(comment) || (isHandIn && !q));
+  let discussion: HTMLElement | undefined = $state();
+  let hasComments = $state(false);
   let side: HTMLElement | undefined = $state();
   let asked_s = untrack(() => start_s);
 
@@ -92,6 +97,12 @@
     return media ? untrack(() => keepPosition(media, save)) : undefined;
   });
 
+  /** Waits for the panel, too. Comments that moved into its tab later would lose their scroll position. */
+  async function loadComments(): Promise<typeof import('../comments/Comments.svelte') | null> {
+    const [loaded] = await Promise.all([import('../comments/Comments.svelte').catch(() => null), panel]);
+    return loaded;
+  }
+
   function save(position_s: number): void {
     if (watched.video) storePosition(watched.video, session.user !== null, position_s);
   }
@@ -103,6 +114,7 @@
 
   function choose(chosen: Tab): void {
     tab = chosen;
+    wantsComments = false;
     saveChoice(TAB, chosen);
   }
 
@@ -176,15 +188,38 @@
         {#if loaded}<loaded.default {id} {player} />{/if}
       {/await}
       {#if video}<VideoDetails {video} {watched} {player} />{/if}
-      {#await comments then loaded}
-        {#if video && loaded}<loaded.default {video} {player} {collection} {comment} onChange={() => watched.renew()} />{/if}
-      {/await}
+      <!-- On narrow pages, the panel moves this element into a tab. It has to be the last one here. -->
+      <div bind:this={discussion}>
+        {#await comments then loaded}
+          {#if video && loaded}
+            <loaded.default
+              {video}
+              {player}
+              {collection}
+              {comment}
+              onChange={() => watched.renew()}
+              onContent={(hasContent) => (hasComments = hasContent)}
+              onReveal={() => (wantsComments = true)}
+            />
+          {/if}
+        {/await}
+      </div>
     </div>
     <aside class="side" aria-label={m.watch_side()} bind:this={side}>
       {#if video && panel}
         {#await panel then loaded}
           {#if loaded}
-            <loaded.default {video} {player} {collection} {q} {start_s} {tab} onTab={choose} onChange={(changed) => watched.replace(changed)} />
+            <loaded.default
+              {video}
+              {player}
+              {collection}
+              {q}
+              {start_s}
+              wanted={wantsComments ? ['comments', tab] : [tab]}
+              comments={hasComments ? discussion : undefined}
+              onTab={choose}
+              onChange={(changed) => watched.replace(changed)}
+            />
           {/if}
         {/await}
       {/if}
@@ -304,36 +339,11 @@
 
     .player {
       --player-radius: 0;
-
-      position: sticky;
-      z-index: var(--layer-bar);
-      top: 0;
     }
 
     .portrait .player {
       --player-height: 62svh;
       --player-shape: auto;
-
-      position: relative;
-    }
-
-    /* A portrait video shrinks while the page scrolls, and the page moves up behind the room that it leaves. */
-    @supports (animation-timeline: scroll()) {
-      .portrait .player {
-        position: sticky;
-        height: 62svh;
-        pointer-events: none;
-      }
-
-      .portrait .player > :global(*) {
-        pointer-events: auto;
-      }
-
-      .portrait .player > :global(:first-child) {
-        animation: shrink linear both;
-        animation-timeline: scroll(root);
-        animation-range: 0 calc(62svh - 56.25vw);
-      }
     }
 
     .below {
@@ -358,6 +368,37 @@
 
     .player:has(:global(media-controller[userinactive]:not([mediapaused]))) .leave:not(:focus-visible) {
       opacity: 0;
+    }
+  }
+
+  /* The player stays at the top, unless it would cover most of the window. */
+  @media (max-width: 39.99rem) and (min-height: 30.01rem) and (orientation: portrait) {
+    .player {
+      z-index: var(--layer-bar);
+      top: 0;
+    }
+
+    .watch:not(.portrait) .player {
+      position: sticky;
+    }
+
+    /* A portrait video shrinks while the page scrolls, and the page moves up behind the room that it leaves. */
+    @supports (animation-timeline: scroll()) {
+      .portrait .player {
+        position: sticky;
+        height: 62svh;
+        pointer-events: none;
+      }
+
+      .portrait .player > :global(*) {
+        pointer-events: auto;
+      }
+
+      .portrait .player > :global(:first-child) {
+        animation: shrink linear both;
+        animation-timeline: scroll(root);
+        animation-range: 0 calc(62svh - 56.25vw);
+      }
     }
   }
 </style>

@@ -47,8 +47,13 @@ for (const [device, viewport] of Object.entries(WIDTHS)) {
       window.triton.video.pause();
       window.triton.video.currentTime = time_s;
     }, MOMENT_S);
+    if (device === 'phone') await pupil.page.getByRole('tab', { name: 'Comments' }).click();
     await expect(comments.getByRole('checkbox', { name: `At 0:${MOMENT_S}` })).toBeVisible();
     await comments.getByRole('textbox').fill(question);
+    // The comments move between their tab and their place below the description, and the draft moves with them.
+    await pupil.page.setViewportSize(WIDTHS.desktop);
+    await expect(pupil.page.getByRole('tab', { name: 'Comments' })).toHaveCount(0);
+    await pupil.page.setViewportSize(viewport);
     await comments.getByRole('button', { name: 'Send' }).click();
     await expect(comments.getByRole('listitem').getByText(question)).toBeVisible();
     await expect(pupil.page.locator('.comment-marks button')).toHaveCount(1);
@@ -61,7 +66,9 @@ for (const [device, viewport] of Object.entries(WIDTHS)) {
     await teacher.screenshot(`questions-${device}`);
     await teacher.page.getByRole('button', { name: /^Notices/ }).click();
     await teacher.page.getByRole('link', { name: 'Ada asked about “Mitosis”' }).click();
-    await teacher.page.getByRole('textbox', { name: 'Your reply to Ada' }).fill(answer);
+    await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeFocused();
+    await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeInViewport();
+    await teacher.page.keyboard.type(answer);
     await expect(teacher.page.locator('video')).toHaveJSProperty('currentTime', MOMENT_S);
     await teacher.screenshot(`answer-${device}`);
     await teacher.page.keyboard.press('Control+Enter');

@@ -1,5 +1,5 @@
 <script lang="ts" module>
-  export type Tab = 'next' | 'chapters' | 'transcript';
+  export type Tab = 'next' | 'chapters' | 'transcript' | 'comments';
 </script>
 
 <script lang="ts">
@@ -19,36 +19,56 @@
     /** Words to mark in the transcript. */
     q: string | undefined;
     start_s?: number;
-    /** The tab that the person wants. */
-    tab: Tab;
+    /** The panel shows the first of these tabs that it has. */
+    wanted: (Tab | null)[];
+    /** The discussion, if the video has one. It moves into a tab while the panel is below the description. */
+    comments: HTMLElement | undefined;
     onTab(tab: Tab): void;
     /** Gets the video after its captions have changed. */
     onChange(video: Video): void;
   }
-  const { video, player, collection, q, start_s, tab, onTab, onChange }: Props = $props();
+  const { video, player, collection, q, start_s, wanted, comments, onTab, onChange }: Props = $props();
+
+  /** Zero while the panel is beside the player. */
+  let widthBelow_px = $state(0);
+  const tabbed = $derived(widthBelow_px > 0 ? comments : undefined);
 
   const tabs = $derived([
     { value: 'next', name: m.watch_next() },
     ...(video.chapters.length > 0 ? [{ value: 'chapters', name: m.watch_chapters() }] : []),
     ...(video.captions.length > 0 ? [{ value: 'transcript', name: m.watch_transcript() }] : []),
+    ...(tabbed ? [{ value: 'comments', name: m.comments_title() }] : []),
   ]);
   // Not every video has chapters and captions. The choice stays for the next one.
-  const shown = $derived(tabs.some(({ value }) => value === tab) ? tab : 'next');
+  const shown = $derived(wanted.find((tab) => tabs.some(({ value }) => value === tab)) ?? 'next');
+
+  /** Moves the element, because a second discussion would lose the drafts when somebody turns a tablet. */
+  function takeComments(tab: HTMLElement): () => void {
+    const element = tabbed;
+    const home = element?.parentElement;
+    if (element) tab.append(element);
+    return () => element && home?.append(element);
+  }
 </script>
 
-{#if tabs.length > 1}
-  <Tabs.Root class="watch-tabs" value={shown} onValueChange={(value) => onTab(value as Tab)}>
+<div class="when-below" bind:clientWidth={widthBelow_px}></div>
+<Tabs.Root class="watch-tabs" bind:value={() => shown, (value) => onTab(value as Tab)}>
+  {#if tabs.length > 1}
     <Tabs.List class="segments" aria-label={m.watch_side()}>
       {#each tabs as { value, name } (value)}<Tabs.Trigger {value}>{name}</Tabs.Trigger>{/each}
     </Tabs.List>
-    <Tabs.Content class="tab" value="next" tabindex={-1}><UpNext {video} {player} {collection} isShown={shown === 'next'} /></Tabs.Content>
-    <Tabs.Content class="tab" value="chapters" tabindex={-1}>{#if shown === 'chapters'}<ChapterList {video} {player} />{/if}</Tabs.Content>
-    <Tabs.Content class="tab" value="transcript" tabindex={-1}>{#if shown === 'transcript'}<Transcript {video} {player} {q} {start_s} {onChange} />{/if}</Tabs.Content>
-  </Tabs.Root>
-{:else}
-  <h2>{m.watch_next()}</h2>
-  <div class="tab"><UpNext {video} {player} {collection} isShown /></div>
-{/if}
+  {:else}
+    <h2>{m.watch_next()}</h2>
+  {/if}
+  <Tabs.Content value="next" tabindex={-1}>
+    {#snippet child({ props })}
+      <div {...tabs.length > 1 ? props : {}} class="tab"><UpNext {video} {player} {collection} isShown={shown === 'next'} /></div>
+    {/snippet}
+  </Tabs.Content>
+  <Tabs.Content class="tab" value="chapters" tabindex={-1}>{#if shown === 'chapters'}<ChapterList {video} {player} />{/if}</Tabs.Content>
+  <Tabs.Content class="tab" value="transcript" tabindex={-1}>{#if shown === 'transcript'}<Transcript {video} {player} {q} {start_s} {onChange} />{/if}</Tabs.Content>
+  <Tabs.Content class="tab" value="comments" tabindex={-1}><div class="comments" {@attach takeComments}></div></Tabs.Content>
+</Tabs.Root>
 
 <style>
   h2 {
@@ -69,7 +89,6 @@
     margin: 0.625rem 0.625rem 0;
   }
 
-  .tab,
   :global(.watch-tabs > .tab) {
     display: flex;
     flex: 1;
@@ -77,8 +96,7 @@
     min-height: 0;
   }
 
-  :global(.watch-tabs .tab-head),
-  .tab :global(.tab-head) {
+  :global(.watch-tabs .tab-head) {
     display: flex;
     flex: none;
     align-items: center;
@@ -89,22 +107,49 @@
     font-size: var(--text-s);
   }
 
-  :global(.watch-tabs .tab-list),
-  .tab :global(.tab-list) {
+  :global(.watch-tabs .tab-list) {
     flex: 1;
     padding: 0 0.5rem 0.75rem;
     overflow-y: auto;
     scrollbar-width: thin;
   }
 
+  .comments :global(section) {
+    margin: 0;
+    padding: var(--space-3) var(--space-4) var(--space-4);
+    border: 0;
+  }
+
+  @container sheet (min-width: 62.01rem) {
+    .when-below {
+      display: none;
+    }
+  }
+
+  @container sheet (max-width: 26rem) {
+    :global(.watch-tabs > .segments > *) {
+      flex: 1 1 auto;
+      padding-inline: var(--space-1);
+    }
+
+    :global(.watch-tabs > .segments) {
+      flex-wrap: wrap;
+    }
+  }
+
   @media (max-width: 39.99rem) {
-    /* The tabs stay below the player, so that people can read the transcript while they watch. */
+    :global(.watch-tabs > .segments) {
+      margin: var(--space-3) var(--space-4) 0;
+    }
+  }
+
+  /* The tabs stay below the player, so that people can read the transcript while they watch. */
+  @media (max-width: 39.99rem) and (min-height: 30.01rem) and (orientation: portrait) {
     :global(.watch-tabs > .segments) {
       position: sticky;
       /* Above the lengths of videos. */
       z-index: 2;
       top: calc(56.25vw + var(--space-2));
-      margin: var(--space-3) var(--space-4) 0;
       background: linear-gradient(var(--fill), var(--fill)), var(--surface);
       box-shadow: 0 0 0 var(--space-2) var(--surface);
     }

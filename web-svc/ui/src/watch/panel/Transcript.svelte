@@ -117,7 +117,7 @@
     if (event.key === 'Enter') show(match + (event.shiftKey ? -1 : 1));
     else if (event.key !== 'Escape') return;
     else if (words) words = '';
-    else event.currentTarget.blur();
+    else list?.focus({ preventScroll: true });
     event.preventDefault();
   }
 
@@ -316,7 +316,8 @@
     }
   }
 
-  @media (max-width: 39.99rem) {
+  /* The player stays above it. */
+  @media (max-width: 39.99rem) and (min-height: 30.01rem) and (orientation: portrait) {
     .transcript {
       max-height: calc(100svh - 56.25vw - 9rem);
     }
