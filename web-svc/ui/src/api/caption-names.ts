@@ -9,6 +9,12 @@ const LANGUAGES =
   'ar be bg bn ca cs cy da de el en eo es es-419 et eu fa fi fr ga gl he hi hr hu hy id is it ja ka ko la lt lv mk ms nb nl ' +
   'pl pt pt-BR ro ru sk sl sr sv th tr uk vi zh-Hans zh-Hant';
 
+/** Languages that the server transcribes, but for which Chromium has no name. */
+const MISSING_NAMES = new Map([
+  ['ba', 'Bashkir'],
+  ['bo', 'Tibetan'],
+]);
+
 export interface Named {
   language: string;
   name: string;
@@ -24,7 +30,8 @@ export function languageName(tag: string, locale = regionalLocale()): string {
   tag = withoutTrackNumber(tag);
   if (tag === 'und') return m.player_unknown_language();
   try {
-    return new Intl.DisplayNames(locale, { type: 'language', fallback: 'code' }).of(tag) ?? tag;
+    const name = new Intl.DisplayNames(locale, { type: 'language', fallback: 'code' }).of(tag) ?? tag;
+    return MISSING_NAMES.get(name) ?? name;
   } catch {
     return tag;
   }

@@ -24,7 +24,10 @@
 
   const { transcription } = $derived(video);
   const isOpen = $derived(isTranscribing(video));
+  /** A transcription that waits can still be stopped. */
+  const isUnavailable = $derived(Boolean(video.speech_is_off) && !isOpen);
   const status = $derived.by(() => {
+    if (isUnavailable) return m.edit_speech_unavailable();
     if (transcription?.speech_is_off) return m.edit_speech_off();
     switch (transcription?.state) {
       case 'queued':
@@ -65,7 +68,7 @@
     <h3 id={headingId}>{m.edit_speech()}</h3>
     <p class={transcription?.state === 'failed' ? 'failed' : 'muted'} role="status">{status}</p>
   </div>
-  <div class="controls">
+  <div class="controls" hidden={isUnavailable}>
     {#if transcription && isOpen}
       <div class="work muted number">
         {[transcription.language && languageName(transcription.language), formatPercent(transcription.progress)]

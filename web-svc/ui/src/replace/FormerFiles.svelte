@@ -8,6 +8,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatBytes, formatDate } from '../lib/format';
+  import { tell } from '../lib/tell';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
 
@@ -39,7 +40,11 @@
   function deleteDoomed(): void {
     const file = doomed;
     doomed = null;
-    if (file) void changing.run(async () => onChange(await deleteFormerFile(id, file.id)));
+    if (!file) return;
+    void changing.run(async () => {
+      onChange(await deleteFormerFile(id, file.id));
+      tell(m.replace_told_deleted({ name: file.file_name }));
+    });
   }
 </script>
 

@@ -10,10 +10,12 @@
   import { formatBytes, formatBytesOf } from '../lib/format';
   import { launch } from '../lib/launch';
   import { cutPath } from '../lib/route';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import PendingEdit from '../watch/PendingEdit.svelte';
   import { renewOpenVideo, type WatchedVideo } from '../watch/watched-video.svelte';
   import FormerFiles from './FormerFiles.svelte';
+  import { replacementRefusal } from './refusal';
   import { Replacement, replacements } from './replacement.svelte';
 
   interface Props {
@@ -26,6 +28,8 @@
   const cancelling = new Attempt();
   const upload = $derived(replacements.get(video.id));
   const isBusy = $derived((upload !== undefined && !upload.error) || files.replacement !== null);
+  const refusal = $derived(replacementRefusal(video));
+  const refusalId = $props.id();
   let chooser: HTMLInputElement | undefined = $state();
 
   function choose({ currentTarget: field }: { currentTarget: HTMLInputElement }): void {
@@ -36,7 +40,15 @@
   }
 
   function cancelPending(): void {
-    void cancelling.run(async () => watched.replace(await cancelReplacement(video.id)));
+    void cancelling.run(async () => {
+      watched.replace(await cancelReplacement(video.id));
+      tell(m.replace_told_kept());
+    });
+  }
+
+  function cancelUpload(): void {
+    upload?.cancel();
+    tell(m.replace_told_kept());
   }
 </script>
 
@@ -60,11 +72,18 @@
   </div>
   <div class="buttons">
     {#if canBeCut(video)}<a class="button" href={cutPath(video.id)}><Icon icon={Scissors} />{m.cut_title()}</a>{/if}
-    <button class="button" type="button" disabled={isBusy} onclick={() => chooser?.click()}>
+    <button
+      class="button"
+      type="button"
+      disabled={isBusy || refusal !== null}
+      aria-describedby={refusal ? refusalId : undefined}
+      onclick={() => chooser?.click()}
+    >
       <Icon icon={Replace} />{m.replace_choose()}
     </button>
     <input type="file" hidden aria-label={m.replace_choose()} bind:this={chooser} onchange={choose} />
   </div>
+  {#if refusal}<p id={refusalId}>{refusal}</p>{/if}
   {#if upload?.error}
     <Notice error={upload.error}><button class="button" type="button" onclick={() => upload.cancel()}>{m.shell_close()}</button></Notice>
   {:else if upload && !files.replacement}
@@ -75,7 +94,7 @@
         <ProgressBar {label} share={upload.sent_bytes / upload.file.size} />
         <p class="number">{upload.setback ?? formatBytesOf(upload.sent_bytes, upload.file.size)}</p>
       </div>
-      <button class="button" type="button" onclick={() => upload.cancel()}>{m.replace_cancel()}</button>
+      <button class="button" type="button" onclick={cancelUpload}>{m.replace_cancel()}</button>
     </div>
   {/if}
   <PendingEdit {video} {watched}>

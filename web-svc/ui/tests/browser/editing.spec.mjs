@@ -65,6 +65,7 @@ test('the editor cuts by keys, with a mouse and by the transcript', async ({ les
   });
 
   await test.step('a mouse drags handles and selects parts', async () => {
+    expect((await page.getByRole('slider', { name: 'Start of part 1' }).boundingBox()).width).toBeGreaterThanOrEqual(24);
     await dragOnTimeline(page, 1, 41);
     await dragOnTimeline(page, 200.5, 150.5);
     await button('Remove up to here').click();
@@ -171,6 +172,8 @@ test('saved cuts reach the viewers, and survive a replaced file', async ({ insta
 
   await test.step('a cancelled replacement leaves nothing behind', async () => {
     await session.visit(`/v/${id}/edit#file`);
+    await expect(page.getByText('Speech recognition is off on this site')).toBeVisible();
+    await expect(button('Create captions')).toHaveCount(0);
     const release = await holdPatches(page);
     const sending = page.waitForRequest((request) => request.method() === 'PATCH');
     await chooser.setInputFiles(secondTake);

@@ -153,6 +153,7 @@ test('My videos creates captions for a selection, and the Edit page stops that',
   await session.visit(`/v/${id}/edit#captions`);
   await button(page, 'Stop').click();
   await expect(page.getByLabel('Spoken language')).toBeVisible();
+  await expect(page.getByRole('option', { name: /^[a-z]{2,3}$/ }), 'languages without a name').toHaveCount(0);
   expect(await transcription()).toBeNull();
 });
 
