@@ -7,6 +7,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatDate } from '../lib/format';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import { deviceName } from './device-name';
 
@@ -45,8 +46,10 @@
         await Promise.all(chosen.slice(i, i + ENDED_AT_ONCE).map(({ id }) => endSession(id)));
       }
     });
-    if (isDone) asking = false;
     load();
+    if (!isDone) return;
+    asking = false;
+    tell(m.account_told_signed_out());
   }
 </script>
 

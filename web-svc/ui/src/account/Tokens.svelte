@@ -7,6 +7,7 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatDate } from '../lib/format';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import AddToken from './AddToken.svelte';
 
@@ -41,6 +42,7 @@
     const id = doomed?.id;
     if (!id || !(await revoking.run(() => revokeToken(id)))) return;
     asking = false;
+    tell(m.account_told_revoked());
     load();
   }
 

@@ -5,6 +5,7 @@
   import { bytesToGigabytes, formatQuota, gigabytesToBytes } from '../lib/format';
   import { session } from '../lib/session.svelte';
   import AddressField from '../mail/AddressField.svelte';
+  import { tell } from '../lib/tell';
   import { m } from '../paraglide/messages';
   import GroupsField from './GroupsField.svelte';
   import RoleField from './RoleField.svelte';
@@ -43,7 +44,9 @@
     const isSaved = await attempt.run(async () => {
       onChange(await changeUser(person.id, changes()));
     }, explainUserChange);
-    if (isSaved) onDone();
+    if (!isSaved) return;
+    tell(m.people_saved());
+    onDone();
   }
 </script>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { FileUp, GraduationCap, Mail, QrCode, RotateCw, ShieldCheck, Smartphone, UserPlus, Users } from 'lucide';
+  import { Mail, RotateCw, ShieldCheck, Users } from 'lucide';
   import { onMount, untrack } from 'svelte';
   import { changeUser, explainUserChange, type Role, type User, type UserPatch } from '../api/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../api/invitations';
@@ -22,6 +22,7 @@
   import GroupList from './bulk/GroupList.svelte';
   import ImportPeople from './bulk/ImportPeople.svelte';
   import InvitationLink from './bulk/InvitationLink.svelte';
+  import PeopleTools from './bulk/PeopleTools.svelte';
   import InvitationRow from './InvitationRow.svelte';
   import { PeopleList } from './people-list.svelte';
   import PersonDialog, { type PersonAction } from './PersonDialog.svelte';
@@ -150,14 +151,7 @@
 
 <div class="section-head">
   <h1>{m.shell_people()}</h1>
-  <div class="chips">
-    <button class="button" type="button" onclick={() => (task = 'list')}><Icon icon={Users} />{m.people_groups()}</button>
-    <a class="button" href="/year-end"><Icon icon={GraduationCap} />{m.year_title()}</a>
-    <button class="button" type="button" onclick={() => (task = 'factor')}><Icon icon={Smartphone} />{m.account_factor()}</button>
-    <button class="button" type="button" onclick={() => (task = 'import')}><Icon icon={FileUp} />{m.people_import()}</button>
-    <button class="button" type="button" onclick={() => (task = 'class')}><Icon icon={QrCode} />{m.people_invite_class()}</button>
-    <button class="button primary" type="button" onclick={() => (task = 'add')}><Icon icon={UserPlus} />{m.people_add()}</button>
-  </div>
+  <PeopleTools onTask={(chosen) => (task = chosen)} />
 </div>
 
 {#if loading.error}
@@ -281,7 +275,7 @@
   }
 
   .toolbar {
-    position: sticky;
+    position: var(--sticky);
     z-index: 3;
     top: var(--topbar);
     display: grid;

@@ -10,6 +10,7 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'collection-link-created': m.people_activity_collection_link_created,
   'collection-link-ended': m.people_activity_collection_link_ended,
   'hand-in-link-created': m.people_activity_hand_in_link_created,
+  'hand-in-link-changed': m.people_activity_hand_in_link_changed,
   'hand-in-link-ended': m.people_activity_hand_in_link_ended,
   'attendance-started': m.people_activity_attendance_started,
   'attendance-stopped': m.people_activity_attendance_stopped,

@@ -84,12 +84,15 @@ test('a person sets up a second factor, signs in with a recovery code, and turns
 test('an administrator demands a second factor from creators, and resets a lost one', async ({ admin, openSession }) => {
   const { id } = await admin.send('POST', '/users', { ...BEN, role: 'creator' });
   const passwordLink = await admin.send('POST', `/users/${id}/password-link`, {});
+  const ada = await admin.send('POST', '/users', { name: 'ada', role: 'viewer' });
+  await admin.send('POST', `/users/${ada.id}/password-link`, {});
   const newPassword = 'another long password';
   const ben = await openSession();
 
   await test.step('the administrator demands it', async () => {
     await admin.visit('/people');
     await button(admin.page, 'Second factor').click();
+    await expect(admin.page.getByRole('checkbox', { name: 'Viewer Set up: 0 of 1' }), 'Ada has no password yet').toBeVisible();
     await admin.page.getByRole('checkbox', { name: 'Creator Set up: 0 of 1' }).check();
     await admin.picture('factor-demand');
     await button(admin.page, 'Save').click();

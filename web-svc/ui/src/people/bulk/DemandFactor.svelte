@@ -34,10 +34,12 @@
     edited = roles.includes(role) ? roles.filter((other) => other !== role) : [...roles, role];
   }
 
-  /** Leaves out people who cannot sign in with a password. */
+  /** Counts the people who have a password or have yet to choose one. Others sign in elsewhere. */
   function progress(role: Role): string {
     const found = counts.find((count) => count.role === role);
-    return found ? m.people_factor_count({ count: found.with_second_factor, total: found.with_password }) : '';
+    if (!found) return '';
+    const total = found.with_password + (found.with_password_link ?? 0);
+    return m.people_factor_count({ count: found.with_second_factor, total });
   }
 
   async function save(event: SubmitEvent): Promise<void> {

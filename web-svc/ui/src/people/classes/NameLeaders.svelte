@@ -5,6 +5,7 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { session } from '../../lib/session.svelte';
+  import { tell } from '../../lib/tell';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -40,6 +41,7 @@
     if (!(await attempt.run(() => setLeaders(group, chosen)))) return;
     // Administrators can name themselves.
     void session.load();
+    tell(m.people_saved());
     onSave();
   }
 </script>

@@ -171,4 +171,19 @@
   span.muted {
     font-size: var(--text-s);
   }
+
+  @container sheet (max-width: 30rem) {
+    li {
+      grid-template-columns: repeat(2, minmax(0, 1fr));
+      padding-block: var(--space-2);
+    }
+
+    li > p {
+      grid-column: 1 / -1;
+    }
+
+    strong {
+      display: inline;
+    }
+  }
 </style>
