@@ -1,17 +1,16 @@
 import { expect, it, vi } from 'vitest';
-import { changeAllVideos, listAll } from '../../src/api/collections';
-import { entryActions, releaseAll } from '../../src/collections/page/entry-actions';
+import { changeAllVideos } from '../../src/api/collections';
+import { entryActions, release } from '../../src/collections/page/entry-actions';
 import { toaster } from '../../src/lib/toast.svelte';
 
-vi.mock('../../src/api/collections', () => ({ changeAllVideos: vi.fn(), listAll: vi.fn() }));
+vi.mock('../../src/api/collections', () => ({ changeAllVideos: vi.fn() }));
 vi.mock('../../src/cards/video-actions', () => ({}));
 
 const page = { collection: { id: 'home' }, load: vi.fn() };
 
 it('a release skips videos with pending edits, and says so', async () => {
   const ready = { id: 'a', collection: 'home', audience: { withheld: 'hand-in' } };
-  listAll.mockResolvedValue([ready, { ...ready, id: 'b', cuts: { pending: {} } }, { ...ready, id: 'c', files: { replacement: {} } }]);
-  await releaseAll('home', page);
+  await release([ready, { ...ready, id: 'b', cuts: { pending: {} } }, { ...ready, id: 'c', files: { replacement: {} } }], page);
   expect(changeAllVideos.mock.calls).toEqual([[[ready], { released: true }]]);
   expect(toaster.current.text).toContain('The others can watch 1 video now. 2 videos cannot');
 });
