@@ -6,6 +6,7 @@
   import Icon from '../components/Icon.svelte';
   import { formatLeft } from '../lib/format';
   import { singleKeys } from '../lib/keyboard/single-keys.svelte';
+  import { loadOrExplain } from '../lib/load-code';
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { reportPlayed } from '../statistics/played-reports';
@@ -15,7 +16,6 @@
   import { isForFocusedControl, perform } from './controls/actions';
   import Controls from './controls/Controls.svelte';
   import { doubleTap } from './controls/double-tap';
-  import ShortcutHelp from './controls/ShortcutHelp.svelte';
   import { actionFor, type PlayerAction } from './controls/shortcuts';
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
@@ -58,6 +58,8 @@
   let controller: (HTMLElement & { fullscreenElement: HTMLElement }) | undefined = $state();
   const captionChoice = new CaptionChoice();
   let helpOpen = $state(false);
+  // Few people open the help, and its files would delay the first picture.
+  let ShortcutHelp: (typeof import('./controls/ShortcutHelp.svelte'))['default'] | undefined = $state.raw();
   let flash = $state('');
   let flashTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -128,9 +130,14 @@
 
   function act(action: PlayerAction): void {
     if (!media || !controller) return;
-    if (action.do === 'help') helpOpen = !helpOpen;
+    if (action.do === 'help') void toggleHelp();
     else if (action.do === 'toggle-theatre') onTheatre();
     else show(action.do === 'toggle-captions' ? toggleCaptions() : perform(action, media, controller, video.chapters));
+  }
+
+  async function toggleHelp(): Promise<void> {
+    ShortcutHelp ??= (await loadOrExplain(() => import('./controls/ShortcutHelp.svelte')))?.default;
+    if (ShortcutHelp) helpOpen = !helpOpen;
   }
 
   function onVolumeChange(): void {
@@ -240,7 +247,7 @@
   {#if flash}<div class="flash" role="status">{flash}</div>{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>
-<ShortcutHelp bind:open={helpOpen} />
+{#if ShortcutHelp}<ShortcutHelp bind:open={helpOpen} />{/if}
 
 <style>
   media-controller {

@@ -37,7 +37,7 @@
     { value: 'next', name: m.watch_next() },
     ...(video.chapters.length > 0 ? [{ value: 'chapters', name: m.watch_chapters() }] : []),
     ...(video.captions.length > 0 ? [{ value: 'transcript', name: m.watch_transcript() }] : []),
-    ...(tabbed ? [{ value: 'comments', name: m.comments_title() }] : []),
+    ...(tabbed ? [{ value: 'comments', name: m.watch_comments() }] : []),
   ]);
   // Not every video has chapters and captions. The choice stays for the next one.
   const shown = $derived(wanted.find((tab) => tabs.some(({ value }) => value === tab)) ?? 'next');
