@@ -6,6 +6,7 @@ import { prepared } from './support/installation.mjs';
 import { activate, expectTold, expectVisibleFocus, press, tabTo } from './support/keyboard-steps.mjs';
 import { expectStart, untilLoaded } from './support/playback.mjs';
 import { ADMIN } from './support/session.mjs';
+import { holdPatches } from './support/upload-steps.mjs';
 
 /** The bars stay in place in the high window, and scroll away in the low one. */
 const WINDOWS = { 'on a small phone': { width: 320, height: 568 }, 'at 400 % zoom': { width: 320, height: 256 } };
@@ -89,7 +90,11 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
     await test.step('sharing', async () => {
       await activate(button(page, 'Share'), BACK);
       await tabTo(dialog.getByRole('tab', { selected: true }), BACK);
+      await activate(dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button'));
+      await expect(dialog.getByRole('radio', { checked: true })).toBeFocused();
+      await press(page, 'ArrowUp');
       await activate(button(dialog, 'Copy link'));
+      await expect.poll(async () => (await teacher.send('GET', `/videos/${videos[0]}`)).visibility).toBe('internal');
       await teacher.screenshot(`keyboard-share-${viewport.height}`);
       await activate(button(dialog, 'Done'), BACK);
       await expect(button(page, 'Share')).toBeFocused();
@@ -110,3 +115,21 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
     });
   });
 }
+
+test('a busy button gets the focus back, and its message covers no control', async ({ admin }) => {
+  const { page } = admin;
+  const save = button(page, 'Save name');
+  await page.setViewportSize(WINDOWS['on a small phone']);
+  await admin.visit('/account');
+  const release = await holdPatches(page, '**/api/v1/**');
+  await page.getByLabel('Your name').fill('Mira Lind');
+  await activate(save);
+  await expect(save).toBeDisabled();
+  await expect(save.locator('..')).toBeFocused();
+  release();
+  await expect(save).toBeFocused();
+
+  // The message stays while the pointer is on it.
+  await page.locator('.toast').hover();
+  await tabTo(page.getByRole('main').locator('a, button').filter({ visible: true }).last());
+});
