@@ -17,6 +17,8 @@ fn main() {
     // Checkouts with the same target directory share this output. The absolute path makes cargo notice another checkout.
     let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     println!("cargo::rerun-if-changed={}", package.join("build.rs").display());
+    // The compiler notices a change of an embedded file, but not a new one.
+    println!("cargo::rerun-if-changed={}", package.join("languages").display());
     if Path::new(PAGE).is_dir() || is_clippy() {
         return;
     }

@@ -1,4 +1,5 @@
 //! The lowest layer: helpers that know no feature.
 
+pub mod catalogue;
 pub(crate) mod events;
 pub mod http;

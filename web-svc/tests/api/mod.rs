@@ -5,6 +5,7 @@ pub(crate) mod accounts;
 pub(crate) mod collections;
 mod comments;
 mod https;
+mod languages;
 mod live;
 pub(crate) mod lti;
 mod newer_records;

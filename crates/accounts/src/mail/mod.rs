@@ -7,6 +7,7 @@ pub(crate) mod limits;
 pub(crate) mod routes;
 pub(crate) mod signed_links;
 
+use http::{HeaderMap, header::ACCEPT_LANGUAGE};
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
@@ -42,8 +43,9 @@ pub enum Letter {
     PasswordReset {
         /// `None` if the request leads to no mail. It is committed all the same, so that it takes equally long.
         person: Option<UserId>,
-        /// The language of the request, for people who have none yet.
-        is_german: bool,
+        /// For people who have no language yet.
+        #[serde(flatten)]
+        language: RequestLanguage,
     },
     Confirmation {
         person: UserId,
@@ -76,6 +78,26 @@ impl Letter {
             record.expires_at = record.created_at + TRIED_FOR;
         }
         record
+    }
+}
+
+/// The language that a request names first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RequestLanguage {
+    language: Option<String>,
+    /// Version 0.3 writes only this field, and cannot read a letter without it.
+    is_german: bool,
+}
+
+impl RequestLanguage {
+    pub fn of(headers: &HeaderMap) -> Self {
+        let accepted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let first = accepted.split([',', ';', '-']).next().filter(|code| check_language(code).is_ok());
+        Self { language: first.map(str::to_owned), is_german: first == Some("de") }
+    }
+
+    pub fn code(&self) -> &str {
+        self.language.as_deref().unwrap_or(if self.is_german { "de" } else { "en" })
     }
 }
 

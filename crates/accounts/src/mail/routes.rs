@@ -5,7 +5,7 @@ use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use http::{HeaderMap, StatusCode, header::ACCEPT_LANGUAGE};
+use http::{HeaderMap, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use triton_api::{
     ProblemType, UserId,
@@ -20,7 +20,7 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::{Letter, Purpose, limits::Counted};
+use super::{Letter, Purpose, RequestLanguage, limits::Counted};
 use crate::{
     Accounts, Identity, NotedChange, Unaudited, identity::group_authority::GroupAuthority, people::users,
     records::UserRecord,
@@ -53,8 +53,8 @@ pub(crate) async fn reset_password(
         {
             person = None;
         }
-        let is_german = headers.get(ACCEPT_LANGUAGE).is_some_and(|languages| languages.as_bytes().starts_with(b"de"));
-        let change = Letter::PasswordReset { person, is_german }.record().add_to(Change::new())?;
+        let language = RequestLanguage::of(&headers);
+        let change = Letter::PasswordReset { person, language }.record().add_to(Change::new())?;
         accounts.journal().commit(change).await?;
     }
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))

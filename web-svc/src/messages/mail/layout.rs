@@ -11,8 +11,11 @@ use quick_xml::escape::escape;
 use triton_http::ApiError;
 
 use super::smtp::Smtp;
+use crate::base::catalogue::Catalogue;
 
 const SUBJECT_CHARS_MAX: usize = 150;
+/// French has them inside of quotes and before colons.
+const NO_BREAK_SPACES: [char; 2] = ['\u{a0}', '\u{202f}'];
 const BODY_STYLE: &str =
     "margin:0 auto;max-width:560px;padding:24px;font:16px/1.5 system-ui,sans-serif;overflow-wrap:anywhere";
 const BUTTON_STYLE: &str =
@@ -20,7 +23,7 @@ const BUTTON_STYLE: &str =
 
 pub(super) struct Mail {
     pub(super) to: String,
-    pub(super) is_german: bool,
+    pub(super) catalogue: &'static Catalogue,
     pub(super) subject: String,
     pub(super) blocks: Vec<Block>,
     /// The address to which mail programs post to unsubscribe.
@@ -99,7 +102,7 @@ impl Mail {
             "<!doctype html>\n<html lang=\"{}\">\n<meta charset=\"utf-8\">\n\
              <meta name=\"viewport\" content=\"width=device-width\">\n\
              <body><div style=\"{BODY_STYLE}\">\n<h1 style=\"font-size:20px\">{}</h1>\n{}\n</div></body>\n</html>\n",
-            if self.is_german { "de" } else { "en" },
+            self.catalogue.language(),
             safe(site),
             paragraphs.join("\n")
         )
@@ -108,7 +111,9 @@ impl Mail {
 
 /// Without line breaks, a title cannot pose as a header or as a paragraph of ours.
 fn one_line(text: &str) -> String {
-    let words = text.split(|letter: char| letter.is_whitespace() || letter.is_control());
+    let separates =
+        |letter: char| (letter.is_whitespace() || letter.is_control()) && !NO_BREAK_SPACES.contains(&letter);
+    let words = text.split(separates);
     words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
 }
 

@@ -20,6 +20,7 @@ use triton_metadata::{
 use super::reading;
 use crate::{
     app::App,
+    base::catalogue::Catalogue,
     messages::{mail, outbox::WAITING_MAX},
 };
 
@@ -116,7 +117,7 @@ impl NoticeMailer {
         {
             last = Some(person);
             let Some(identity) = app.accounts.identity_of(person).await? else { continue };
-            if !reading::within(app, &identity, &window, false).await?.is_empty() {
+            if !reading::within(app, &identity, &window, Catalogue::english()).await?.is_empty() {
                 change = mail::notices_letter(person, &window).add_to(change)?;
                 mails += 1;
             }

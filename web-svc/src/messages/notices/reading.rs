@@ -19,7 +19,7 @@ use triton_metadata::{
 };
 
 use super::{texts, warnings};
-use crate::{app::App, library::collections::entries, teaching::comments};
+use crate::{app::App, base::catalogue::Catalogue, library::collections::entries, teaching::comments};
 
 /// The number of videos and comments that one list looks at.
 const SUBJECTS_MAX: u32 = 500;
@@ -30,14 +30,14 @@ pub(super) async fn current(
     app: &App,
     caller: &Identity,
     only_unread: bool,
-    is_german: bool,
+    catalogue: &Catalogue,
 ) -> Result<Vec<Notice>, ApiError> {
     let (now, Some(person)) = (clock::now(), caller.viewer_id()) else { return Ok(Vec::new()) };
     let read_at = entries::saved_by(app, person).await?.notices_read_at.filter(|_| only_unread);
     let floor = (now - NOTICES_KEPT_FOR).max(read_at.unwrap_or(Timestamp::UNIX_EPOCH));
     let window =
         NoticeWindow { floor, after: None, until: NoticeMark { revision: i64::MAX, at: now }, kinds: Vec::new() };
-    within(app, caller, &window, is_german).await
+    within(app, caller, &window, catalogue).await
 }
 
 /// The notices of a window that the caller may see now, the newest first.
@@ -45,7 +45,7 @@ pub(crate) async fn within(
     app: &App,
     caller: &Identity,
     window: &NoticeWindow,
-    is_german: bool,
+    catalogue: &Catalogue,
 ) -> Result<Vec<Notice>, ApiError> {
     let Some(id) = caller.viewer_id() else { return Ok(Vec::new()) };
     let (saved, user) = (entries::saved_by(app, id).await?, app.accounts.user(id).await?);
@@ -71,7 +71,7 @@ pub(crate) async fn within(
     }
     let finish = |(topic, mut notice): (Topic, Notice)| {
         notice.path = texts::path(topic.kind, &notice);
-        notice.text = texts::sentence(topic.kind, &notice, is_german);
+        notice.text = texts::sentence(topic.kind, &notice, catalogue);
         notice
     };
     Ok(list.notices.into_iter().take(NOTICES_MAX).map(finish).collect())

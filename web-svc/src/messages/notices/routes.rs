@@ -1,7 +1,7 @@
 //! Lists a person's notices, and marks them as read.
 
 use axum::{Extension, extract::State, response::IntoResponse};
-use http::{HeaderMap, StatusCode, header::ACCEPT_LANGUAGE};
+use http::{HeaderMap, StatusCode};
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
     clock,
@@ -17,6 +17,7 @@ use utoipa_axum::router::OpenApiRouter;
 use super::reading;
 use crate::{
     app::App,
+    base::catalogue::Catalogue,
     library::{access::Viewer, collections::entries},
 };
 
@@ -41,8 +42,7 @@ async fn list(
     Query(NoticeQuery { unread }): Query<NoticeQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Notices>, ApiError> {
-    let is_german = headers.get(ACCEPT_LANGUAGE).is_some_and(|languages| languages.as_bytes().starts_with(b"de"));
-    let items = reading::current(&app, &caller, unread, is_german).await?;
+    let items = reading::current(&app, &caller, unread, Catalogue::for_request(&headers)).await?;
     Ok(Json(Notices { unread: items.iter().filter(|notice| notice.unread).count(), items }))
 }
 

@@ -1,7 +1,10 @@
 //! The sentence and the page of each notice. The bell, mails and `tritonctl` all show these.
 
-use triton_api::rest::notice::Notice;
+use jiff::Timestamp;
+use triton_api::{clock, rest::notice::Notice};
 use triton_metadata::records::{CollectionRecord, NoticeEntry, NoticeKind};
+
+use crate::base::catalogue::Catalogue;
 
 /// A notice without its video and its texts. `collection` is set only if the reader may know it.
 pub(super) fn blank(entry: &NoticeEntry, collection: Option<&CollectionRecord>) -> Notice {
@@ -39,66 +42,37 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
     }
 }
 
-pub(super) fn sentence(kind: NoticeKind, notice: &Notice, is_german: bool) -> String {
-    let quoted = |title: &Option<String>| {
-        let title = title.as_deref().unwrap_or_default();
-        if is_german { format!("„{title}“") } else { format!("“{title}”") }
+pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue) -> String {
+    let key = match kind {
+        NoticeKind::NewVideo => "notice-new-video",
+        NoticeKind::Broadcast => "notice-live",
+        NoticeKind::Shared if notice.video_id.is_none() => "notice-shared-collection",
+        NoticeKind::Shared => "notice-shared-video",
+        NoticeKind::Question => "notice-question",
+        NoticeKind::Reply => "notice-reply",
+        NoticeKind::Feedback => "notice-feedback",
+        NoticeKind::HandIn => "notice-hand-in",
+        NoticeKind::Due => "notice-due",
+        NoticeKind::Reminder => "notice-reminder",
+        NoticeKind::Deletion => "notice-deletion",
+        NoticeKind::Failed => "notice-failed",
+        NoticeKind::Warning | NoticeKind::Unknown => "notice-warning",
     };
-    let (video, course, count) = (quoted(&notice.video_title), quoted(&notice.collection_title), notice.count);
-    let by = notice.by.as_deref().unwrap_or(if is_german { "Jemand" } else { "Somebody" });
-    // The reader's time zone is unknown here, so a date could be wrong by a day.
-    let hours = notice.deadline.map_or(0, |deadline| triton_api::clock::now().duration_until(deadline).as_hours());
-    let (soon, bald) = match (hours + 12) / 24 {
-        _ if hours < 24 => ("within a day".to_owned(), "in weniger als einem Tag".to_owned()),
-        1 => ("in one day".to_owned(), "in einem Tag".to_owned()),
-        days => (format!("in {days} days"), format!("in {days} Tagen")),
-    };
-    let (english, german) = match (kind, count) {
-        (NoticeKind::NewVideo, 1) => (format!("New in {course}: {video}"), format!("Neu in {course}: {video}")),
-        (NoticeKind::NewVideo, _) => {
-            (format!("{count} new videos in {course}"), format!("{count} neue Videos in {course}"))
-        }
-        (NoticeKind::Broadcast, _) => (format!("{video} is live now"), format!("{video} ist jetzt live")),
-        (NoticeKind::Shared, 1) => {
-            let title = if notice.video_id.is_some() { video } else { course };
-            (format!("{by} shared {title} with you"), format!("{by} hat {title} mit dir geteilt"))
-        }
-        (NoticeKind::Shared, _) => {
-            (format!("{count} videos were shared with you"), format!("{count} Videos wurden mit dir geteilt"))
-        }
-        (NoticeKind::Question, 1) => (format!("{by} asked about {video}"), format!("{by} hat eine Frage zu {video}")),
-        (NoticeKind::Question, _) => (format!("{count} questions about {video}"), format!("{count} Fragen zu {video}")),
-        (NoticeKind::Reply, 1) => (format!("{by} replied at {video}"), format!("{by} hat bei {video} geantwortet")),
-        (NoticeKind::Reply, _) => (format!("{count} replies at {video}"), format!("{count} Antworten bei {video}")),
-        (NoticeKind::Feedback, _) => {
-            (format!("{by} gave feedback on {video}"), format!("{by} hat Rückmeldung zu {video} gegeben"))
-        }
-        (NoticeKind::HandIn, 1) => {
-            (format!("{by} handed in {video} for {course}"), format!("{by} hat {video} für {course} abgegeben"))
-        }
-        (NoticeKind::HandIn, _) => (
-            format!("{count} videos were handed in for {course}"),
-            format!("{count} Videos wurden für {course} abgegeben"),
-        ),
-        (NoticeKind::Due, _) => (format!("{course} is due {soon}"), format!("{course} ist {bald} fällig")),
-        (NoticeKind::Reminder, _) => {
-            (format!("{by} reminds you to watch {course}"), format!("{by} erinnert dich daran, {course} anzusehen"))
-        }
-        (NoticeKind::Deletion, _) => (
-            format!("The videos of {course} go to the trash {soon}"),
-            format!("Die Videos von {course} kommen {bald} in den Papierkorb"),
-        ),
-        (NoticeKind::Failed, 1) => {
-            (format!("{video} could not be processed"), format!("{video} konnte nicht verarbeitet werden"))
-        }
-        (NoticeKind::Failed, _) => (
-            format!("{count} videos could not be processed"),
-            format!("{count} Videos konnten nicht verarbeitet werden"),
-        ),
-        (NoticeKind::Warning | NoticeKind::Unknown, _) => {
-            let text = notice.finding.as_ref().map(|finding| finding.text.as_str()).unwrap_or_default();
-            (text.to_owned(), format!("Die Installation braucht Aufmerksamkeit: {text}"))
-        }
-    };
-    if is_german { german } else { english }
+    let by = notice.by.clone().unwrap_or_else(|| catalogue.text("notice-somebody", &[]));
+    let finding = notice.finding.as_ref().map(|finding| finding.text.as_str());
+    let placeholders = [
+        ("video", notice.video_title.as_deref().unwrap_or_default().into()),
+        ("collection", notice.collection_title.as_deref().unwrap_or_default().into()),
+        ("by", by.into()),
+        ("count", notice.count.into()),
+        ("days", notice.deadline.map_or(0, days_until).into()),
+        ("finding", finding.unwrap_or_default().into()),
+    ];
+    catalogue.text(key, &placeholders)
+}
+
+/// Returns 0 for less than a day. The reader's time zone is unknown here, so a date could be wrong by a day.
+fn days_until(deadline: Timestamp) -> i64 {
+    let hours = clock::now().duration_until(deadline).as_hours();
+    if hours < 24 { 0 } else { (hours + 12) / 24 }
 }

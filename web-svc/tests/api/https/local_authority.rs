@@ -61,7 +61,7 @@ async fn authority_lasts_and_renews_the_certificate() {
     let mut site = LocalSite::start(&[]).await;
     let hash = X509::from_pem(site.authority.as_bytes()).unwrap().digest(MessageDigest::sha256()).unwrap();
     let fingerprint = hash.iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":");
-    let german = site.admin.request(Method::GET, "/trust").header("accept-language", "fr-CH, de;q=0.8, en;q=0.5");
+    let german = site.admin.request(Method::GET, "/trust").header("accept-language", "sv-SE, de;q=0.8, en;q=0.5");
     let page = german.send().await.unwrap().text().await.unwrap().replace("<wbr>", "");
     for part in [&fingerprint, "<svg", "Zertifikat herunterladen", &site.url] {
         assert!(page.contains(part), "{part}: {page}");

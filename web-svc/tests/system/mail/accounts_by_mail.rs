@@ -51,6 +51,22 @@ async fn forgotten_password_gives_a_link_for_one_hour_and_reveals_no_account() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reset_is_in_the_language_of_the_person_or_else_of_the_request() {
+    let server = MailServer::start(&[]).await;
+    let (web, admin) = server.with_app().await;
+    add_pupil(&admin, "ida", json!({})).await;
+    add_pupil(&admin, "tom", json!({"language": "es"})).await;
+    for name in ["ida", "tom"] {
+        let request = Caller::anonymous(&web.origin).request(Method::POST, RESETS).header("accept-language", "fr-CA");
+        assert_eq!(request.json(&json!({"name": name})).send().await.unwrap().status(), 202);
+    }
+    let french = server.mail("ida", 1).await;
+    assert!(french["plain"].as_str().unwrap().contains("votre compte «\u{a0}ida\u{a0}»"), "{french}");
+    assert!(french["html"].as_str().unwrap().contains(r#"<html lang="fr">"#), "{french}");
+    assert_eq!(server.mail("tom", 1).await["headers"]["subject"], "Una nueva contraseña para TritonTube");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn mailbox_does_not_replace_the_second_factor() {
     let server = MailServer::start(&[]).await;
     let (web, admin) = server.with_app().await;

@@ -16,14 +16,9 @@ use triton_api::rest::certificate::route;
 use triton_http::{ApiError, public_url::own_origin, server::tls::Encrypted};
 
 use super::HttpsSite;
-use crate::operation::https::RootCertificate;
+use crate::{base::catalogue::Catalogue, operation::https::RootCertificate};
 
 const FRAME: &str = include_str!("trust.html");
-/// The language, the title and the content. The first one is the default.
-const TEXTS: [(&str, &str, &str); 2] = [
-    ("en", "Trust this site", include_str!("trust.en.html")),
-    ("de", "Dieser Website vertrauen", include_str!("trust.de.html")),
-];
 const CONTENT_SECURITY_POLICY: &str =
     "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'self'";
 
@@ -48,11 +43,11 @@ pub(super) async fn page(
     let address = format!("{}{}", origin.trim_end_matches(":80"), route::TRUST);
     let code = QrCode::new(&address).map_err(|_| ApiError::bad_request("The host name is too long."))?;
     let code = code.render::<svg::Color<'_>>().build();
-    let (language, title, content) = text_for(&request);
+    let (catalogue, content) = Catalogue::for_request(&request).document("trust.html");
     let page = FRAME
-        .replace("{content}", content)
-        .replace("{language}", language)
-        .replace("{title}", title)
+        .replace("{content}", &content)
+        .replace("{language}", catalogue.language())
+        .replace("{title}", &escape(catalogue.text("trust-title", &[])))
         .replace("{code}", code.find("<svg").and_then(|start| code.get(start..)).unwrap_or_default())
         // A line may break after each byte.
         .replace("{fingerprint}", &root.fingerprint.replace(':', ":<wbr>"))
@@ -65,11 +60,4 @@ pub(super) async fn page(
 
 fn root(site: &HttpsSite) -> Result<RootCertificate, ApiError> {
     site.https.root().ok_or_else(|| ApiError::not_found("This site has no authority of its own to install."))
-}
-
-/// Browsers list their languages in the order of preference.
-fn text_for(request: &HeaderMap) -> (&'static str, &'static str, &'static str) {
-    let accepted = request.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let mut languages = accepted.split(',').filter_map(|language| language.trim().split(['-', ';']).next());
-    languages.find_map(|language| TEXTS.into_iter().find(|text| text.0 == language)).unwrap_or(TEXTS[0])
 }

@@ -1,0 +1,92 @@
+### German. The English file explains the placeholders.
+
+notice-somebody = Jemand
+notice-new-video =
+    { $count ->
+        [1] Neu in „{ $collection }“: „{ $video }“
+       *[other] { $count } neue Videos in „{ $collection }“
+    }
+notice-live = „{ $video }“ ist jetzt live
+notice-shared-collection = { $by } hat „{ $collection }“ mit dir geteilt
+notice-shared-video =
+    { $count ->
+        [1] { $by } hat „{ $video }“ mit dir geteilt
+       *[other] { $count } Videos wurden mit dir geteilt
+    }
+notice-question =
+    { $count ->
+        [1] { $by } hat eine Frage zu „{ $video }“
+       *[other] { $count } Fragen zu „{ $video }“
+    }
+notice-reply =
+    { $count ->
+        [1] { $by } hat bei „{ $video }“ geantwortet
+       *[other] { $count } Antworten bei „{ $video }“
+    }
+notice-feedback = { $by } hat Rückmeldung zu „{ $video }“ gegeben
+notice-hand-in =
+    { $count ->
+        [1] { $by } hat „{ $video }“ für „{ $collection }“ abgegeben
+       *[other] { $count } Videos wurden für „{ $collection }“ abgegeben
+    }
+notice-due =
+    { $days ->
+        [0] „{ $collection }“ ist in weniger als einem Tag fällig
+        [one] „{ $collection }“ ist in einem Tag fällig
+       *[other] „{ $collection }“ ist in { $days } Tagen fällig
+    }
+notice-reminder = { $by } erinnert dich daran, „{ $collection }“ anzusehen
+notice-deletion =
+    { $days ->
+        [0] Die Videos von „{ $collection }“ kommen in weniger als einem Tag in den Papierkorb
+        [one] Die Videos von „{ $collection }“ kommen in einem Tag in den Papierkorb
+       *[other] Die Videos von „{ $collection }“ kommen in { $days } Tagen in den Papierkorb
+    }
+notice-failed =
+    { $count ->
+        [1] „{ $video }“ konnte nicht verarbeitet werden
+       *[other] { $count } Videos konnten nicht verarbeitet werden
+    }
+notice-warning = Die Installation braucht Aufmerksamkeit: { $finding }
+
+mail-greeting = Hallo { $name },
+mail-link-end =
+    { $days ->
+        [1] Der Link läuft bald ab.
+       *[other] Der Link gilt { $days } Tage.
+    }
+mail-unsubscribe = Diese Mails abbestellen
+
+mail-invitation-subject = Deine Einladung zu { $site }
+mail-invitation = Du bist zu { $site } eingeladen.
+mail-invitation-by = { $by } lädt dich zu { $site } ein.
+mail-invitation-button = Konto erstellen
+
+mail-password-subject = Wähle dein Passwort für { $site }
+mail-password = Du kannst jetzt ein Passwort für { $site } wählen. Dein Benutzername ist: { $name }
+mail-password-button = Passwort wählen
+
+mail-reset-subject = Ein neues Passwort für { $site }
+mail-reset = Jemand hat für dein Konto „{ $name }“ ein neues Passwort angefordert.
+mail-reset-button = Neues Passwort wählen
+mail-reset-end = Der Link funktioniert einmal und gilt eine Stunde. Wenn du das nicht warst, ignoriere diese Mail. Dein Passwort bleibt dann gleich.
+
+mail-confirmation-subject = Bestätige deine Adresse für { $site }
+mail-confirmation = Bitte bestätige, dass diese Adresse zum Konto „{ $name }“ gehört.
+mail-confirmation-button = Adresse bestätigen
+mail-confirmation-end = Der Link gilt einen Tag. Wenn das nicht dein Konto ist, ignoriere diese Mail.
+
+mail-reminder-subject = Erinnerung: { $collection }
+mail-reminder = { $by } erinnert dich daran, „{ $collection }“ anzusehen.
+mail-reminder-button = Jetzt ansehen
+
+mail-notices-subject =
+    { $count ->
+        [one] { $count } Mitteilung von { $site }
+       *[other] { $count } Mitteilungen von { $site }
+    }
+
+mail-test-subject = Testmail von { $site }
+mail-test = Der Mailserver funktioniert.
+
+trust-title = Dieser Website vertrauen
