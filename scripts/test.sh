@@ -24,6 +24,7 @@ readonly STAGES=(
   'test-system browser 360'
   'test-system checkers 120'
   'test-release build-release 0'
+  'test-release translations 0'
   'test-release containers 0'
   'test-release package 0'
   'test-release schemathesis 0'
@@ -95,6 +96,14 @@ stage_build_release() {
   scripts/ui.sh
   # These programs get jemalloc, as those of users do. With a test among the targets, the dependencies keep their features.
   cargo build --workspace --locked --test media --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
+}
+
+stage_translations() {
+  # In the other tiers, a new text may still lack its translations.
+  export TRITON_ALL_TRANSLATED=1
+  npm --prefix web-svc/ui run --silent messages
+  (cd web-svc/ui && npx vitest run languages)
+  scripts/rust-tests.sh "($RUST_TESTS) & test(/^api::languages::/)" --test web
 }
 
 stage_containers() { scripts/compose.sh smoke; }

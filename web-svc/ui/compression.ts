@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { Plugin, Rollup } from 'vite';
 
 const LIMIT_KIB = 80;
+const BEST = { level: 9 };
 const HOME_PAGE = '/src/home/Home.svelte';
 
 /** web-svc sends `NAME.gz` in place of `NAME` to browsers that accept it. */
@@ -17,14 +18,14 @@ export function compression(): Plugin {
       const chunks = Object.values(bundle).filter((file) => file.type === 'chunk');
       const first = chunks.filter((chunk) => chunk.isEntry);
       if (!first.some((chunk) => chunk.moduleIds.some((id) => id.endsWith(HOME_PAGE)))) this.error(`${HOME_PAGE} is not in the first file`);
-      const bytes = withImports(first, chunks).reduce((sum, chunk) => sum + gzipSync(chunk.code).length, 0);
+      const bytes = withImports(first, chunks).reduce((sum, chunk) => sum + gzipSync(chunk.code, BEST).length, 0);
       const message = `The home page loads ${(bytes / 1024).toFixed(1)} KiB of compressed JavaScript. The limit is ${LIMIT_KIB} KiB.`;
       if (bytes > LIMIT_KIB * 1024) this.error(message);
       this.info(message);
     },
     async writeBundle({ dir = '' }, bundle) {
       const files = Object.values(bundle).filter(({ fileName }) => /\.(js|css)$/.test(fileName));
-      const contents = files.map((file) => ({ name: `${file.fileName}.gz`, data: gzipSync(file.type === 'chunk' ? file.code : file.source) }));
+      const contents = files.map((file) => ({ name: `${file.fileName}.gz`, data: gzipSync(file.type === 'chunk' ? file.code : file.source, BEST) }));
       await Promise.all(contents.map(({ name, data }) => writeFile(path.join(dir, name), data)));
     },
   };

@@ -3,14 +3,15 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 import { compression } from './compression.ts';
 import { headStart } from './head-start.ts';
+import { translations } from './translations.ts';
 
 /** `npm run dev` uses this web-svc. In production, web-svc serves the page itself. */
 const server = process.env.TRITON_URL ?? 'http://127.0.0.1:8080';
 
 export default defineConfig({
   plugins: [
-    // src/lib/language.svelte.ts decides, so no strategy reads or stores anything.
-    paraglideVitePlugin({ project: './project.inlang', outdir: './src/paraglide', strategy: ['preferredLanguage', 'baseLocale'], emitReadme: false }),
+    paraglideVitePlugin({ project: './project.inlang', outdir: './src/paraglide', emitReadme: false }),
+    translations(),
     svelte(),
     headStart(),
     compression(),

@@ -1,5 +1,6 @@
 import { mount } from 'svelte';
 import App from './App.svelte';
+import { language } from './lib/language.svelte';
 import { JOIN_PATH } from './lib/route';
 import { site } from './site/site.svelte';
 import './styles/tokens.css';
@@ -19,8 +20,7 @@ if (!target) throw new Error('index.html has no #app element');
 
 site.start();
 
-if (location.pathname.startsWith('/lti/') && location.pathname !== JOIN_PATH) {
-  void import('./lti/Launch.svelte').then(({ default: Launch }) => mount(Launch, { target }));
-} else {
-  mount(App, { target });
-}
+const isLaunch = location.pathname.startsWith('/lti/') && location.pathname !== JOIN_PATH;
+const root = isLaunch ? import('./lti/Launch.svelte').then((code) => code.default) : App;
+
+void Promise.all([root, language.start()]).then(([Root]) => mount(Root, { target }));

@@ -1,5 +1,6 @@
 /** E-mail: the test, forgotten passwords, reminders, and the links in mails. */
 
+import { language } from '../lib/language.svelte';
 import { api, bodyOf, patiently } from './operations';
 import { RequestFailed } from './problem';
 import type { components } from './schema';
@@ -16,8 +17,9 @@ export function testMail(to: string): Promise<MailTestResult> {
   return bodyOf(api.POST('/api/v1/mail/test', { body: { to } }));
 }
 
+/** The mail is in the language of the page, if the account has none yet. */
 export async function resetPassword(name: string): Promise<void> {
-  await api.POST('/api/v1/password-resets', { body: { name } });
+  await api.POST('/api/v1/password-resets', { body: { name }, headers: { 'accept-language': language.current } });
 }
 
 export async function mailPasswordLink(id: string): Promise<void> {

@@ -1,6 +1,6 @@
 /** The notices under the bell. */
 
-import { getLocale } from '../paraglide/runtime';
+import { language } from '../lib/language.svelte';
 import { api, bodyOf } from './operations';
 import type { components } from './schema';
 
@@ -12,7 +12,7 @@ export async function countUnread(signal: AbortSignal): Promise<number> {
 
 /** The server writes the sentences, so it has to know the language of the page. */
 export async function listNotices(): Promise<Notice[]> {
-  return (await bodyOf(api.GET('/api/v1/notifications', { headers: { 'accept-language': getLocale() } }))).items;
+  return (await bodyOf(api.GET('/api/v1/notifications', { headers: { 'accept-language': language.current } }))).items;
 }
 
 export async function markRead(until: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** RFC 9457 problem documents, and how a failed request is told to a person. */
 
+import { language } from '../lib/language.svelte';
 import { m } from '../paraglide/messages';
-import { baseLocale, getLocale } from '../paraglide/runtime';
 import type { components } from './schema';
 import type { Video } from './video';
 
@@ -64,7 +64,7 @@ export function noAnswer(): RequestFailed {
 
 /** The server writes English texts. In other languages, the page has its own, which are less detailed. */
 export function readsServerTexts(): boolean {
-  return getLocale() === baseLocale;
+  return language.current === 'en';
 }
 
 /** The reason why a video could not be processed, or null if it is unknown. */

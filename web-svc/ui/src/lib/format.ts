@@ -2,11 +2,11 @@
 
 import { TITLE_CHARS_MAX, type Video } from '../api/video';
 import { m } from '../paraglide/messages';
-import { getLocale } from '../paraglide/runtime';
+import { language } from './language.svelte';
 
 /** The language of the page in the regional form that the browser prefers, such as `en-GB`. */
 export function regionalLocale(languages: readonly string[] = globalThis.navigator?.languages ?? []): string {
-  const locale = getLocale();
+  const locale = language.current;
   return languages.find((tag) => tag === locale || tag.startsWith(`${locale}-`)) ?? locale;
 }
 
@@ -61,7 +61,7 @@ function hoursMinutesSeconds(duration_ms: number): [number, number, number] {
 }
 
 /** A rough time without seconds: "1 min", "40 min", "2 hr". Some regional forms are longer, such as "7 mins". */
-export function formatRough(duration_ms: number, locale: string = getLocale()): string {
+export function formatRough(duration_ms: number, locale = language.current): string {
   const minutes = Math.max(1, Math.round(duration_ms / 60_000));
   return minutes < 90 ? formatUnit(minutes, 'minute', 'short', locale) : formatUnit(Math.round(minutes / 60), 'hour', 'short', locale);
 }
@@ -74,7 +74,7 @@ export function formatAbout(duration_ms: number): string {
 /** The rest of a video: "7 min left", or "35 sec left" if it is short. */
 export function formatLeft(duration_ms: number): string {
   const isShort = duration_ms < 90_000;
-  return m.shell_left({ time: isShort ? formatUnit(Math.round(duration_ms / 1000), 'second', 'short', getLocale()) : formatRough(duration_ms) });
+  return m.shell_left({ time: isShort ? formatUnit(Math.round(duration_ms / 1000), 'second', 'short', language.current) : formatRough(duration_ms) });
 }
 
 function formatUnit(count: number, unit: string, unitDisplay: 'short' | 'long', locale: string): string {
@@ -90,27 +90,27 @@ export function formatNumber(value: number, locale = regionalLocale()): string {
   return new Intl.NumberFormat(locale).format(value);
 }
 
-const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+const BYTE_PREFIXES = ['', 'k', 'M', 'G', 'T'];
 
 /** Decimal units, as on the packaging of disks: 999 B, 1.0 kB, 14 MB. */
 export function formatBytes(bytes: number, locale = regionalLocale()): string {
-  const { value, unit } = inUnit(bytes);
-  return `${formatDigits(value, unit !== 'B' && value < 9.95 ? 1 : 0, locale)} ${unit}`;
+  const { value, unit, factor } = inUnit(bytes);
+  return `${formatDigits(value, factor > 1 && value < 9.95 ? 1 : 0, locale)} ${unit}`;
 }
 
 /** "3.9 of 6.1 GB". */
 export function formatBytesOf(done_bytes: number, total_bytes: number, locale = regionalLocale()): string {
   const { value: total, unit, factor } = inUnit(total_bytes);
-  const digits = unit !== 'B' && total < 9.95 ? 1 : 0;
+  const digits = factor > 1 && total < 9.95 ? 1 : 0;
   const done = formatDigits(Math.min(done_bytes, total_bytes) / factor, digits, locale);
   return m.shell_done_of({ done, total: `${formatDigits(total, digits, locale)} ${unit}` });
 }
 
 function inUnit(bytes: number): { value: number; unit: string; factor: number } {
   let index = 0;
-  while (bytes / 1000 ** index >= 999.5 && index < BYTE_UNITS.length - 1) index += 1;
+  while (bytes / 1000 ** index >= 999.5 && index < BYTE_PREFIXES.length - 1) index += 1;
   const factor = 1000 ** index;
-  return { value: Math.max(0, bytes) / factor, unit: BYTE_UNITS[index] ?? 'B', factor };
+  return { value: Math.max(0, bytes) / factor, unit: `${BYTE_PREFIXES[index]}${m.language_byte_symbol()}`, factor };
 }
 
 function formatDigits(value: number, digits: number, locale: string): string {

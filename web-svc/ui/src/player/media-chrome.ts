@@ -8,8 +8,12 @@ import 'media-chrome/media-preview-time-display';
 import 'media-chrome/media-time-range';
 import 'media-chrome/media-volume-range';
 import 'media-chrome/lang/de';
-import { language } from '../lib/language.svelte';
+import { addTranslation } from 'media-chrome/utils/i18n';
+import { translation } from '../lib/translation.svelte';
 
+/** The language for the player's `lang` attribute. Gives Media Chrome its texts first, if they came with a catalogue. */
 export function playerLanguage(): string {
-  return language.current;
+  const { language, catalogue } = translation;
+  if (catalogue) addTranslation(language, catalogue.player);
+  return language;
 }

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { isAborted, request } from '../../src/api/client';
 import { captionWarnings } from '../../src/api/caption-warnings';
 import type { Caption, Video } from '../../src/api/video';
-import { baseLocale, overwriteGetLocale } from '../../src/paraglide/runtime';
+import { translation } from '../../src/lib/translation.svelte';
 import { explain, explainFailure, noAnswer, parseProblem, RequestFailed } from '../../src/api/problem';
 
 const PROBLEM = 'application/problem+json';
@@ -60,10 +60,12 @@ it('an error of the page itself is not blamed on the server', () => {
 
 describe('on a German page', () => {
   const inGerman = <T>(read: () => T): T => {
-    overwriteGetLocale(() => 'de');
+    translation.language = 'de';
     return read();
   };
-  afterEach(() => overwriteGetLocale(() => baseLocale));
+  afterEach(() => {
+    translation.language = 'en';
+  });
 
   it('a problem has no English words', () => {
     const refused = { type: 'urn:tritontube:problem:unprocessable', title: 'The content cannot be accepted', status: 422, detail: 'Line 6: no.' };

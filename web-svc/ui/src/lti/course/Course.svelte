@@ -44,7 +44,7 @@
     const [info, collection] = await Promise.all([getLaunch(), getCollection(id).catch(() => null)]);
     if (isNew && info.video && !info.picker) navigation.replace(watchPath(info.video));
     launch.isOfVideo = Boolean(info.video);
-    if (info.locale) language.suggest(info.locale);
+    if (info.locale) await language.suggest(info.locale);
     course.title = collection?.title ?? info.platform;
     course.info = info;
   }
