@@ -36,8 +36,7 @@
     const { is_own, by_manager, pinned, answered } = comment;
     const all: MenuEntry[] = [];
     if (is_own && open.mayWrite) all.push({ label: m.comments_edit(), icon: Pencil, onSelect: edit });
-    if (manages && isFirst)
-      all.push({ label: pinned ? m.comments_unpin() : m.comments_pin(), icon: Pin, onSelect: togglePin });
+    if (manages && isFirst) all.push({ label: pinned ? m.comments_unpin() : m.comments_pin(), icon: Pin, onSelect: togglePin });
     if (manages && isFirst && !by_manager) {
       all.push({
         label: answered ? m.comments_mark_open() : m.comments_mark_answered(),

@@ -22,7 +22,11 @@ export function keepFocus(): void {
   addEventListener('focusin', follow, true);
   addEventListener('focusout', checkSoon, true);
   addEventListener('focus', checkSoon);
-  new MutationObserver(noteChanges).observe(document.body, { subtree: true, childList: true, attributeFilter: ['disabled', 'hidden', 'open'] });
+  new MutationObserver(noteChanges).observe(document.body, {
+    subtree: true,
+    childList: true,
+    attributeFilter: ['disabled', 'hidden', 'open'],
+  });
 }
 
 /** Returns true if the last input was a key. */
