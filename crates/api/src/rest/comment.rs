@@ -72,7 +72,8 @@ pub struct Discussion {
     pub title: Option<String>,
     /// True for the discussion of the video's own audience.
     pub own: bool,
-    /// True if the video or the collection allows comments. Otherwise nobody reads or writes any.
+    /// True if the video or the collection allows comments. Otherwise nobody reads or writes any, except private
+    /// ones between the managers and the sender of a hand-in.
     pub enabled: bool,
     /// True if the caller manages it.
     pub can_manage: bool,

@@ -30,6 +30,8 @@ pub(super) struct Discussion {
     pub(super) collection: Option<CollectionRecord>,
     pub(super) access: ThreadAccess,
     pub(super) is_enabled: bool,
+    /// True if comments are off, but the managers and the sender of a hand-in can still exchange private ones.
+    is_only_for_feedback: bool,
     /// True if the caller may learn the id of its collection. That of an unlisted one opens all its videos.
     is_known: bool,
 }
@@ -120,7 +122,7 @@ impl<'a> Visit<'a> {
 
     /// Returns true if all new threads of the caller are private. So feedback on a hand-in stays private after its release.
     pub(super) fn is_only_private(&self, discussion: &Discussion) -> bool {
-        self.video.is_unreleased() || discussion.access == ThreadAccess::Own
+        self.video.is_unreleased() || discussion.is_only_for_feedback || discussion.access == ThreadAccess::Own
     }
 
     pub(super) fn view(&self, discussion: &Discussion) -> DiscussionView {
@@ -148,13 +150,18 @@ impl<'a> Visit<'a> {
     fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
         let (caller, video) = (self.caller, self.video);
         let is_in_audience = may_discuss(caller, video, self.collections.home.as_ref(), Some(collection));
-        let is_sender = video.collection == Some(collection.id) && self.is_sender();
-        let access = access(may_collection(caller, Action::Manage, collection), is_in_audience, is_sender)?;
+        let is_home = video.collection == Some(collection.id);
+        let is_sender = is_home && self.is_sender();
+        let manages = may_collection(caller, Action::Manage, collection);
+        let is_allowed = video.allow_comments || collection.allow_comments;
+        let is_only_for_feedback = !is_allowed && is_home && video.hand_in.is_some() && (manages || is_sender);
+        let access = access(manages, is_in_audience && !is_only_for_feedback, is_sender)?;
         Some(Discussion {
             id: DiscussionId { video_id: video.id, collection_id: Some(collection.id) },
             collection: Some(collection.clone()),
             access,
-            is_enabled: video.allow_comments || collection.allow_comments,
+            is_enabled: is_allowed || is_only_for_feedback,
+            is_only_for_feedback,
             is_known: finds(caller, collection),
         })
     }
@@ -166,6 +173,7 @@ impl<'a> Visit<'a> {
             collection: None,
             access: access(self.manages_video(), is_in_audience, self.is_sender())?,
             is_enabled: self.video.allow_comments,
+            is_only_for_feedback: false,
             is_known: true,
         })
     }

@@ -94,3 +94,20 @@ async fn private_threads_and_feedback_stay_private() {
     write(classmate, &homework, json!({"text": "Sorry"}), 201).await;
     assert_eq!([count(editor).await, count(classmate).await], [Some(before + 1), None]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn feedback_works_while_comments_are_off() {
+    let (school, _) = lesson().await;
+    let School { people, editor, pupil, course, .. } = &school;
+    let classmate = people.admin.add_person("mia", "viewer", &["7b"]).await;
+    let homework = format!("/api/v1/videos/{}", hand_ins::hand_in(&school, pupil).await);
+    editor.send(Method::PATCH, &homework, json!({"released": true}), 200).await;
+    write(&classmate, &homework, json!({"text": "Boring"}), 201).await;
+    editor.send(Method::PATCH, &collection(course, ""), json!({"allow_comments": false}), 200).await;
+
+    write(editor, &homework, json!({"text": "Speak up"}), 201).await;
+    assert_eq!(read(pupil, &homework, "").await, ["Speak up"]);
+    assert!(read(&classmate, &homework, "").await.is_empty());
+    editor.send(Method::PATCH, &collection(course, ""), json!({"allow_comments": true}), 200).await;
+    assert_eq!(read(&classmate, &homework, "").await, ["Boring"]);
+}

@@ -71,6 +71,9 @@ test('a teacher sets an assignment in three clicks, and sees who is missing in o
     });
   }
 
+  const { items } = await teacher.send('GET', `/collections/${id}/hand-in-links`);
+  expect(items.map((link) => link.allow_download)).toEqual([false, false]);
+
   await test.step('a pupil finds it on the home page, hands in, and returns to the collection', async () => {
     await ada.visit('/');
     await expect(heading(ada.page, 'Poem on a desktop')).toBeVisible();
@@ -115,7 +118,6 @@ test('a teacher sets an assignment in three clicks, and sees who is missing in o
 
 test('hand-ins get feedback one by one, and play by themselves only after their release', async ({ course, ada, request }) => {
   const { teacher, page, id, lessons } = course;
-  await teacher.send('PATCH', `/collections/${id}`, { allow_comments: true });
   const link = await teacher.send('POST', `/collections/${id}/hand-in-links`, { name: 'Poem' });
   const handIns = [await handIn(ada.context.request, link, 'Autumn'), await handIn(request, link, 'Winter')];
   for (const video of handIns) await teacher.ready(video);
@@ -135,6 +137,7 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
   await test.step('the teacher writes feedback, and steps to the next hand-in', async () => {
     await teacher.visit(`/c/${id}?tab=assignments`);
     await expect(page.getByText('so not counted: Cem')).toBeVisible();
+    await page.setViewportSize(WIDTHS.phone);
     await page.getByRole('link', { name: 'Watch and give feedback' }).click();
     await expectStart(page, 'the first hand-in');
     await expect(page.getByText('Hand-in 1 of 2')).toBeVisible();
