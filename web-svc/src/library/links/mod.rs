@@ -99,7 +99,12 @@ impl Links<'_> {
             Self::HandIn(_) => HAND_IN_LINKS_MAX,
             Self::Stream(_) => STREAM_LINKS_MAX,
         };
-        let Some(ended) = remove_ended(list, max)? else { return Ok(Change::new()) };
+        // An expired hand-in link still says who is missing, so one that somebody has ended goes first.
+        let removed = match list.iter().position(|link| link.ended_at.is_some()) {
+            Some(place) if matches!(self, Self::HandIn(_)) && list.len() >= max => Some(list.remove(place)),
+            _ => remove_ended(list, max)?,
+        };
+        let Some(ended) = removed else { return Ok(Change::new()) };
         Ok(Change::new().delete(self.key(&ended.token), Expect::Anything))
     }
 

@@ -2,6 +2,7 @@
   import { untrack } from 'svelte';
   import { NAME_CHARS_MAX } from '../api/accounts';
   import { addHandInLink, changeHandInLink, type Collection, type HandInLink } from '../api/collections';
+  import { isAhead } from '../api/video';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
   import { fromFieldTime, toFieldTime } from '../edit/local-time';
@@ -9,16 +10,21 @@
   import { bytesToGigabytes, gigabytesToBytes } from '../lib/format';
   import { session } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
+  import { titleOf } from './assignment-texts';
 
   interface Props {
     collection: Collection;
     /** Null creates a new one. */
     assignment: HandInLink | null;
+    /** All assignments of the collection, the oldest first. */
+    existing?: HandInLink[];
     onSave(assignment: HandInLink): Promise<void>;
     onClose(): void;
   }
-  const { collection, assignment, onSave, onClose }: Props = $props();
+  const { collection, assignment, existing = [], onSave, onClose }: Props = $props();
 
+  /** The server's limit. */
+  const ASSIGNMENTS_MAX = 10;
   const DAYS_DEFAULT = 14;
   const QUOTA_GB_DEFAULT = 20;
 
@@ -33,6 +39,7 @@
   const draft = $state({ ...first });
   let open = $state(true);
 
+  const replaced = $derived(existing.length >= ASSIGNMENTS_MAX ? existing.find(({ expires_at }) => !isAhead(expires_at)) : undefined);
   /** An assignment that is over can get another title and keep its date. */
   const keepsDate = $derived(assignment !== null && draft.due === first.due);
 
@@ -73,6 +80,7 @@
 <Dialog title={assignment ? m.desk_change() : m.desk_new()} bind:open>
   <form id={formId} class="form" onsubmit={submit}>
     {#if collection.archived}<div class="notice warning"><div>{m.ends_archived_hand_ins()}</div></div>{/if}
+    {#if replaced}<div class="notice warning"><div>{m.desk_replaces({ max: ASSIGNMENTS_MAX, title: titleOf(replaced) })}</div></div>{/if}
     <label class="field">
       {m.edit_name()}
       <input class="input" required pattern=".*\S.*" autocomplete="off" maxlength={NAME_CHARS_MAX} bind:value={draft.name} />

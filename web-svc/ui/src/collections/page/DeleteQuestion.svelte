@@ -32,7 +32,12 @@
 
 <Dialog title={m.collections_delete_title({ title })} bind:open>
   <p>{m.collections_delete_hint()}</p>
-  {#if comment_count}<p><strong>{m.desk_delete_comments({ count: comment_count, number: formatNumber(comment_count) })}</strong></p>{/if}
+  {#if comment_count}
+    <p><strong>{m.desk_delete_comments({ count: comment_count, number: formatNumber(comment_count) })}</strong></p>
+  {:else if comment_count === undefined}
+    <!-- An older web service does not count them. -->
+    <p><strong>{m.desk_delete_all_comments()}</strong></p>
+  {/if}
   {#if collection.takes_attendance}<AttendanceLoss cause="collection" collections={[{ id, title }]} />{/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
   {#snippet footer()}

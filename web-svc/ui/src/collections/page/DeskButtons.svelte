@@ -34,4 +34,10 @@
 <!-- The audience does not find an archived collection. -->
 {#if !collection.archived}<a class="button" href={goLiveInPath(id)}><Icon icon={Radio} />{m.live_go()}</a>{/if}
 
-{#if isAssigning}<AssignmentForm {collection} assignment={null} onSave={showAssignment} onClose={() => (isAssigning = false)} />{/if}
+{#if isAssigning}<AssignmentForm
+    {collection}
+    assignment={null}
+    existing={page.assignments}
+    onSave={showAssignment}
+    onClose={() => (isAssigning = false)}
+  />{/if}
