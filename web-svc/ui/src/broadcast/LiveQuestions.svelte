@@ -15,14 +15,21 @@
   interface Props {
     /** The video. It must not change. */
     id: string;
+    /** True if viewers may see this page. Private questions then wait for a click. */
+    mayShareScreen?: boolean;
   }
-  const { id }: Props = $props();
+  const { id, mayShareScreen = true }: Props = $props();
 
   const POLL_MS = 1_000;
 
   const headingId = $props.id();
   const discussions = untrack(() => new LiveDiscussions(id));
   const allowing = new Attempt();
+  let isUnfolded = $state(false);
+
+  const showsPrivate = $derived(isUnfolded || !mayShareScreen);
+  const privateCount = $derived(discussions.threads.filter(({ thread }) => thread.private).length);
+  const shown = $derived(discussions.threads.filter(({ thread }) => showsPrivate || !thread.private));
 
   onMount(() => repeat(() => POLL_MS, follow));
 
@@ -30,9 +37,9 @@
     if (document.hidden) return;
     const [first, ...others] = await discussions.refresh();
     if (!first) return;
-    tell(
-      others.length > 0 ? m.live_new_comments({ count: others.length + 1 }) : m.live_new_comment({ name: first.author, text: first.text }),
-    );
+    // The microphone may pick up a screen reader.
+    const isReadOut = others.length === 0 && !first.private;
+    tell(isReadOut ? m.live_new_comment({ name: first.author, text: first.text }) : m.live_new_comments({ count: others.length + 1 }));
   }
 
   async function allow(): Promise<void> {
@@ -55,8 +62,14 @@
   {:else if discussions.threads.length === 0}
     <p class="muted">{m.live_no_questions()}</p>
   {:else}
+    {#if mayShareScreen && privateCount > 0}
+      <button class="button" type="button" aria-expanded={isUnfolded} onclick={() => (isUnfolded = !isUnfolded)}>
+        {m.live_private_questions({ count: privateCount })}
+      </button>
+      <p class="muted">{m.live_private_hint()}</p>
+    {/if}
     <ul>
-      {#each discussions.threads as { thread, open } (thread.id)}
+      {#each shown as { thread, open } (thread.id)}
         <Thread
           {thread}
           {open}

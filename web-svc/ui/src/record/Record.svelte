@@ -89,7 +89,7 @@
       </div>
       <div class="column">
         {#if liveId && session.hasAccount && !recorder.isAllowingQuestions}
-          {#key liveId}<LiveQuestions id={liveId} />{/key}
+          {#key liveId}<LiveQuestions id={liveId} mayShareScreen={recorder.capture.source !== 'camera'} />{/key}
         {/if}
         <div class="column panel">
           <!-- The camera is on already, so the audience is the open question. -->

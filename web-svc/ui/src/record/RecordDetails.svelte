@@ -22,6 +22,14 @@
   const { draft, recording, isForLive } = $derived(recorder);
   const id = $derived(recording?.stage === 'refused' ? recording.partId : recording?.upload.id);
 
+  let collectionField: CollectionField | undefined = $state();
+
+  // While somebody types the title of a new collection, the former one is still chosen.
+  $effect(() => {
+    recorder.completeDetails = () => collectionField?.complete();
+    return () => (recorder.completeDetails = undefined);
+  });
+
   function choose(chosen: Collection | null): void {
     // The request that begins the broadcast has already named its audience.
     if (recorder.isStarting) return;
@@ -48,7 +56,9 @@
   />
 </label>
 {#if !recording?.isBroadcast && !isForLive}<p class="hint">{m.record_draft_hint()} {home ? m.collections_draft_hint() : ''}</p>{/if}
-{#if isForLive && offersCollection && !recording && !launch.token}<CollectionField bind:value={() => home ?? null, choose} />{/if}
+{#if isForLive && offersCollection && !recording && !launch.token}
+  <CollectionField bind:this={collectionField} bind:value={() => home ?? null, choose} />
+{/if}
 <!-- The collection alone decides who watches live. -->
 {#if !launch.token && !(isForLive && recorder.collection)}
   {#if !recording && !isForLive}<p class="hint">{m.live_go_hint()}</p>{/if}

@@ -34,10 +34,17 @@ class Recorder {
   error: Explanation | null = $state.raw(null);
   /** The devices without which the recording goes on. */
   lost: Device[] = $state.raw([]);
+  /** The page finishes its fields before the start, and returns false if one is not complete. */
+  completeDetails: (() => Promise<boolean> | undefined) | undefined;
 
-  /** Begins with new details, unless a recording is under way. */
+  /** Applies the address that was opened during the last recording, so that the next one cannot keep its audience. */
+  #prepareNext: (() => void) | undefined;
+
+  /** Begins with new details. If a recording is under way, that happens after its end. */
   prepare(collection: string | undefined, liveStream: string | undefined, live: boolean): void {
-    if (this.recording || this.isStarting) return;
+    const isBusy = this.recording !== null || this.isStarting;
+    this.#prepareNext = isBusy ? () => this.prepare(collection, liveStream, live) : undefined;
+    if (isBusy) return;
     this.liveStream = liveStream;
     this.isForLive = live || liveStream !== undefined;
     this.takesQuestions = live && !liveStream && session.hasAccount;
@@ -60,6 +67,7 @@ class Recorder {
   }
 
   async start(kind: 'recording' | 'broadcast'): Promise<void> {
+    if ((await this.completeDetails?.()) === false) return;
     const { capture, draft, collection } = this;
     const broadcast = kind === 'broadcast' ? { stream: this.liveStream } : null;
     if (!capture.stream || this.recording || this.isStarting) return;
@@ -81,6 +89,7 @@ class Recorder {
       this.error = hasStatus(error, [507]) ? explanation(m.record_no_space(), m.upload_quota_hint()) : explain(error);
     }
     this.isStarting = false;
+    if (!this.recording) this.#prepareNext?.();
     if (navigation.route.page !== 'record') this.leave();
   }
 
@@ -107,7 +116,7 @@ class Recorder {
     const hasNewLink = Boolean(this.recording?.upload.earlierIds.length);
     const saved = this.recording?.isBroadcast ? m.live_saved() : m.record_saved();
     this.recording = null;
-    if (!id) return;
+    if (!id) return this.#prepareNext?.();
     if (navigation.route.page !== 'record') {
       return toaster.offer(hasNewLink ? m.record_new_link() : saved, m.upload_watch(), () => navigation.go(watchPath(id)));
     }

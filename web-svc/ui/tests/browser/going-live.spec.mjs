@@ -45,7 +45,26 @@ test('a teacher is live for a class in 2 clicks, and answers a question beside t
     await expect(page.getByText('Who can watch: You and 7b')).toBeVisible();
   });
 
-  await test.step('a browser that delivers no data is noticed', () => recordNothing(teacher.page));
+  await test.step('a browser that delivers no data is noticed, in a new collection and not in the former class', async () => {
+    const { page } = teacher;
+    await page.getByLabel('Collection', { exact: true }).selectOption('New collection…');
+    await page.getByLabel('Title of the new collection').fill('Choir');
+    await button(page, 'Screen').click();
+    await button(page, 'Choose a screen').click();
+    await expect(button(page, 'Go live')).toBeEnabled();
+    await recordNothing(page);
+    expect((await teacher.send('GET', `/videos/${await shownId(page)}`)).home.title).toBe('Choir');
+  });
+
+  await test.step('a private question stays off a shared screen until the sender opens it', async () => {
+    const questions = questionsOf(teacher.page);
+    await teacher.send('POST', `/videos/${await shownId(teacher.page)}/comments`, { text: 'I am lost', private: true });
+    await expect(button(questions, '1 private question')).toBeVisible();
+    await expect(teacher.page.getByText('I am lost')).toHaveCount(0);
+    await teacher.picture('going-live-private');
+    await button(questions, '1 private question').click();
+    await expect(questions.getByText('I am lost')).toBeVisible();
+  });
 });
 
 test('an instructor goes live from a learning platform, in a window', async ({ installation, openSession }) => {
