@@ -27,7 +27,8 @@
   const answer = new LatestAnswer<Video[]>(() => listHandIns(collection.id, assignment?.id));
 
   const videos = $derived((answer.value ?? []).filter(belongsHere));
-  const waiting = $derived(videos.filter((video) => isWaitingHandIn(video) && video.collection === collection.id));
+  // A recovered hand-in is withheld for another reason, and somebody has to check it by itself.
+  const waiting = $derived(videos.filter((video) => video.audience?.withheld === 'hand-in' && video.collection === collection.id));
   const located = $derived(waiting.filter(revealsLocation));
   const first = $derived(waiting[0] ?? videos[0]);
 

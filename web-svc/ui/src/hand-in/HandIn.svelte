@@ -105,7 +105,11 @@
     {/if}
     <div class="outcome" role="status">
       {#if isComplete}
-        {@render outcome(CircleCheck, m.hand_in_done({ count: done }), link.collection ? m.hand_in_done_find() : m.hand_in_done_hint())}
+        {@render outcome(
+          CircleCheck,
+          m.hand_in_done({ count: done }),
+          link.collection && session.hasAccount ? m.hand_in_done_find() : m.hand_in_done_hint(),
+        )}
       {:else if hasEnded}
         {@render outcome(Link2Off, m.hand_in_ended(), m.hand_in_ended_hint())}
       {:else if isSending}

@@ -150,7 +150,7 @@ export class OpenCollection implements CardList {
     const last = known ?? (await getVideo(last_watched, signal, id)).video;
     if (isWithheld(last)) return null;
     if (!isFinished(last)) return last;
-    const following = await listCollectionVideos(id, { after: last.id, limit: FOLLOWING_MAX }, signal);
+    const following = await listCollectionVideos(id, { after: last.id, unreleased: false, limit: FOLLOWING_MAX }, signal);
     return following.items.find((video) => isPlayable(video) && !isWithheld(video)) ?? null;
   }
 }

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { authorOf, isWaitingHandIn, type Video } from '../../api/video';
   import CardAudience from '../../cards/CardAudience.svelte';
   import { originOf } from '../../cards/origin';
@@ -30,7 +31,9 @@
   let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
-  const assignment = $derived((isWaitingHandIn(video) && video.hand_in?.link) || undefined);
+  // These stay after a release, or Autoplay would take the teacher away from the assignment.
+  const wasWaiting = untrack(() => isWaitingHandIn(video));
+  const assignment = untrack(() => (wasWaiting ? (video.hand_in?.link ?? undefined) : undefined));
   const source = $derived(collection ?? video.loan?.collection ?? video.collection);
 
   $effect(() => {
@@ -48,7 +51,7 @@
     const next = playsNext(videos ?? []);
     // Do not leave the page while somebody is typing, such as a correction of the captions.
     const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
-    if (player.ended && autoplay && next && !isBusy) navigation.go(pathOf(next));
+    if (player.ended && autoplay && next && !isBusy && !wasWaiting) navigation.go(pathOf(next));
   });
 
   function pathOf(next: Video): string {
@@ -70,7 +73,7 @@
     {:else}
       <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
     {/if}
-    {#if videos.length > 0 && !launch.isOfVideo}
+    {#if videos.length > 0 && !launch.isOfVideo && !wasWaiting}
       <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
     {/if}
   </div>
