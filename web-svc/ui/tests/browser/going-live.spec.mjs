@@ -50,7 +50,6 @@ test('a teacher is live for a class in 2 clicks, and answers a question beside t
     await page.getByLabel('Collection', { exact: true }).selectOption('New collection…');
     await page.getByLabel('Title of the new collection').fill('Choir');
     await button(page, 'Screen').click();
-    await button(page, 'Choose a screen').click();
     await expect(button(page, 'Go live')).toBeEnabled();
     await recordNothing(page);
     expect((await teacher.send('GET', `/videos/${await shownId(page)}`)).home.title).toBe('Choir');

@@ -144,7 +144,7 @@ async function continueWatching({ session, page }, frame) {
 }
 
 async function returnToLaunch({ page, launch }) {
-  await expect(button(await launch({ ...INSTRUCTOR, locale: 'de_du' }), 'Videos hochladen')).toBeVisible();
+  await expect(button(await launch({ ...INSTRUCTOR, locale: 'de_du' }), 'Videos hinzufügen')).toBeVisible();
   await page.goBack();
   await expect(page.frameLocator('iframe').getByText('Watching this video counts')).toBeVisible();
 }
