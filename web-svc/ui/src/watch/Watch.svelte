@@ -68,7 +68,7 @@
   let inTheatre = $state(readChoice(THEATRE) === 'on');
   let tab = $state(untrack(() => (q ? 'transcript' : (readChoice(TAB) as Tab | null))));
   const isHandIn = $derived(Boolean(video?.hand_in));
-  /** People open a hand-in for its feedback. Wide pages show the comments anyway, and keep the other tab. */
+  /** People open a hand-in for its feedback. If the comments have no tab, the panel keeps the other one. */
   let wantsComments = $derived(Boolean(comment) || (isHandIn && !q));
   let discussion: HTMLElement | undefined = $state();
   let hasComments = $state(false);

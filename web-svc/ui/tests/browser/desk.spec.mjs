@@ -147,6 +147,7 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
     await teacher.picture('hand-in-feedback');
     await page.getByRole('link', { name: 'Next', exact: true }).click();
     await expect(page.getByText('Hand-in 2 of 2')).toBeVisible();
+    await expect(page.getByRole('textbox', { name: /feedback/i }), 'the field is beside the video').toBeInViewport();
     await page.getByRole('link', { name: 'All hand-ins' }).click();
   });
 

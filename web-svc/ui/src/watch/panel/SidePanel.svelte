@@ -21,7 +21,7 @@
     start_s?: number;
     /** The panel shows the first of these tabs that it has. */
     wanted: (Tab | null)[];
-    /** The discussion, if the video has one. It moves into a tab while the panel is below the description. */
+    /** The discussion, if the video has one. It moves into a tab while the panel is below the description, and for feedback on a hand-in. */
     comments: HTMLElement | undefined;
     onTab(tab: Tab): void;
     /** Gets the video after its captions have changed. */
@@ -31,7 +31,7 @@
 
   /** Zero while the panel is beside the player. */
   let widthBelow_px = $state(0);
-  const tabbed = $derived(widthBelow_px > 0 ? comments : undefined);
+  const tabbed = $derived(widthBelow_px > 0 || video.hand_in ? comments : undefined);
 
   const tabs = $derived([
     { value: 'next', name: m.watch_next() },
@@ -110,6 +110,11 @@
   :global(.watch-tabs .tab-list) {
     flex: 1;
     padding: 0 0.5rem 0.75rem;
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+
+  .comments {
     overflow-y: auto;
     scrollbar-width: thin;
   }
