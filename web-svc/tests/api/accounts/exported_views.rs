@@ -56,6 +56,9 @@ async fn export_has_feedback_with_its_replies_while_the_sender_can_read_it() {
     assert_eq!(counts().await, [1, 1, 1]);
 
     people.owner.send(Method::PATCH, &video, json!({"allow_comments": false}), 200).await;
+    assert_eq!(counts().await, [1, 1, 1], "feedback needs no comments");
+
+    people.owner.send(Method::PATCH, &video, json!({"collection": null}), 200).await;
     assert_eq!(counts().await, [0, 0, 1]);
 }
 
