@@ -2,26 +2,25 @@
 //!
 //! The model arrives as standard input, because the sandbox lets the program open only its working directory.
 
-mod audio;
 mod convert;
-mod error;
 mod model_file;
 mod processor;
 mod recognition;
+#[cfg(test)]
+mod test_audio;
 mod text;
 
-use std::{
-    io::{self, Write},
-    path::{Path, PathBuf},
-    process::ExitCode,
+use std::{io, path::PathBuf, process::ExitCode};
+
+use clap::Parser;
+use serde_json::{Value, json};
+use triton_speech_core::{
+    Error, Result,
+    audio::{FRAME_MS, SECOND},
+    program::{self, Input, print},
 };
 
-use clap::{Args, Parser};
-use serde_json::{Value, json};
-
 use crate::{
-    audio::{Audio, FRAME_MS, SECOND},
-    error::{Error, Result},
     model_file::ModelFile,
     recognition::{Language, Whisper},
 };
@@ -41,6 +40,8 @@ enum Command {
         #[arg(long)]
         detect_language: bool,
     },
+    /// Print the language of each part of the audio, as JSON. Reads the model from standard input.
+    Languages(Input),
     /// Print the words of one piece with their times, as JSON. Reads the model from standard input.
     Transcribe {
         #[command(flatten)]
@@ -55,33 +56,21 @@ enum Command {
     Check,
 }
 
-#[derive(Args)]
-struct Input {
-    /// A file of raw samples (s16le, mono, 16 kHz), at most 130 s long.
-    audio: PathBuf,
-    /// The number of threads, from 1 to 255. More threads than idle cores make it much slower.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
-    threads: u8,
-}
-
-#[expect(clippy::print_stderr, reason = "the worker reads the reason from standard error")]
 fn main() -> ExitCode {
-    match run(Command::parse()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("{error}");
-            ExitCode::from(error.exit_code())
-        }
-    }
+    program::exit(run(Command::parse()))
 }
 
 fn run(command: Command) -> Result<()> {
     processor::check()?;
     match command {
         Command::Cut { input, last, detect_language } => print(&cut(&input, last, detect_language)?),
+        Command::Languages(input) => {
+            let audio = input.read()?;
+            print(&json!({ "parts": recognition::languages(&mut load_model(input.threads)?, &audio)? }))
+        }
         Command::Transcribe { input, language } => {
             let language = Language::parse(&language)?;
-            let audio = Audio::new(audio::read(&input.audio)?);
+            let audio = input.read()?;
             let words = recognition::transcribe(&mut load_model(input.threads)?, &audio, language)?;
             print(&json!({ "words": words }))
         }
@@ -91,7 +80,7 @@ fn run(command: Command) -> Result<()> {
 }
 
 fn cut(input: &Input, is_last: bool, detect_language: bool) -> Result<Value> {
-    let audio = Audio::new(audio::read(&input.audio)?);
+    let audio = input.read()?;
     if !is_last && audio.original_len() < SECOND {
         return Err(Error::ShortAudio);
     }
@@ -107,8 +96,4 @@ fn cut(input: &Input, is_last: bool, detect_language: bool) -> Result<Value> {
 
 fn load_model(threads: u8) -> Result<Whisper> {
     Whisper::load(ModelFile::read(io::stdin().lock())?, threads)
-}
-
-fn print(answer: &Value) -> Result<()> {
-    writeln!(io::stdout(), "{answer}").map_err(Error::writing(Path::new("the answer")))
 }

@@ -4,7 +4,7 @@
 
 use std::io::{self, Read, Write};
 
-use crate::error::{Error, Result};
+use triton_speech_core::{Error, Result};
 
 const MAGIC: [u8; 4] = *b"lmgg";
 /// The weights are `q8_0` (7), in the second version of the quantised formats (2000).

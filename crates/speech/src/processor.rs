@@ -1,6 +1,6 @@
 //! Checks that the processor has the instructions that whisper.cpp was compiled for.
 
-use crate::error::{Error, Result};
+use triton_speech_core::{Error, Result};
 
 pub(crate) fn check() -> Result<()> {
     let missing = missing_instructions();

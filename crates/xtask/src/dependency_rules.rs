@@ -5,10 +5,12 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate, without the prefix `triton-`, and the crates that it may use outside of its tests.
-const ALLOWED: [(&str, &[&str]); 19] = [
+const ALLOWED: [(&str, &[&str]); 21] = [
     ("api", &[]),
     ("version", &[]),
-    ("speech", &[]),
+    ("speech-core", &[]),
+    ("speech", &["speech-core"]),
+    ("parakeet", &["speech-core"]),
     ("s3", &[]),
     ("rtmp", &[]),
     ("placement", &["api"]),

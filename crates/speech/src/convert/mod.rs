@@ -1,28 +1,26 @@
 //! Converts a Whisper model from a Hugging Face folder to the model file.
 
 mod mel;
-mod safetensors;
 mod tensors;
 #[cfg(test)]
 mod tests;
 
 use std::{
     collections::HashMap,
-    fs::{self, File},
-    io::{self, BufReader, BufWriter, Read, Write},
+    io::{self, Write},
     path::Path,
 };
 
-use serde::{Deserialize, de::DeserializeOwned};
-
-use self::{safetensors::Weights, tensors::Encoding};
-use crate::{
-    error::{Error, Result},
-    model_file::{Dimensions, ModelWriter},
+use serde::Deserialize;
+use triton_speech_core::{
+    Error, Result,
+    encoding::Encoding,
+    model_folder::{self, read_json},
+    safetensors::Weights,
 };
 
-/// The largest of these files, the vocabulary, has 1 MB.
-const MAX_JSON_BYTES: u64 = 16 << 20;
+use crate::model_file::{Dimensions, ModelWriter};
+
 /// Every Whisper model has at least this many tokens for text. whisper.cpp names the special tokens itself.
 const TEXT_TOKENS: usize = 50_256;
 
@@ -30,14 +28,8 @@ const TEXT_TOKENS: usize = 50_256;
 pub(crate) fn convert(folder: &Path, target: &Path) -> Result<()> {
     let model = read_dimensions(folder)?;
     let vocabulary = read_vocabulary(folder, &model)?;
-    let weights = Weights::open(open(folder, safetensors::NAME)?, folder.join(safetensors::NAME))?;
-    let file = File::create(target).map_err(Error::writing(target))?;
-    let result = write(BufWriter::new(file), target, &model, &vocabulary, &weights);
-    if result.is_err() && target.is_file() {
-        // The first error is the one to report.
-        fs::remove_file(target).ok();
-    }
-    result
+    let weights = Weights::open(folder)?;
+    model_folder::create(target, |output| write(output, target, &model, &vocabulary, &weights))
 }
 
 fn write(output: impl Write, path: &Path, model: &Dimensions, vocabulary: &[Vec<u8>], weights: &Weights) -> Result<()> {
@@ -48,7 +40,8 @@ fn write(output: impl Write, path: &Path, model: &Dimensions, vocabulary: &[Vec<
         writer.numbers(&[shape.len(), tensor.name.len(), tensor.encoding as usize]).map_err(&failed)?;
         writer.numbers(&shape).map_err(&failed)?;
         writer.bytes(tensor.name.as_bytes()).map_err(&failed)?;
-        weights.read(&tensor, |values| writer.bytes(&tensor.encoding.encode(values)).map_err(&failed))?;
+        let append = |values: &[f32]| writer.bytes(&tensor.encoding.encode(values)).map_err(&failed);
+        weights.read(&tensor.source, &tensor.shape, append)?;
     }
     writer.finish().map_err(failed)
 }
@@ -69,10 +62,6 @@ fn write_front<W: Write>(output: W, model: &Dimensions, vocabulary: &[Vec<u8>]) 
 
 fn read_dimensions(folder: &Path) -> Result<Dimensions> {
     #[derive(Deserialize)]
-    struct Kind {
-        model_type: String,
-    }
-    #[derive(Deserialize)]
     struct Preprocessor {
         feature_size: usize,
         hop_length: usize,
@@ -80,10 +69,7 @@ fn read_dimensions(folder: &Path) -> Result<Dimensions> {
         sampling_rate: usize,
     }
 
-    let Kind { model_type } = read_json(folder, "config.json")?;
-    if model_type != "whisper" {
-        return Err(Error::BadModel(format!("config.json describes a model of the type {model_type:?}")));
-    }
+    model_folder::require_type(folder, "whisper")?;
     let model: Dimensions = read_json(folder, "config.json")?;
     if !is_supported(&model) {
         return Err(Error::BadModel("config.json has sizes that no Whisper model has".into()));
@@ -125,22 +111,4 @@ fn alphabet() -> HashMap<char, u8> {
     let (visible, others): (Vec<u8>, Vec<u8>) =
         (0..=u8::MAX).partition(|&byte| byte.is_ascii_graphic() || (byte > 0xa0 && byte != 0xad));
     visible.into_iter().map(|byte| (char::from(byte), byte)).chain(('\u{100}'..).zip(others)).collect()
-}
-
-fn read_json<T: DeserializeOwned>(folder: &Path, name: &str) -> Result<T> {
-    serde_json::from_reader(BufReader::new(open(folder, name)?.take(MAX_JSON_BYTES))).map_err(|error| {
-        if error.is_io() {
-            Error::reading(folder.join(name))(error.into())
-        } else {
-            Error::BadModel(format!("{name} is invalid ({error})"))
-        }
-    })
-}
-
-fn open(folder: &Path, name: &str) -> Result<File> {
-    let path = folder.join(name);
-    if !path.try_exists().unwrap_or(folder.is_dir()) || path.is_dir() {
-        return Err(Error::BadModel(format!("{} has no file {name}", folder.display())));
-    }
-    File::open(&path).map_err(Error::reading(path))
 }

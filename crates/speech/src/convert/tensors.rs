@@ -1,11 +1,8 @@
-//! The tensors of a Whisper model, with their names in both formats, and how whisper.cpp stores their values.
+//! The tensors of a Whisper model, with their names in both formats.
 
-use half::f16;
+use triton_speech_core::encoding::Encoding;
 
 use crate::model_file::Dimensions;
-
-/// The number of values that share one scale in `q8_0`.
-pub(super) const BLOCK: usize = 32;
 
 pub(super) struct Tensor {
     /// The name in `model.safetensors`.
@@ -17,43 +14,12 @@ pub(super) struct Tensor {
     pub(super) encoding: Encoding,
 }
 
-/// The numbers are those of ggml's types.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Encoding {
-    F32 = 0,
-    F16 = 1,
-    Q8 = 8,
-}
-
 impl Tensor {
     /// The shape as whisper.cpp expects it: innermost dimension first, and the bias of a convolution as a column.
     pub(super) fn stored_shape(&self) -> Vec<usize> {
         let is_column = self.name.starts_with("encoder.conv") && self.shape.len() == 1;
         is_column.then_some(1).into_iter().chain(self.shape.iter().rev().copied()).collect()
     }
-}
-
-impl Encoding {
-    /// For `Q8`, the number of values must be a multiple of [`BLOCK`].
-    pub(super) fn encode(self, values: &[f32]) -> Vec<u8> {
-        match self {
-            Self::F32 => values.iter().flat_map(|value| value.to_le_bytes()).collect(),
-            Self::F16 => values.iter().flat_map(|&value| f16::from_f32(value).to_le_bytes()).collect(),
-            Self::Q8 => values.as_chunks().0.iter().flat_map(quantise).collect(),
-        }
-    }
-}
-
-/// A scale, and each value as a multiple of it.
-#[expect(clippy::cast_possible_truncation, reason = "the multiples are between -127 and 127")]
-fn quantise(block: &[f32; BLOCK]) -> [u8; 2 + BLOCK] {
-    let largest = block.iter().map(|value| value.abs()).fold(f32::MIN_POSITIVE, f32::max);
-    let mut bytes = [0; 2 + BLOCK];
-    bytes[..2].copy_from_slice(&f16::from_f32(largest / 127.0).to_le_bytes());
-    for (byte, value) in bytes[2..].iter_mut().zip(block) {
-        *byte = ((value / largest * 127.0).round() as i8).cast_unsigned();
-    }
-    bytes
 }
 
 /// All tensors that a model of this size must have.

@@ -1,15 +1,16 @@
 //! Converts a very small model with Whisper's structure, intact and damaged.
 
-use half::f16;
-use proptest::prelude::*;
+use std::fs;
+
 use serde_json::{Map, Value, json};
 use tempfile::TempDir;
+use triton_speech_core::safetensors;
 
-use super::{tensors::BLOCK, *};
+use super::*;
 use crate::{
-    audio::tests::{seeded, tone},
     model_file::ModelFile,
     recognition::{Language, Listener, Whisper},
+    test_audio::tone,
 };
 
 fn config() -> Value {
@@ -112,36 +113,5 @@ fn the_mel_filters_are_those_of_the_published_models() {
     for (filter, frequency, published) in [(0, 1, 0.024_863), (40, 43, 0.014_736), (79, 192, 0.003_165), (79, 100, 0.0)]
     {
         assert!((filters[filter * 201 + frequency] - published).abs() < 1e-6, "{filter} {frequency}");
-    }
-}
-
-proptest! {
-    #![proptest_config(seeded(200))]
-
-    #[test]
-    fn quantised_weights_are_within_one_step(block in prop::array::uniform32(-8.0..8_f32)) {
-        let bytes = Encoding::Q8.encode(&block);
-        prop_assert_eq!(bytes.len(), 2 + BLOCK);
-        let step = f16::from_le_bytes([bytes[0], bytes[1]]).to_f32();
-        for (byte, value) in bytes[2..].iter().zip(block) {
-            prop_assert!((f32::from(byte.cast_signed()) * step - value).abs() <= step * 0.6);
-        }
-    }
-
-    #[test]
-    fn weights_are_read_only_from_inside_the_file(
-        start in prop_oneof![0..80_u64, any::<u64>()],
-        length in prop_oneof![Just(16), any::<u64>()],
-        cut in prop_oneof![Just(0), 0..160_usize],
-    ) {
-        let entry = json!({"t": {"dtype": "F32", "shape": [4], "data_offsets": [start, start.wrapping_add(length)]}});
-        let index = entry.to_string().into_bytes();
-        let bytes = [&(index.len() as u64).to_le_bytes()[..], &index, &[0; 64]].concat();
-        let mut file = tempfile::tempfile().unwrap();
-        file.write_all(&bytes[..bytes.len().saturating_sub(cut)]).unwrap();
-        let tensor = tensors::Tensor { source: "t".into(), name: "t".into(), shape: vec![4], encoding: Encoding::F32 };
-        let result = Weights::open(file, "file".into()).and_then(|weights| weights.read(&tensor, |_| Ok(())));
-        let fits = length == 16 && start.saturating_add(16 + cut as u64) <= 64;
-        prop_assert_eq!(result.err().map(|error| error.exit_code()), (!fits).then_some(3));
     }
 }

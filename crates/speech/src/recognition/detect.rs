@@ -1,16 +1,43 @@
-//! Detects the main language of the speech, and not that of the music or the greeting before it.
+//! Detects the main language of the speech, which is not that of the music or the greeting before it, and the language of
+//! each part.
 
-use super::{Language, Listener, MIN_SOUND};
-use crate::{
+use serde::Serialize;
+use triton_speech_core::{
+    Result,
     audio::{Audio, SECOND},
-    error::Result,
-    text::Hearing,
 };
+
+use super::{Language, Listener, MIN_SOUND, Whisper};
+use crate::text::Hearing;
 
 /// Whisper tells the language reliably from this much speech.
 const ENOUGH_SPEECH: usize = 8 * SECOND;
 /// Music and noise stay below this.
 const CERTAINTY_MIN: f32 = 0.65;
+/// Whisper guesses at the language of less sound than this.
+const PART_SOUND_MIN: usize = 2 * SECOND;
+
+/// The likeliest language from this time on.
+#[derive(Serialize)]
+pub(crate) struct Part {
+    start_ms: usize,
+    language: &'static str,
+    /// The probability that somebody speaks this language.
+    certainty: f32,
+}
+
+/// Judges the audio in parts of about ten seconds.
+pub(crate) fn languages(model: &mut Whisper, audio: &Audio) -> Result<Vec<Part>> {
+    let mut parts = Vec::new();
+    for part in audio.parts(0..audio.len()) {
+        if audio.sound_in(part.clone()) >= PART_SOUND_MIN {
+            let hearing = model.identify(audio.samples(part.clone()))?;
+            let start_ms = audio.original_ms(part.start..part.start + 1).start;
+            parts.push(Part { start_ms, language: hearing.likeliest.0.code(), certainty: certainty(&hearing) });
+        }
+    }
+    Ok(parts)
+}
 
 /// Returns `None` if nobody speaks before the frame `end`. The audio after it helps to judge speech that starts late.
 pub(crate) fn detect(model: &mut impl Listener, audio: &Audio, end: usize) -> Result<Option<Language>> {

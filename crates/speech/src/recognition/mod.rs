@@ -6,15 +6,14 @@ mod tests;
 mod transcribe;
 mod whisper;
 
-pub(crate) use self::{detect::detect, transcribe::transcribe, whisper::Whisper};
-use crate::{
-    audio::SECOND,
-    error::{Error, Result},
-    text::Hearing,
-};
+use triton_speech_core::{Error, Result, audio::MIN_SOUND};
 
-/// Less sound than this is a click.
-const MIN_SOUND: usize = SECOND / 10;
+pub(crate) use self::{
+    detect::{detect, languages},
+    transcribe::transcribe,
+    whisper::Whisper,
+};
+use crate::text::Hearing;
 
 /// One of Whisper's languages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,13 +3,11 @@
 use std::collections::VecDeque;
 
 use proptest::prelude::*;
+use triton_speech_core::audio::{Audio, FRAME_MS, SECOND};
 
 use super::*;
 use crate::{
-    audio::{
-        Audio, FRAME_MS,
-        tests::{seeded, tone},
-    },
+    test_audio::{seeded, tone},
     text::tests::hearing,
 };
 

@@ -1,14 +1,16 @@
 //! Runs whisper.cpp on one window of audio.
 
+use triton_speech_core::{
+    Error, Result,
+    audio::{FRAME_SAMPLES, SECOND},
+};
 use whisper_rs::{
     DtwMode, DtwModelPreset, DtwParameters, FullParams, SamplingStrategy, WhisperContext, WhisperContextParameters,
-    WhisperState,
+    WhisperError, WhisperState,
 };
 
 use super::{Language, Listener, c_int};
 use crate::{
-    audio::{FRAME_SAMPLES, SECOND},
-    error::Result,
     model_file::{Dimensions, ModelFile},
     text::{Hearing, Token},
 };
@@ -21,6 +23,8 @@ const MIN_CONTEXT: usize = 384;
 const SPARE_CONTEXT: usize = 64;
 /// Aligning a token takes 0.7 MiB with `base`, so this limit keeps a job below 400 MiB. A retry gets the rest.
 const MAX_TOKENS: usize = 160;
+
+type Outcome<T> = std::result::Result<T, WhisperError>;
 
 pub(crate) struct Whisper {
     context: WhisperContext,
@@ -37,13 +41,18 @@ impl Whisper {
         let dtw_parameters = DtwParameters { mode: alignment_heads(&dimensions), ..DtwParameters::default() };
         // Flash attention is slower on a processor, and gives no word times.
         let parameters = WhisperContextParameters { flash_attn: false, dtw_parameters, ..Default::default() };
-        let context = WhisperContext::new_from_buffer_with_params(&bytes, parameters)?;
+        let context = WhisperContext::new_from_buffer_with_params(&bytes, parameters).map_err(Error::recognition)?;
         drop(bytes);
-        let state = context.create_state()?;
+        let state = context.create_state().map_err(Error::recognition)?;
         Ok(Self { context, state, languages: dimensions.languages(), threads })
     }
 
-    fn tokens(&self) -> Result<Vec<Token>> {
+    /// Tells only the language, which saves the time of decoding the words.
+    pub(super) fn identify(&mut self, samples: Vec<f32>) -> Result<Hearing> {
+        self.hear(samples, Language::ENGLISH, 1).map_err(Error::recognition)
+    }
+
+    fn tokens(&self) -> Outcome<Vec<Token>> {
         let mut tokens = Vec::new();
         for segment in self.state.as_iter() {
             for token in (0..segment.n_tokens()).filter_map(|index| segment.get_token(index)) {
@@ -61,7 +70,7 @@ impl Whisper {
     /// The probability that nobody speaks, and that of each language, for the window that was encoded last.
     ///
     /// whisper.cpp reads the first from the wrong position, and would encode the window again for the others.
-    fn first_impression(&mut self) -> Result<(f32, Vec<f32>)> {
+    fn first_impression(&mut self) -> Outcome<(f32, Vec<f32>)> {
         self.state.decode(&[self.context.token_sot()], 0, self.threads.into())?;
         let logits = self.state.get_logits()?;
         let no_speech = softmax(logits)[index(self.context.token_nosp())];
@@ -71,10 +80,8 @@ impl Whisper {
         };
         Ok((no_speech, languages))
     }
-}
 
-impl Listener for Whisper {
-    fn listen(&mut self, mut samples: Vec<f32>, language: Language) -> Result<Hearing> {
+    fn hear(&mut self, mut samples: Vec<f32>, language: Language, max_tokens: usize) -> Outcome<Hearing> {
         // Only the newest models tell Cantonese from Chinese.
         let language = match self.languages {
             0 => Language::ENGLISH,
@@ -85,7 +92,7 @@ impl Listener for Whisper {
         samples.resize(samples.len().max(SECOND * FRAME_SAMPLES), 0.0);
         let frames = samples.len() / FRAME_SAMPLES;
         // Half a token for each frame is enough for every script, and ends a repetition loop early.
-        let max_tokens = MAX_TOKENS.min(frames / 2);
+        let max_tokens = max_tokens.min(frames / 2);
         let mut parameters = FullParams::new(SamplingStrategy::Greedy { best_of: 1 });
         parameters.set_n_threads(self.threads.into());
         parameters.set_language(Some(language.code()));
@@ -110,6 +117,12 @@ impl Listener for Whisper {
             language_probability: languages[language.0],
             likeliest: (Language(likeliest), languages[likeliest]),
         })
+    }
+}
+
+impl Listener for Whisper {
+    fn listen(&mut self, samples: Vec<f32>, language: Language) -> Result<Hearing> {
+        self.hear(samples, language, MAX_TOKENS).map_err(Error::recognition)
     }
 }
 

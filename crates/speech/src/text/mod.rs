@@ -1,14 +1,17 @@
 //! Turns the tokens of one window into words, and leaves out everything that nobody has said.
 
+mod fragments;
 mod remarks;
 mod repetition;
 #[cfg(test)]
 pub(crate) mod tests;
-mod words;
 
-use std::ops::Range;
+use triton_speech_core::{
+    audio::SECOND,
+    words::{self, Word},
+};
 
-use crate::{audio::SECOND, recognition::Language};
+use crate::recognition::Language;
 
 /// Below this probability of "no speech", the model is sure that somebody speaks.
 const SURELY_SPEECH: f32 = 0.1;
@@ -41,12 +44,6 @@ pub(crate) struct Token {
     pub(crate) log_probability: f32,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Word {
-    pub(crate) text: String,
-    pub(crate) frames: Range<usize>,
-}
-
 impl Hearing {
     /// The spoken words, in order and without overlap. Their frames count from the start of the window.
     pub(crate) fn words(&self) -> Vec<Word> {
@@ -54,7 +51,7 @@ impl Hearing {
         if !self.is_believable(&tokens) {
             return Vec::new();
         }
-        let mut words = words::assemble(remarks::remove(words::fragments(&tokens)));
+        let mut words = words::assemble(remarks::remove(fragments::of(&tokens)));
         if self.is_cut_off && tokens.last() == self.tokens.last() {
             words.pop();
         }

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::audio::tests::seeded;
+use crate::test_audio::seeded;
 
 /// Clear speech. The tokens are separated by `|`, and each takes ten frames.
 pub(crate) fn hearing(tokens: &str) -> Hearing {

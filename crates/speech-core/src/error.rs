@@ -1,14 +1,12 @@
-//! The failures of the program, and their exit codes.
+//! The failures of the programs, and their exit codes.
 
 use std::{io, path::PathBuf};
 
-use whisper_rs::WhisperError;
-
-pub(crate) type Result<T> = std::result::Result<T, Error>;
+pub type Result<T> = std::result::Result<T, Error>;
 
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Error {
-    #[error("The speech model is damaged or is not a Whisper model: {0}.")]
+pub enum Error {
+    #[error("The speech model is damaged or is of another kind: {0}.")]
     BadModel(String),
     #[error("This processor cannot run speech recognition, because it lacks these instructions: {0}.")]
     Processor(String),
@@ -23,11 +21,11 @@ pub(crate) enum Error {
     #[error("Cannot write {}: {source}.", path.display())]
     Write { path: PathBuf, source: io::Error },
     #[error("Speech recognition failed: {0}")]
-    Whisper(#[from] WhisperError),
+    Recognition(#[source] Box<dyn std::error::Error + Send + Sync>),
 }
 
 impl Error {
-    pub(crate) fn exit_code(&self) -> u8 {
+    pub fn exit_code(&self) -> u8 {
         match self {
             Self::BadModel(_) => 3,
             Self::Processor(_) => 4,
@@ -35,12 +33,16 @@ impl Error {
         }
     }
 
-    pub(crate) fn reading(path: impl Into<PathBuf>) -> impl Fn(io::Error) -> Self {
+    pub fn recognition(source: impl std::error::Error + Send + Sync + 'static) -> Self {
+        Self::Recognition(Box::new(source))
+    }
+
+    pub fn reading(path: impl Into<PathBuf>) -> impl Fn(io::Error) -> Self {
         let path = path.into();
         move |source| Self::Read { path: path.clone(), source }
     }
 
-    pub(crate) fn writing(path: impl Into<PathBuf>) -> impl Fn(io::Error) -> Self {
+    pub fn writing(path: impl Into<PathBuf>) -> impl Fn(io::Error) -> Self {
         let path = path.into();
         move |source| Self::Write { path: path.clone(), source }
     }

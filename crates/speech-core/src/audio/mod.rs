@@ -11,11 +11,13 @@ use std::{fs::File, io::Read, ops::Range, path::Path};
 
 use crate::error::{Error, Result};
 
-pub(crate) const MAX_SECONDS: usize = 130;
+pub const MAX_SECONDS: usize = 130;
 /// The number of frames in a second.
-pub(crate) const SECOND: usize = 50;
-pub(crate) const FRAME_MS: usize = 1000 / SECOND;
-pub(crate) const FRAME_SAMPLES: usize = 16_000 / SECOND;
+pub const SECOND: usize = 50;
+pub const FRAME_MS: usize = 1000 / SECOND;
+pub const FRAME_SAMPLES: usize = 16_000 / SECOND;
+/// Less sound than this is a click.
+pub const MIN_SOUND: usize = SECOND / 10;
 /// This much silence stays before and after each sound, so that soft ends of words and pauses remain audible.
 const MARGIN: usize = SECOND * 3 / 10;
 
@@ -32,7 +34,7 @@ pub(crate) fn read(path: &Path) -> Result<Vec<f32>> {
 /// Audio without long silences. Whisper needs time for silence, invents words in it, and skips sentences after it.
 ///
 /// Ranges refer to the frames that remain, unless a name says "original".
-pub(crate) struct Audio {
+pub struct Audio {
     original: Vec<f32>,
     original_levels_db: Vec<f32>,
     frames: Vec<Frame>,
@@ -44,7 +46,7 @@ struct Frame {
 }
 
 impl Audio {
-    pub(crate) fn new(original: Vec<f32>) -> Self {
+    pub fn new(original: Vec<f32>) -> Self {
         let original_levels_db = silence::levels_db(&original);
         let sound = silence::find_sound(&original_levels_db);
         let frames = (0..sound.len())
@@ -54,32 +56,36 @@ impl Audio {
         Self { original, original_levels_db, frames }
     }
 
-    pub(crate) fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.frames.len()
     }
 
-    pub(crate) fn original_len(&self) -> usize {
+    pub fn is_empty(&self) -> bool {
+        self.frames.is_empty()
+    }
+
+    pub fn original_len(&self) -> usize {
         self.original_levels_db.len()
     }
 
-    pub(crate) fn samples(&self, range: Range<usize>) -> Vec<f32> {
+    pub fn samples(&self, range: Range<usize>) -> Vec<f32> {
         let original = self.original.as_chunks::<FRAME_SAMPLES>().0;
         self.frames[range].iter().flat_map(|frame| original[frame.original_index]).collect()
     }
 
     /// The number of frames that are not silent.
-    pub(crate) fn sound_in(&self, range: Range<usize>) -> usize {
+    pub fn sound_in(&self, range: Range<usize>) -> usize {
         self.frames[range].iter().filter(|frame| frame.is_sound).count()
     }
 
     /// The length of a range without the silence at its end. The range may reach beyond the audio.
-    pub(crate) fn trimmed_len(&self, range: Range<usize>) -> usize {
+    pub fn trimmed_len(&self, range: Range<usize>) -> usize {
         let frames = &self.frames[range.start..range.end.min(self.len())];
         frames.iter().rposition(|frame| frame.is_sound).map_or(0, |last| last + 1)
     }
 
     /// The time of a word in the original audio, without the silence around it. The range must not be empty.
-    pub(crate) fn original_ms(&self, range: Range<usize>) -> Range<usize> {
+    pub fn original_ms(&self, range: Range<usize>) -> Range<usize> {
         // A word does not span a removed silence, and its end is more exact than its start.
         let sides = self.frames[range].chunk_by(|before, after| before.original_index + 1 == after.original_index);
         let side = sides.max_by_key(|side| side.iter().any(|frame| frame.is_sound));

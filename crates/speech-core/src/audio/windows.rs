@@ -12,16 +12,16 @@ const PART: usize = 12 * SECOND;
 const HALF_PAUSE: usize = 8;
 
 impl Audio {
-    pub(crate) fn windows(&self, range: Range<usize>) -> Vec<Range<usize>> {
+    pub fn windows(&self, range: Range<usize>) -> Vec<Range<usize>> {
         self.split(range, WINDOW)
     }
 
-    pub(crate) fn parts(&self, range: Range<usize>) -> Vec<Range<usize>> {
+    pub fn parts(&self, range: Range<usize>) -> Vec<Range<usize>> {
         self.split(range, PART)
     }
 
     /// Cuts at every silence that was shortened.
-    pub(crate) fn utterances(&self, range: Range<usize>) -> Vec<Range<usize>> {
+    pub fn utterances(&self, range: Range<usize>) -> Vec<Range<usize>> {
         let mut end = range.start;
         let runs = self.frames[range].chunk_by(|before, after| before.original_index + 1 == after.original_index);
         runs.map(|run| {
@@ -35,7 +35,7 @@ impl Audio {
     ///
     /// A piece has two windows, which halves the cost of loading the model. Near the end of the recording it has one, so
     /// that all workers finish at about the same time. If the recording goes on, the audio must be at least one second long.
-    pub(crate) fn original_piece_end(&self, is_last: bool) -> Option<usize> {
+    pub fn original_piece_end(&self, is_last: bool) -> Option<usize> {
         if let Some(next) = self.windows(0..self.len()).get(if is_last { 1 } else { 2 }) {
             return Some(self.frames[next.start].original_index);
         }
@@ -47,7 +47,7 @@ impl Audio {
     }
 
     /// The number of frames that remain before an original frame.
-    pub(crate) fn len_before(&self, original_index: usize) -> usize {
+    pub fn len_before(&self, original_index: usize) -> usize {
         self.frames.partition_point(|frame| frame.original_index < original_index)
     }
 

@@ -1,4 +1,4 @@
-//! Tests of silence and cuts, and synthetic audio for other tests.
+//! Tests of silence and cuts.
 
 use proptest::{prelude::*, test_runner::RngSeed};
 
@@ -9,7 +9,7 @@ pub(crate) fn seeded(cases: u32) -> ProptestConfig {
 }
 
 /// A steady tone of 8 kHz.
-pub(crate) fn tone(frames: usize, amplitude: f32) -> Vec<f32> {
+fn tone(frames: usize, amplitude: f32) -> Vec<f32> {
     [amplitude, -amplitude].repeat(frames * FRAME_SAMPLES / 2)
 }
 

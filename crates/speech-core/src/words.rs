@@ -1,39 +1,26 @@
-//! Joins tokens into words with times.
+//! Joins the fragments of an engine into words with times.
+
+use std::ops::Range;
 
 use icu_properties::{
     CodePointMapData,
     props::{GeneralCategory, LineBreak},
 };
 
-use super::{Token, Word};
-use crate::audio::SECOND;
-
-/// A token starts where the one before it ends, unless it would then be longer than this.
-const MAX_TOKEN_FRAMES: usize = SECOND * 7 / 10;
 /// Scripts without spaces come in units of at least this many characters.
 const UNIT_CHARACTERS: usize = 2;
 /// These marks belong to the next word, even if a space follows them.
 const OPENING_MARKS: [char; 8] = ['«', '„', '“', '¿', '¡', '-', '「', '『'];
 
-/// Joins tokens until they end with a whole character. Invalid bytes and control characters are dropped.
-pub(super) fn fragments(tokens: &[Token]) -> Vec<Word> {
-    let mut fragments = Vec::new();
-    let mut previous_end = 0;
-    let continues_character = |token: &Token| token.bytes.first().is_some_and(|byte| byte & 0xc0 == 0x80);
-    for group in tokens.chunk_by(|_, next| continues_character(next)) {
-        let bytes: Vec<u8> = group.iter().flat_map(|token| token.bytes.iter().copied()).collect();
-        let letters = bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars());
-        let letters = letters.map(|letter| if letter.is_whitespace() { ' ' } else { letter });
-        let text = letters.filter(|&letter| !letter.is_control() && letter != char::REPLACEMENT_CHARACTER).collect();
-        let end = group[group.len() - 1].end.max(previous_end);
-        fragments.push(Word { text, frames: end.saturating_sub(MAX_TOKEN_FRAMES).max(previous_end)..end });
-        previous_end = end;
-    }
-    fragments
+/// A word, or a fragment of one. It begins with a space if a word begins with it, and its script has spaces.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Word {
+    pub text: String,
+    pub frames: Range<usize>,
 }
 
 /// Joins fragments into words. Every word has a letter or a digit.
-pub(super) fn assemble(mut fragments: Vec<Word>) -> Vec<Word> {
+pub fn assemble(mut fragments: Vec<Word>) -> Vec<Word> {
     fragments.retain(|fragment| !fragment.text.is_empty());
     let mut words: Vec<Word> = Vec::new();
     let mut prefix = String::new();

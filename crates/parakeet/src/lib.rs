@@ -1,0 +1,7 @@
+//! The parts of `triton-parakeet` that need no engine, so that every run of the tests covers them.
+
+mod convert;
+mod transcribe;
+
+pub use convert::convert;
+pub use transcribe::transcribe;
