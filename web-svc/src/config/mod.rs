@@ -156,14 +156,15 @@ pub struct Config {
     #[command(flatten)]
     pub ladder: ladder::LadderArgs,
     /// The model for automatic captions. It is downloaded from huggingface.co, or the mirror in `HF_ENDPOINT`, when the
-    /// first video needs it. `auto` takes `small` with 8 processors and 8 GiB of memory, and otherwise `base`. DIR is a
+    /// first video needs it. `auto` takes `small` with 8 processors and 8 GiB of memory, and otherwise `base`. `parakeet`
+    /// makes far fewer mistakes in 25 European languages, and needs a download of 2.8 GB. DIR is a
     /// folder with the files of a model, for sites without internet
     #[arg(
         long,
         global = true,
         env = "TRITON_SPEECH_MODEL",
         default_value = "auto",
-        value_name = "auto|tiny|base|small|DIR|off"
+        value_name = "auto|tiny|base|small|parakeet|DIR|off"
     )]
     speech_model: ModelChoice,
     /// Find the slides in videos, and read their text for the search. This needs the program tesseract

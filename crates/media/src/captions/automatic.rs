@@ -12,7 +12,7 @@ use super::{
 };
 
 /// The width of a line, in Latin letters. A cue has at most two lines.
-const LINE_WIDTH_MAX: usize = 42;
+pub(super) const LINE_WIDTH_MAX: usize = 42;
 /// A cue stays this long after its last word, and for at least the second time, unless the next one begins.
 const LINGER_MS: u64 = 400;
 const SHOWN_MS_MIN: u64 = 1200;
@@ -33,6 +33,13 @@ pub struct Word {
     /// Counted from the start of its piece.
     pub start_ms: u64,
     pub end_ms: u64,
+}
+
+impl Word {
+    /// A word at a cut belongs to the side that has this time.
+    pub(crate) fn middle_ms(&self) -> u64 {
+        self.start_ms.midpoint(self.end_ms)
+    }
 }
 
 /// Replaces the cues that begin in a piece of a video by cues for these words. `webvtt` is an earlier result of this
@@ -159,7 +166,7 @@ fn lines(cue: &[Word]) -> Option<String> {
 }
 
 /// Chinese, Japanese and Korean characters are twice as wide as Latin letters.
-fn width(text: &str) -> usize {
+pub(super) fn width(text: &str) -> usize {
     text.chars().map(|c| if c >= '\u{2E80}' { 2 } else { 1 }).sum()
 }
 

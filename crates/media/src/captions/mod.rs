@@ -14,6 +14,7 @@ mod cut_cues;
 mod formats;
 mod late_cues;
 mod markup;
+mod rolling;
 mod scrolling;
 mod sentences;
 #[cfg(test)]
@@ -30,6 +31,7 @@ use warnings::Warnings;
 pub use automatic::{Word, with_words};
 pub use cue::Cue;
 pub use cut_cues::{cut_captions, uncut_captions};
+pub use rolling::RollingCaptions;
 pub use sentences::{Sentence, sentences};
 pub use transcript::{to_subrip, to_text};
 

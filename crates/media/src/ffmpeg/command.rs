@@ -1,7 +1,7 @@
 //! Builds the parts of the command line that all runs of ffmpeg and ffprobe share.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::{run_clock::Partners, runner::Invocation};
@@ -244,6 +244,19 @@ impl Pipeline {
         directory: Option<&Path>,
         wall_time_max: Duration,
     ) -> Invocation {
+        self.sandboxed_run_reading(&[], program, source, arguments, directory, wall_time_max)
+    }
+
+    /// Like [`Self::sandboxed_run`], for a program that may also read these `files`.
+    pub(crate) fn sandboxed_run_reading(
+        &self,
+        files: &[PathBuf],
+        program: &Path,
+        source: Option<&Source>,
+        arguments: Arguments,
+        directory: Option<&Path>,
+        wall_time_max: Duration,
+    ) -> Invocation {
         let limits = &self.settings.limits;
         // The wall time limit already bounds the processor time. This second limit also stops processes that we fail to
         // kill.
@@ -259,6 +272,7 @@ impl Pipeline {
             mode: sandbox.mode(),
             limits: process_limits,
             writes: directory.is_some(),
+            reads: files.iter().map(OsString::from).collect(),
             connect_port: source.and_then(|source| source.url().port_or_known_default()),
         };
         let (program, arguments) = sandbox.command(program, policy, arguments.into_inner());

@@ -148,7 +148,7 @@ async fn query(sandbox: &Sandbox, program: &Path, arguments: &[&str]) -> Result<
 async fn run_query(sandbox: &Sandbox, program: &Path, arguments: &[&str]) -> Result<(String, String), RunError> {
     let limits =
         ProcessLimits { memory_bytes_max: 8 << 30, file_bytes_max: 0, cpu_time_max: QUERY_TIME_MAX, niceness: 0 };
-    let policy = Policy { mode: sandbox.mode(), limits, writes: false, connect_port: None };
+    let policy = Policy { mode: sandbox.mode(), limits, writes: false, reads: Vec::new(), connect_port: None };
     let (program_path, arguments) = sandbox.command(program, policy, arguments.iter().map(Into::into).collect());
     let invocation = Invocation {
         program: program_path,

@@ -87,6 +87,12 @@ impl LiveFormat {
         u64::from(segments) * u64::from(self.segment_blocks() * BLOCK_SAMPLES) * 1000 / u64::from(SAMPLE_RATE)
     }
 
+    /// The number of the segment that has this time.
+    pub fn segment_at(&self, time_ms: u64) -> u32 {
+        // Three segments last a whole number of milliseconds.
+        u32::try_from(time_ms.saturating_mul(3) / self.duration_ms(3)).unwrap_or(u32::MAX).saturating_add(1)
+    }
+
     /// The frames of each segment. They last exactly as long as its blocks of audio, so all segments are equally long.
     pub(crate) fn segment_frames(&self) -> u32 {
         if self.frame_rate == FrameRate::ALL[2] { 24 } else { 32 }
@@ -96,7 +102,8 @@ impl LiveFormat {
         if self.frame_rate == FrameRate::ALL[2] { 45 } else { 50 }
     }
 
-    pub(crate) fn seconds(&self, segments: u32) -> f64 {
+    /// Like [`Self::duration_ms`], without rounding.
+    pub fn seconds(&self, segments: u32) -> f64 {
         self.frame_rate.seconds(u64::from(segments) * u64::from(self.segment_frames()))
     }
 }

@@ -93,7 +93,7 @@ impl Presentation {
             resolution: Some(Resolution { width: rendition.width.into(), height: rendition.height.into() }),
             frame_rate: Some((rendition.frame_rate.fps() * 1000.0).round() / 1000.0),
             audio: (!self.audio.is_empty()).then(|| AUDIO_GROUP.to_owned()),
-            subtitles: (!self.captions.is_empty()).then(|| text_rendition::GROUP.to_owned()),
+            subtitles: (self.has_live_captions || !self.captions.is_empty()).then(|| text_rendition::GROUP.to_owned()),
             closed_captions: Some(self.closed_captions()),
             ..VariantStream::default()
         }

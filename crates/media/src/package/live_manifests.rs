@@ -28,6 +28,14 @@ impl LiveFormat {
     /// The query that keeps DASH players with the broadcast after the finished video has replaced it.
     pub const DASH_QUERY: &str = "broadcast";
 
+    /// The folder of the live captions, beside those of the renditions.
+    pub const CAPTIONS: &str = "captions";
+
+    /// The HLS multivariant playlist.
+    pub fn hls_master(&self, generation: Generation, has_live_captions: bool) -> String {
+        Presentation { has_live_captions, ..self.presentation(generation) }.hls_master()
+    }
+
     /// The renditions, each with its first segment.
     pub fn presentation(&self, generation: Generation) -> Presentation {
         let track = |position: usize, name, timescale, ticks: u32, bps: u32| Track {
@@ -59,10 +67,19 @@ impl LiveFormat {
 
     /// The HLS media playlist, which is the same for all renditions. A delta update skips the older segments.
     pub fn hls_media(&self, edge: LiveEdge, is_delta: bool) -> String {
+        self.playlist(edge, is_delta, &format!("#EXT-X-MAP:URI=\"{INIT_FILE}\"\n"), segment_file)
+    }
+
+    /// Like [`Self::hls_media`], for the live captions.
+    pub fn hls_captions(&self, edge: LiveEdge, is_delta: bool) -> String {
+        self.playlist(edge, is_delta, "", |number| format!("seg-{number:05}.vtt"))
+    }
+
+    fn playlist(&self, edge: LiveEdge, is_delta: bool, map: &str, file: fn(u32) -> String) -> String {
         let skipped = if is_delta && edge.since.is_some() { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
         let mut text = format!(
             "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-SKIP-UNTIL=12\n\
-             #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n#EXT-X-MAP:URI=\"{INIT_FILE}\"\n",
+             #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n{map}",
             if skipped > 0 { 9 } else { super::hls::VERSION }
         );
         if skipped > 0 {
@@ -70,7 +87,7 @@ impl LiveFormat {
         }
         let duration = format!("#EXTINF:{:.6},\n", self.seconds(1));
         for number in skipped + 1..=edge.segments {
-            writeln!(text, "{duration}{}", segment_file(number)).ok();
+            writeln!(text, "{duration}{}", file(number)).ok();
         }
         text + if edge.since.is_some() { "" } else { "#EXT-X-ENDLIST\n" }
     }

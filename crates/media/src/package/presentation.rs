@@ -20,6 +20,8 @@ pub struct Presentation {
     pub(crate) video: Vec<VideoRendition>,
     pub(crate) audio: Vec<AudioRendition>,
     pub(crate) captions: Vec<TextRendition>,
+    /// True for a broadcast with live captions. Only HLS lists them.
+    pub(crate) has_live_captions: bool,
     /// The length of the longest video segment, including those that are not encoded yet.
     pub(crate) longest_segment: Duration,
     /// The length of the ladder's beginning that exists, if its later segments are listed although they are only planned.
@@ -153,7 +155,16 @@ impl Presentation {
         }
         let longest = video.iter().map(|rendition| rendition.track.longest_segment_seconds()).fold(0.0, f64::max);
         let longest_segment = Duration::try_from_secs_f64(longest).unwrap_or_default();
-        Self { generation, growth, video, audio, captions: Vec::new(), longest_segment, encoded: None }
+        Self {
+            generation,
+            growth,
+            video,
+            audio,
+            captions: Vec::new(),
+            has_live_captions: false,
+            longest_segment,
+            encoded: None,
+        }
     }
 
     /// Prepares the playlists of a growing video for all segments that its plan will add.

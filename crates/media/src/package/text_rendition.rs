@@ -9,6 +9,7 @@ use super::{
     hls::{self, VERSION},
     presentation::Presentation,
 };
+use crate::live::LiveFormat;
 
 /// The name of the group of captions in HLS.
 pub(crate) const GROUP: &str = "captions";
@@ -74,7 +75,15 @@ impl Presentation {
                 ..AlternativeMedia::default()
             }
         };
-        self.captions.iter().map(media).collect()
+        let live = self.has_live_captions.then(|| AlternativeMedia {
+            media_type: AlternativeMediaType::Subtitles,
+            uri: Some(format!("{}/{}/index.m3u8", self.generation, LiveFormat::CAPTIONS)),
+            group_id: GROUP.to_owned(),
+            name: "Live captions".to_owned(),
+            autoselect: true,
+            ..AlternativeMedia::default()
+        });
+        self.captions.iter().map(media).chain(live).collect()
     }
 }
 

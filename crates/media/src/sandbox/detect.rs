@@ -105,7 +105,13 @@ async fn run_trial(launcher: &Path, directory: &Path) -> Result<Vec<Escape>, San
 async fn start_trial(launcher: &Path, trial: &Trial) -> Result<Findings, String> {
     let limits =
         ProcessLimits { memory_bytes_max: 8 << 30, file_bytes_max: 1 << 20, cpu_time_max: TRIAL_TIME_MAX, niceness: 0 };
-    let policy = Policy { mode: SandboxMode::Auto, limits, writes: false, connect_port: Some(trial.source_port) };
+    let policy = Policy {
+        mode: SandboxMode::Auto,
+        limits,
+        writes: false,
+        reads: Vec::new(),
+        connect_port: Some(trial.source_port),
+    };
     let trial = serde_json::to_string(trial).map_err(|error| error.to_string())?;
     let mut command = Command::new(launcher);
     command.arg(TRIAL).arg(policy.to_argument()).arg(trial);

@@ -30,6 +30,7 @@ pub(super) fn restrict(policy: &Policy, program: Option<&Path>) -> Result<bool, 
         .add_rules(path_beneath_rules(SYSTEM_DIRECTORIES, execute))?
         .add_rules(path_beneath_rules(SYSTEM_FILES, AccessFs::ReadFile))?
         .add_rules(path_beneath_rules(["/dev/null"], AccessFs::ReadFile | AccessFs::WriteFile))?
+        .add_rules(path_beneath_rules(&policy.reads, AccessFs::ReadFile))?
         .add_rules(path_beneath_rules(program, execute))?;
     if policy.writes {
         rules = rules.add_rules(path_beneath_rules(["."], read_write))?;

@@ -4,8 +4,8 @@
 //! [`Policy`] and the program's command line. That process drops all rights that the policy does not grant
 //! ([`run_if_launcher`]). Then it becomes the program, which cannot get the rights back. The program may still:
 //!
-//! - read and run files in the system directories, and write files in its working directory, if it has one (Landlock:
-//!   `file_access.rs`);
+//! - read and run files in the system directories, read the files that its policy names, and write files in its working
+//!   directory, if it has one (Landlock: `file_access.rs`);
 //! - connect over TCP to the port of its source, on any host, and to no other port (Landlock; other kinds of sockets
 //!   are refused by seccomp: `system_calls.rs`);
 //! - start threads, but neither start processes nor leave its process group or session;

@@ -27,7 +27,7 @@ const LIMITS: ProcessLimits = ProcessLimits {
 };
 
 fn policy() -> Policy {
-    Policy { mode: SandboxMode::Off, limits: LIMITS, writes: true, connect_port: None }
+    Policy { mode: SandboxMode::Off, limits: LIMITS, writes: true, reads: Vec::new(), connect_port: None }
 }
 
 async fn sandbox(mode: SandboxMode) -> Sandbox {
@@ -46,7 +46,7 @@ fn run_in(sandbox: &Sandbox, directory: &Path, policy: Policy, program: &str, ar
 async fn assert_only_confinement_stops(policy: Policy, script: &str, argument: &str) -> Output {
     let own = tempfile::tempdir().unwrap();
     let arguments = ["-c", script, "sh", argument];
-    let confined = run_in(&sandbox(SandboxMode::Required).await, own.path(), policy, "/bin/bash", &arguments);
+    let confined = run_in(&sandbox(SandboxMode::Required).await, own.path(), policy.clone(), "/bin/bash", &arguments);
     assert!(!confined.status.success(), "{script}: {confined:?}");
     let unconfined = run_in(&sandbox(SandboxMode::Off).await, own.path(), policy, "/bin/bash", &arguments);
     assert!(unconfined.status.success(), "{script} also fails without confinement: {unconfined:?}");
@@ -100,6 +100,26 @@ async fn confined_program_writes_at_most_in_its_directory() {
     assert!(!refused.status.success(), "{refused:?}");
 }
 
+#[tokio::test]
+async fn program_reads_a_granted_file_through_a_link_but_not_its_neighbour() {
+    let (outside, own) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let [model, link, neighbour] = ["model", "link", "neighbour"].map(|name| outside.path().join(name));
+    for file in [&model, &neighbour] {
+        std::fs::write(file, "x\n").unwrap();
+    }
+    std::os::unix::fs::symlink(&model, &link).unwrap();
+    let confined = sandbox(SandboxMode::Required).await;
+    let succeeds = |script: &str, file: &Path| {
+        let policy = Policy { reads: vec![link.clone().into()], ..policy() };
+        run_in(&confined, own.path(), policy, "/bin/bash", &["-c", script, "-", file.to_str().unwrap()])
+            .status
+            .success()
+    };
+    assert!(succeeds("read -r line < \"$1\"", &link));
+    assert!(!succeeds("read -r line < \"$1\"", &neighbour));
+    assert!(!succeeds("echo y >> \"$1\"", &link));
+}
+
 /// A listening port that detects connections.
 struct OpenPort(TcpListener);
 
@@ -125,7 +145,7 @@ async fn confined_program_connects_only_to_its_source() {
     let only_source = Policy { connect_port: Some(source.port()), ..policy() };
     let confined = sandbox(SandboxMode::Required).await;
     let connect = |port: u16| format!("exec 3<>/dev/tcp/127.0.0.1/{port}");
-    let run = |sandbox, port| run_in(sandbox, own.path(), only_source, "/bin/bash", &["-c", &connect(port)]);
+    let run = |sandbox, port| run_in(sandbox, own.path(), only_source.clone(), "/bin/bash", &["-c", &connect(port)]);
     let refused = run(&confined, other.port());
     assert!(!refused.status.success() && !other.has_connection(), "{refused:?}");
     assert!(run(&confined, source.port()).status.success() && source.has_connection());
@@ -146,7 +166,7 @@ async fn ffconcat_script_cannot_open_other_files_or_ports() {
     let only_source = Policy { connect_port: source.url().port(), writes: false, ..policy() };
     let probe = |sandbox| {
         let arguments = arguments.clone();
-        tokio::task::block_in_place(move || run_in(&sandbox, Path::new("/"), only_source, "ffprobe", &arguments))
+        tokio::task::block_in_place(|| run_in(&sandbox, Path::new("/"), only_source.clone(), "ffprobe", &arguments))
     };
     // The file comes first, because the second target sends a request to the other server.
     for target in [format!("file://{}", victim.display()), other.url("victim.mkv")] {

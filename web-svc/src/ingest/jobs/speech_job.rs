@@ -20,9 +20,8 @@ use triton_api::{
 };
 use triton_http::background::jittered;
 use triton_media::{
-    PipelineError,
     captions::{Word, with_words},
-    speech::{AUDIO_MS_MAX, Audio},
+    speech::{AUDIO_MS_MAX, Audio, Recognizer},
 };
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey},
@@ -61,18 +60,18 @@ struct Open {
 pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
     let job = SpeechJob { app, leased, piece };
     let Some(open) = job.open().await? else { return leased.delete(app, Change::new()).await };
-    let engine = app.speech.engine().await?;
-    let audio = job
-        .decode(open.transcription.track.unwrap_or(0), piece.end_ms.unwrap_or(piece.start_ms + AUDIO_MS_MAX))
-        .await?;
+    let recognizer = app.pipeline.recognizer(app.speech.engines().await?, &app.work_dir, &leased.cancel);
+    let track = open.transcription.track.unwrap_or(0);
+    let audio =
+        job.decode(&recognizer, track, piece.start_ms..piece.end_ms.unwrap_or(piece.start_ms + AUDIO_MS_MAX)).await?;
     let known = open.transcription.language;
     let (end_ms, language) = match (piece.end_ms, &audio) {
         (Some(end_ms), _) => (end_ms, known),
         (None, None) => (open.duration_ms, known),
         (None, Some(audio)) => {
             let is_last = piece.start_ms + AUDIO_MS_MAX >= open.duration_ms;
-            let cut = app.pipeline.cut_speech(&engine, audio, is_last, known.is_none(), &leased.cancel).await;
-            let cut = cut.inspect_err(|error| job.blame_engine(error))?;
+            let cut = recognizer.cut(audio, is_last, known.is_none()).await;
+            let cut = cut.inspect_err(|error| app.speech.note_error(error))?;
             let end_ms = cut.len_ms.map_or(open.duration_ms, |len_ms| open.duration_ms.min(piece.start_ms + len_ms));
             let language = known.or(cut.language);
             job.repeat(|| job.split(end_ms, language.clone())).await?;
@@ -84,8 +83,15 @@ pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), 
         if open.video.value.has_own_captions(language) {
             return job.repeat(|| job.end_with(TranscriptionCause::CaptionsExist)).await;
         }
-        let heard = app.pipeline.transcribe(&engine, audio, end_ms - piece.start_ms, language, &leased.cancel).await;
-        words = heard.inspect_err(|error| job.blame_engine(error))?;
+        let context_ms = recognizer.context_ms(language);
+        let around_ms = piece.start_ms.saturating_sub(context_ms)..end_ms + context_ms;
+        let audio =
+            if context_ms == 0 { Some(audio) } else { job.decode(&recognizer, track, around_ms.clone()).await? };
+        if let Some(audio) = audio {
+            let heard =
+                recognizer.piece(&audio, piece.start_ms - around_ms.start..end_ms - around_ms.start, language).await;
+            words = heard.inspect_err(|error| app.speech.note_error(error))?;
+        }
     }
     job.repeat(|| job.add_words(piece.start_ms..end_ms, Some(&words))).await
 }
@@ -110,21 +116,19 @@ impl SpeechJob<'_> {
         Ok(transcription.map(|transcription| Open { video, transcription, duration_ms }))
     }
 
-    /// Decodes the audio from the start of the piece. Returns `None` if the audio has ended before it.
-    async fn decode(self, track: usize, end_ms: u64) -> Result<Option<Audio>, WorkError> {
-        let Self { app, leased, piece } = self;
+    /// Returns `None` if the audio has ended before this time.
+    async fn decode(
+        self,
+        recognizer: &Recognizer,
+        track: usize,
+        time_ms: Range<u64>,
+    ) -> Result<Option<Audio>, WorkError> {
+        let Self { app, leased, .. } = self;
         let (id, generation) = (leased.job.video_id, leased.job.generation);
         let presentation = presentation::complete(&app.store, id, generation).await?;
-        let read = presentation::read_audio(app, id, generation, &presentation, track, piece.start_ms..end_ms).await?;
+        let read = presentation::read_audio(app, id, generation, &presentation, track, time_ms).await?;
         let Some((segments, part_ms)) = read else { return Ok(None) };
-        Ok(Some(app.pipeline.decode_for_speech(&segments, part_ms, &app.work_dir, &leased.cancel).await?))
-    }
-
-    /// Keeps this worker from leasing further speech jobs while its engine is unusable.
-    fn blame_engine(self, error: &PipelineError) {
-        if let PipelineError::Environment(detail) = error {
-            self.app.speech.refuse(detail.clone());
-        }
+        Ok(Some(recognizer.decode(&segments, part_ms).await?))
     }
 
     /// Stores the end of the piece and the language, and creates the next job.

@@ -14,7 +14,7 @@ use url::Url;
 
 use super::{
     error::SpeechError,
-    models::{Published, PublishedFile},
+    published::{Published, PublishedFile},
 };
 
 const HUB: &str = "https://huggingface.co";
@@ -117,8 +117,8 @@ impl<'a> Download<'a> {
     }
 
     async fn request(&self, file: &PublishedFile, offset: u64) -> Result<Response, SpeechError> {
-        let (hub, Published { name, commit, .. }) = (self.hub.as_str().trim_end_matches('/'), self.model);
-        let mut request = self.client.get(format!("{hub}/openai/whisper-{name}/resolve/{commit}/{}", file.name));
+        let (hub, Published { repository, commit, .. }) = (self.hub.as_str().trim_end_matches('/'), self.model);
+        let mut request = self.client.get(format!("{hub}/{repository}/resolve/{commit}/{}", file.name));
         if offset > 0 {
             request = request.header(RANGE, format!("bytes={offset}-"));
         }

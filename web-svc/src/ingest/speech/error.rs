@@ -8,11 +8,13 @@ use std::{
 use thiserror::Error;
 use triton_api::rest::transcription::SpeechState;
 
+use super::models::Family;
+
 /// Each text says what happened and what to do. The Machines page shows it.
 #[derive(Debug, Error)]
 pub(super) enum SpeechError {
     #[error(
-        "The program {} is missing. Install triton-speech there, as docs/run/install.md explains. `make run` builds \
+        "The program {} is missing. Install it there, as docs/run/install.md explains. `make run` builds \
          it by itself, which takes a few minutes. No restart is needed.",
         .0.display()
     )]
@@ -39,20 +41,26 @@ pub(super) enum SpeechError {
     WrongContent { host: String, file: &'static str },
     #[error("The speech model needs {missing_mib} MiB more space in {}. Free some space on this disk.", dir.display())]
     NoSpace { dir: PathBuf, missing_mib: u64 },
+    #[error(
+        "Jobs on this machine cannot get the {0} MiB that Parakeet needs. Add memory, or set `--speech-model auto`."
+    )]
+    NoMemory(u32),
     #[error("The speech model cannot be stored or read at {}: {source}. Check the disk and its permissions.", path.display())]
     Disk { path: PathBuf, source: io::Error },
     #[error(
-        "The file {} cannot be read: {source}. The folder of `--speech-model` needs config.json, \
-         preprocessor_config.json, vocab.json and model.safetensors of a Whisper model.",
-        path.display()
+        "The file {} cannot be read: {source}. The folder of `--speech-model` needs these files of a {} model there: {}.",
+        path.display(),
+        family.name(),
+        family.file_names().join(", ")
     )]
-    FolderIncomplete { path: PathBuf, source: io::Error },
+    FolderIncomplete { family: Family, path: PathBuf, source: io::Error },
     #[error(
-        "The speech model in {} is damaged or no Whisper model: {}. Copy its files again.",
+        "The speech model in {} is damaged or no {} model: {}. Copy its files again.",
         folder.display(),
+        family.name(),
         clause(cause)
     )]
-    FolderDamaged { folder: PathBuf, cause: String },
+    FolderDamaged { family: Family, folder: PathBuf, cause: String },
     #[error("The speech model in {} cannot be converted: {}. Check the memory and the disk.", folder.display(), clause(cause))]
     Conversion { folder: PathBuf, cause: String },
     #[error(
@@ -62,7 +70,7 @@ pub(super) enum SpeechError {
     ModelDamaged(PathBuf),
     #[error(
         "A job has failed on this machine: {}. If this lasts, check the disk, delete the folder `models` in the data \
-         directory, and install triton-speech again.",
+         directory, and install the programs again.",
         clause(.0)
     )]
     Refused(String),

@@ -1,4 +1,4 @@
-//! Provides the program and the model that speech jobs need, and tells the cluster how far this process is.
+//! Provides the programs and the models that speech jobs and live captions need, and tells the cluster how far this process is.
 
 mod download;
 mod error;
@@ -6,9 +6,15 @@ mod model_store;
 mod models;
 mod preparer;
 mod program;
+mod published;
+
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
 
 use tokio::sync::watch;
-use triton_media::{PipelineError, speech::Engine};
+use triton_media::{PipelineError, speech::Engines};
 
 use self::{error::SpeechError, model_store::StoredModel};
 pub use self::{
@@ -21,6 +27,7 @@ pub use self::{
 #[derive(Clone, Default)]
 pub struct Speech {
     supply: watch::Sender<Supply>,
+    is_wanted: Arc<AtomicBool>,
 }
 
 #[derive(Default)]
@@ -28,7 +35,7 @@ enum Supply {
     /// Speech recognition is off, or the preparer is still at work.
     #[default]
     Missing,
-    Ready(Engine, StoredModel),
+    Ready(Engines, Vec<StoredModel>),
     /// A job has found a problem that the preparer has not seen yet.
     Withdrawn(SpeechError),
 }
@@ -39,25 +46,38 @@ impl Speech {
         matches!(*self.supply.borrow(), Supply::Ready(..))
     }
 
-    /// The program and the model for one piece. Verifies the model first, because damaged weights give wrong words
+    /// The engines for one piece or one broadcast. Verifies the models first, because damaged weights give wrong words
     /// without any error.
-    pub async fn engine(&self) -> Result<Engine, PipelineError> {
-        let (engine, model) = match &*self.supply.borrow() {
-            Supply::Ready(engine, model) => (engine.clone(), model.clone()),
+    pub async fn engines(&self) -> Result<Engines, PipelineError> {
+        let (engines, models) = match &*self.supply.borrow() {
+            Supply::Ready(engines, models) => (engines.clone(), models.clone()),
             _ => return Err(PipelineError::Environment("speech recognition is not ready on this machine".to_owned())),
         };
-        if let Err(error) = model.verify().await {
-            let detail = error.to_string();
-            self.withdraw(error);
-            return Err(PipelineError::Environment(detail));
+        for model in models {
+            if let Err(error) = model.verify().await {
+                let detail = error.to_string();
+                self.withdraw(error);
+                return Err(PipelineError::Environment(detail));
+            }
         }
-        Ok(engine)
+        Ok(engines)
     }
 
-    /// Stops speech jobs because the program cannot run or has refused the model. After a pause, the preparer checks
-    /// both again.
-    pub fn refuse(&self, detail: String) {
-        self.withdraw(SpeechError::Refused(detail));
+    /// Lets the preparer download the models, although no job waits for them.
+    pub fn want(&self) {
+        self.is_wanted.store(true, Ordering::Relaxed);
+    }
+
+    fn is_wanted(&self) -> bool {
+        self.is_wanted.load(Ordering::Relaxed)
+    }
+
+    /// Stops speech jobs if the error says that a program cannot run or has refused its model. After a pause, the preparer
+    /// checks both again.
+    pub fn note_error(&self, error: &PipelineError) {
+        if let PipelineError::Environment(detail) = error {
+            self.withdraw(SpeechError::Refused(detail.clone()));
+        }
     }
 
     /// Several jobs may find the same problem. Only the first one counts.

@@ -1,4 +1,4 @@
-//! The folder `models` of the data directory. It has one converted model, and perhaps an unfinished download.
+//! The folder `models` of the data directory. It has the converted models of one setting, and perhaps an unfinished download.
 //!
 //! A model's file is named `KEY.CHECKSUM.ggml`, so one rename stores both the model and its checksum. The key
 //! identifies the source.
@@ -14,13 +14,16 @@ use tokio::fs;
 
 use super::{
     error::SpeechError,
-    models::{Model, file_names},
+    models::{Family, Model},
     program::Program,
+    published::Published,
 };
 
 const MIB: u64 = 1024 * 1024;
 /// The space that a model leaves on the disk, so that it never takes the last space from videos.
 const RESERVE_BYTES: u64 = 1024 * MIB;
+/// The memory of one run of Parakeet. Two thirds are the weights, which all runs share.
+pub(super) const PARAKEET_MIB: u32 = 1300;
 const MODEL_SUFFIX: &str = ".ggml";
 const DOWNLOAD_SUFFIX: &str = ".download";
 
@@ -31,6 +34,7 @@ pub(super) struct ModelStore {
 /// A converted model.
 #[derive(Clone)]
 pub(super) struct StoredModel {
+    pub(super) family: Family,
     pub(super) path: PathBuf,
     bytes: u64,
     checksum: blake3::Hash,
@@ -38,6 +42,9 @@ pub(super) struct StoredModel {
 
 /// A model before its conversion.
 pub(super) struct Source {
+    pub(super) family: Family,
+    /// `None` for the folder of an operator.
+    pub(super) published: Option<&'static Published>,
     /// Changes whenever the files change.
     key: String,
     /// The folder that has the files, or will have them after the download.
@@ -50,13 +57,14 @@ impl ModelStore {
         Self { dir: absolute(&data_dir.join("models")) }
     }
 
-    pub(super) async fn source_of(&self, model: &Model) -> Result<Source, SpeechError> {
+    pub(super) async fn source_of(&self, family: Family, model: &Model) -> Result<Source, SpeechError> {
         match model {
             Model::Published(model) => {
                 let key = format!("{}-{}", model.name, &model.commit[..8]);
-                Ok(Source { folder: self.dir.join(format!("{key}{DOWNLOAD_SUFFIX}")), key, bytes: model.bytes() })
+                let folder = self.dir.join(format!("{key}{DOWNLOAD_SUFFIX}"));
+                Ok(Source { family, published: Some(model), key, folder, bytes: model.bytes() })
             }
-            Model::Folder(folder) => folder_source(absolute(folder)).await,
+            Model::Folder(folder) => folder_source(family, absolute(folder)).await,
         }
     }
 
@@ -66,7 +74,7 @@ impl ModelStore {
             let checksum = name.strip_prefix(&source.key)?.strip_prefix('.')?.strip_suffix(MODEL_SUFFIX)?;
             Some((self.dir.join(&name), checksum.parse().ok()?))
         })?;
-        Some(StoredModel { bytes: fs::metadata(&path).await.ok()?.len(), path, checksum })
+        Some(StoredModel { family: source.family, bytes: fs::metadata(&path).await.ok()?.len(), path, checksum })
     }
 
     /// Creates the folder, and checks that the converted model and a download of this size fit.
@@ -81,18 +89,22 @@ impl ModelStore {
         }
     }
 
-    /// Converts and stores a model. Then deletes all downloads and the models of earlier settings.
+    /// Converts and stores a model. Then deletes its download.
     pub(super) async fn add(&self, source: &Source, program: &Program) -> Result<StoredModel, SpeechError> {
+        // The sandbox lets the program write to a whole directory, so the other models must not be in it.
+        let scratch = self.dir.join(format!("unfinished{MODEL_SUFFIX}"));
+        delete(&scratch).await;
         self.require_space(source, 0).await?;
-        let unfinished = self.dir.join(format!("unfinished{MODEL_SUFFIX}"));
+        let unfinished = scratch.join("model");
         let stored = async {
+            fs::create_dir(&scratch).await.map_err(SpeechError::disk(&scratch))?;
             program.convert(&source.folder, &unfinished).await?;
             self.finish(&unfinished, source).await.map_err(SpeechError::disk(&unfinished))
         };
         let stored = stored.await;
-        match &stored {
-            Ok(model) => self.delete_all_but(&model.path).await,
-            Err(_) => delete(&unfinished).await,
+        delete(&scratch).await;
+        if stored.is_ok() && source.published.is_some() {
+            delete(&source.folder).await;
         }
         stored
     }
@@ -103,14 +115,16 @@ impl ModelStore {
         let (bytes, checksum) = (file.metadata().await?.len(), checksum_of(unfinished).await?);
         let path = self.dir.join(format!("{}.{checksum}{MODEL_SUFFIX}", source.key));
         fs::rename(unfinished, &path).await?;
-        Ok(StoredModel { path, bytes, checksum })
+        Ok(StoredModel { family: source.family, path, bytes, checksum })
     }
 
-    /// Leaves other names alone, because operators may keep their own folder of a model here.
-    async fn delete_all_but(&self, kept: &Path) {
+    /// Deletes the downloads and the models of earlier settings. Operators may keep their own folder of a model here.
+    pub(super) async fn delete_all_but(&self, kept: &[StoredModel]) {
         for name in self.names().await {
             let path = self.dir.join(&name);
-            if path != kept && (name.ends_with(MODEL_SUFFIX) || name.ends_with(DOWNLOAD_SUFFIX)) {
+            if kept.iter().all(|model| model.path != path)
+                && (name.ends_with(MODEL_SUFFIX) || name.ends_with(DOWNLOAD_SUFFIX))
+            {
                 delete(&path).await;
             }
         }
@@ -144,22 +158,27 @@ impl StoredModel {
         }
     }
 
-    /// The memory of one run, with some room: the weights, about as much for caches, and buffers of a fixed size.
+    /// The memory of one run, with some room.
     pub(super) fn memory_mib(&self) -> u32 {
-        u32::try_from(2 * self.bytes.div_ceil(MIB) + 200).unwrap_or(u32::MAX)
+        match self.family {
+            // The weights, about as much for caches, and buffers of a fixed size.
+            Family::Whisper => u32::try_from(2 * self.bytes.div_ceil(MIB) + 200).unwrap_or(u32::MAX),
+            Family::Parakeet => PARAKEET_MIB,
+        }
     }
 }
 
 /// Identifies the files by their sizes and times, because reading them at every start would take too long.
-async fn folder_source(folder: PathBuf) -> Result<Source, SpeechError> {
+async fn folder_source(family: Family, folder: PathBuf) -> Result<Source, SpeechError> {
     let (mut hasher, mut bytes) = (blake3::Hasher::new(), 0);
     hasher.update(folder.as_os_str().as_encoded_bytes());
-    for path in file_names().map(|name| folder.join(name)) {
-        let file = fs::metadata(&path).await.map_err(|source| SpeechError::FolderIncomplete { path, source })?;
+    for path in family.file_names().map(|name| folder.join(name)) {
+        let file =
+            fs::metadata(&path).await.map_err(|source| SpeechError::FolderIncomplete { family, path, source })?;
         hasher.update(format!(" {} {} {}", file.len(), file.mtime(), file.mtime_nsec()).as_bytes());
         bytes += file.len();
     }
-    Ok(Source { key: format!("folder-{}", &hasher.finalize().to_hex()[..16]), folder, bytes })
+    Ok(Source { family, published: None, key: format!("folder-{}", &hasher.finalize().to_hex()[..16]), folder, bytes })
 }
 
 async fn checksum_of(path: &Path) -> io::Result<blake3::Hash> {

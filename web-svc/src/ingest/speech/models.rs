@@ -1,4 +1,4 @@
-//! The models that `--speech-model` can name, and their published files.
+//! The models that `--speech-model` can name.
 
 use std::{
     path::{Path, PathBuf},
@@ -6,6 +6,8 @@ use std::{
 };
 
 use thiserror::Error;
+
+use super::published::{BASE, PARAKEET, Published, SMALL, TINY};
 
 /// `auto` takes `small` with this many processors. It costs 3.5 times as much as `base`, so an hour of speech then
 /// takes about as long as with `base` on two processors.
@@ -26,7 +28,7 @@ enum Choice {
 
 /// The value is neither a known name nor a folder.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[error("`{0}` is neither auto, tiny, base, small or off, nor a folder such as ./{0}")]
+#[error("`{0}` is neither auto, tiny, base, small, parakeet or off, nor a folder such as ./{0}")]
 pub struct ModelChoiceError(String);
 
 /// The source of a model.
@@ -36,19 +38,11 @@ pub(super) enum Model {
     Folder(PathBuf),
 }
 
-/// The repository `openai/whisper-NAME` of Hugging Face, at one commit.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct Published {
-    pub(super) name: &'static str,
-    pub(super) commit: &'static str,
-    pub(super) files: [PublishedFile; 4],
-}
-
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct PublishedFile {
-    pub(super) name: &'static str,
-    pub(super) bytes: u64,
-    pub(super) sha256: &'static str,
+/// The kind of a model. Each has its own program.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Family {
+    Whisper,
+    Parakeet,
 }
 
 impl FromStr for ModelChoice {
@@ -62,6 +56,8 @@ impl FromStr for ModelChoice {
             "tiny" => Choice::This(Model::Published(&TINY)),
             "base" => Choice::This(Model::Published(&BASE)),
             "small" => Choice::This(Model::Published(&SMALL)),
+            // A folder with this name has been a model before the name was known.
+            "parakeet" if !Path::new(text).join("config.json").exists() => Choice::This(Model::Published(&PARAKEET)),
             // A path may appear later, as on a disk that is not mounted yet. A single unknown word is a typing error.
             _ if text.contains('/') || Path::new(text).is_dir() => Choice::This(Model::Folder(text.into())),
             _ => return Err(ModelChoiceError(text.to_owned())),
@@ -89,70 +85,48 @@ impl Model {
             Self::Folder(folder) => folder.display().to_string(),
         }
     }
-}
 
-impl Published {
-    pub(super) fn bytes(&self) -> u64 {
-        self.files.iter().map(|file| file.bytes).sum()
+    /// The models that this one stands for. Parakeet needs Whisper, which comes first.
+    pub(super) async fn parts(&self) -> Vec<(Family, Self)> {
+        let whisper = match self {
+            Self::Published(model) if **model == PARAKEET => Self::Published(&BASE),
+            Self::Folder(folder) if has_parakeet(folder).await => Self::Folder(folder.join("whisper")),
+            _ => return vec![(Family::Whisper, self.clone())],
+        };
+        vec![(Family::Whisper, whisper), (Family::Parakeet, self.clone())]
     }
 }
 
-/// The files of every model.
-pub(super) fn file_names() -> impl Iterator<Item = &'static str> {
-    TINY.files.iter().map(|file| file.name)
+impl Family {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Whisper => "Whisper",
+            Self::Parakeet => "Parakeet",
+        }
+    }
+
+    pub(super) fn program(self) -> &'static str {
+        match self {
+            Self::Whisper => "triton-speech",
+            Self::Parakeet => "triton-parakeet",
+        }
+    }
+
+    /// The files of every model of this kind.
+    pub(super) fn file_names(self) -> [&'static str; 4] {
+        let example = match self {
+            Self::Whisper => &TINY,
+            Self::Parakeet => &PARAKEET,
+        };
+        example.files.each_ref().map(|file| file.name)
+    }
 }
 
-static TINY: Published = Published {
-    name: "tiny",
-    commit: "169d4a4341b33bc18d8881c4b69c2e104e1cc0af",
-    files: [
-        config(1_983, "ffdccec4f3211f4c63310f2b7098f309fe70f3952cedc5e4d11e43f5b2379b98"),
-        PREPROCESSOR,
-        VOCABULARY,
-        weights(151_061_672, "7ebd0e69e78190ffe1438491fa05cc1f5c1aa3a4c4db3bc1723adbb551ea2395"),
-    ],
-};
-
-static BASE: Published = Published {
-    name: "base",
-    commit: "e37978b90ca9030d5170a5c07aadb050351a65bb",
-    files: [
-        config(1_983, "a153c53883a6799b6f056b4a8d1a515c9926d03994682ba88a7616618d7da0c1"),
-        PREPROCESSOR,
-        VOCABULARY,
-        weights(290_403_936, "07cadb9f25677c8d50df603e66a98fbd842cce45047139baeb16e6219a1e807b"),
-    ],
-};
-
-static SMALL: Published = Published {
-    name: "small",
-    commit: "973afd24965f72e36ca33b3055d56a652f456b4d",
-    files: [
-        config(1_967, "e6a2b489da1b5aed65a8eb8d1e7466fa867ad5643a8bc138ba708bd56b2875c4"),
-        PREPROCESSOR,
-        VOCABULARY,
-        weights(966_995_080, "1d7734884874f1a1513ed9aa760a4f8e97aaa02fd6d93a3a85d27b2ae9ca596b"),
-    ],
-};
-
-const PREPROCESSOR: PublishedFile = PublishedFile {
-    name: "preprocessor_config.json",
-    bytes: 184_990,
-    sha256: "9b5cd03a36fbb8a627c64d98a5b5b126ead95a77720723944487311f0110b666",
-};
-
-const VOCABULARY: PublishedFile = PublishedFile {
-    name: "vocab.json",
-    bytes: 835_550,
-    sha256: "8f680bba319e01a653d2e8a5dbc17a9157179e0576e6ce74ce0c06356c6e24f9",
-};
-
-const fn config(bytes: u64, sha256: &'static str) -> PublishedFile {
-    PublishedFile { name: "config.json", bytes, sha256 }
-}
-
-const fn weights(bytes: u64, sha256: &'static str) -> PublishedFile {
-    PublishedFile { name: "model.safetensors", bytes, sha256 }
+/// An unreadable folder counts as one of Whisper, whose check then reports the cause.
+async fn has_parakeet(folder: &Path) -> bool {
+    let config = tokio::fs::read(folder.join("config.json")).await.unwrap_or_default();
+    let config: serde_json::Value = serde_json::from_slice(&config).unwrap_or_default();
+    config["model_type"].as_str().is_some_and(|kind| kind.starts_with("parakeet"))
 }
 
 #[cfg(test)]
@@ -172,7 +146,7 @@ mod tests {
 
     #[test]
     fn names_and_folders_apply_on_any_machine() {
-        for text in ["tiny", "base", "small", "./off", "/not/mounted/yet", "src"] {
+        for text in ["tiny", "base", "small", "parakeet", "./off", "/not/mounted/yet", "src"] {
             assert_eq!(chosen(text, 1, 1).unwrap(), text);
         }
         assert_eq!(chosen("off", 64, 64), None);

@@ -1,6 +1,6 @@
 //! Background work that makes speech recognition ready, and makes it ready again after a failure.
 
-use std::{path::Path, time::Duration};
+use std::{ops::Range, path::Path, time::Duration};
 
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -12,16 +12,20 @@ use triton_http::{
     background::{BackgroundWork, jittered},
     process_memory,
 };
-use triton_media::speech::Engine;
+use triton_media::{
+    Pipeline,
+    speech::{Engine, Engines},
+};
 use triton_metadata::{membership::Membership, store::Store};
 
 use super::{
     ModelChoice, Speech, Supply,
     download::Download,
     error::SpeechError,
-    model_store::{ModelStore, Source, StoredModel},
-    models::{Model, Published},
+    model_store::{ModelStore, PARAKEET_MIB, Source, StoredModel},
+    models::{Family, Model},
     program::Program,
+    published::Published,
 };
 use crate::app::App;
 
@@ -33,14 +37,16 @@ const FAILURE_PAUSE_MAX: Duration = Duration::from_mins(15);
 /// The shortest time between two reports of a download's progress, because each is a write to etcd.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Checks the program, and fetches the model when the first job needs it.
+/// Checks the programs, and fetches the models when the first job or broadcast needs them.
 pub struct Preparer {
     speech: Speech,
     store: Store,
     membership: Membership,
     model: Model,
     models: ModelStore,
-    program: Program,
+    pipeline: Pipeline,
+    whisper: Program,
+    parakeet: Program,
     /// The time before the next round, unless speech recognition is ready.
     pause: Duration,
     backoff: Backoff,
@@ -67,46 +73,86 @@ impl Preparer {
             store: app.store.clone(),
             membership: app.membership.clone(),
             models: ModelStore::new(data_dir),
-            program: Program::beside_this_one(),
+            pipeline: app.pipeline.clone(),
+            whisper: Program::beside_this_one(Family::Whisper, &app.pipeline),
+            parakeet: Program::beside_this_one(Family::Parakeet, &app.pipeline),
             pause: Duration::ZERO,
             backoff: Backoff::default(),
             state: SpeechState::Idle,
         })
     }
 
-    /// Returns the model, or `None` if it would have to be downloaded and no job needs it.
-    async fn prepare(&mut self) -> Result<Option<StoredModel>, SpeechError> {
+    /// Returns the models, or `None` if one would have to be downloaded and nothing needs it.
+    async fn prepare(&mut self) -> Result<Option<Vec<StoredModel>>, SpeechError> {
         if let Supply::Withdrawn(error) = self.speech.supply.send_replace(Supply::Missing) {
             return Err(error);
         }
-        self.program.check().await?;
-        let source = self.models.source_of(&self.model).await?;
-        if let Some(stored) = self.models.find(&source).await {
-            stored.verify().await?;
-            return Ok(Some(stored));
+        let mut stored = Vec::new();
+        let mut missing = Vec::new();
+        for (family, model) in self.model.parts().await {
+            self.check(family).await?;
+            let source = self.models.source_of(family, &model).await?;
+            match self.models.find(&source).await {
+                Some(found) => stored.push(found),
+                None => missing.push(source),
+            }
         }
         // A folder is converted at once, so that the operator learns of a mistake before the first upload.
-        if let Model::Published(model) = self.model {
-            if !self.is_needed().await {
-                return Ok(None);
-            }
-            self.download(model, &source).await?;
+        let download_bytes: u64 = missing.iter().filter_map(|source| source.published).map(Published::bytes).sum();
+        if download_bytes > 0 && !self.is_needed().await {
+            return Ok(None);
         }
-        self.models.add(&source, &self.program).await.map(Some)
+        for model in &stored {
+            model.verify().await?;
+        }
+        let mut done_bytes = 0;
+        for source in &missing {
+            if let Some(model) = source.published {
+                self.download(model, source, done_bytes..download_bytes).await?;
+                done_bytes += model.bytes();
+            }
+            stored.push(self.models.add(source, self.program(source.family)).await?);
+        }
+        self.models.delete_all_but(&stored).await;
+        Ok(Some(stored))
+    }
+
+    async fn check(&mut self, family: Family) -> Result<(), SpeechError> {
+        match family {
+            Family::Whisper => self.whisper.check().await,
+            Family::Parakeet if self.pipeline.has_memory_for(PARAKEET_MIB) => self.parakeet.check().await,
+            Family::Parakeet => Err(SpeechError::NoMemory(PARAKEET_MIB)),
+        }
+    }
+
+    fn program(&self, family: Family) -> &Program {
+        match family {
+            Family::Whisper => &self.whisper,
+            Family::Parakeet => &self.parakeet,
+        }
     }
 
     async fn is_needed(&self) -> bool {
+        if self.speech.is_wanted() {
+            return true;
+        }
         let result = self.store.has_open_jobs("speech").await;
         result.inspect_err(|error| tracing::warn!(%error, "cannot look for speech jobs")).unwrap_or(false)
     }
 
-    async fn download(&self, model: &'static Published, source: &Source) -> Result<(), SpeechError> {
+    /// `left_bytes` is the part of all downloads that this one and the later ones make up.
+    async fn download(
+        &self,
+        model: &'static Published,
+        source: &Source,
+        left_bytes: Range<u64>,
+    ) -> Result<(), SpeechError> {
         let download = Download::new(model, &source.folder)?;
         let missing_bytes = download.missing_bytes().await;
         self.models.require_space(source, missing_bytes).await?;
         tracing::info!(model = model.name, missing_bytes, "downloading the speech model");
         let announce = |bytes: u64| {
-            let percent = u8::try_from(bytes * 100 / model.bytes()).unwrap_or(100);
+            let percent = u8::try_from((left_bytes.start + bytes) * 100 / left_bytes.end).unwrap_or(100);
             let progress = f32::from(percent) / 100.0;
             self.membership
                 .set_speech(Some(SpeechStatus { progress, ..status(&self.model, SpeechState::Downloading) }));
@@ -125,10 +171,15 @@ impl Preparer {
         download.run(&mut report).await
     }
 
-    fn offer(&self, stored: StoredModel) {
-        let (program, model) = (self.program.path().to_owned(), stored.path.clone());
-        let engine = Engine { program, model, memory_mib: stored.memory_mib() };
-        self.speech.supply.send_replace(Supply::Ready(engine, stored));
+    fn offer(&self, stored: Vec<StoredModel>) {
+        let engine = |family| {
+            let model = stored.iter().find(|model| model.family == family)?;
+            let program = self.program(family).path().to_owned();
+            Some(Engine { program, model: model.path.clone(), memory_mib: model.memory_mib() })
+        };
+        let whisper = engine(Family::Whisper).expect("every setting has a Whisper model");
+        let engines = Engines { whisper, parakeet: engine(Family::Parakeet) };
+        self.speech.supply.send_replace(Supply::Ready(engines, stored));
         tracing::info!(model = self.model.name(), "speech recognition is ready");
     }
 

@@ -1,41 +1,27 @@
-//! Finds and checks the program `triton-speech`, and lets it convert models.
+//! Finds and checks the program of an engine, and lets it convert models.
 
 use std::{
-    os::unix::process::ExitStatusExt as _,
     path::{Path, PathBuf},
-    process::Stdio,
-    time::{Duration, SystemTime},
+    time::SystemTime,
 };
 
-use rustix::process::Signal;
-use tokio::process::Command;
+use triton_media::{Pipeline, speech::ProgramFault};
 
-use super::error::SpeechError;
-
-const NAME: &str = "triton-speech";
-const EXIT_DAMAGED_MODEL: i32 = 3;
-const EXIT_UNSUPPORTED_PROCESSOR: i32 = 4;
-const CHECK_TIMEOUT: Duration = Duration::from_secs(60);
-/// A conversion takes seconds, but the folder may be on a slow disk.
-const CONVERT_TIMEOUT: Duration = Duration::from_mins(30);
+use super::{error::SpeechError, models::Family};
 
 /// The place of the program, beside this one. The file may appear or change at any time.
 pub(super) struct Program {
+    family: Family,
     path: PathBuf,
+    pipeline: Pipeline,
     /// The modification time of the file that was checked last, and true if it supports the processor.
     checked: Option<(SystemTime, bool)>,
 }
 
-/// The ways in which a run can fail.
-enum Failure {
-    DamagedModel(String),
-    UnsupportedProcessor,
-    Other(String),
-}
-
 impl Program {
-    pub(super) fn beside_this_one() -> Self {
-        Self { path: std::env::current_exe().unwrap_or_default().with_file_name(NAME), checked: None }
+    pub(super) fn beside_this_one(family: Family, pipeline: &Pipeline) -> Self {
+        let path = std::env::current_exe().unwrap_or_default().with_file_name(family.program());
+        Self { family, path, pipeline: pipeline.clone(), checked: None }
     }
 
     pub(super) fn path(&self) -> &Path {
@@ -48,10 +34,10 @@ impl Program {
         let modified = modified.map_err(|_| SpeechError::ProgramMissing(self.path.clone()))?;
         let is_supported = match self.checked {
             Some((time, is_supported)) if time == modified => is_supported,
-            _ => match run(Command::new(&self.path).arg("check"), CHECK_TIMEOUT).await {
+            _ => match self.pipeline.check_engine(&self.path).await {
                 Ok(()) => true,
-                Err(Failure::UnsupportedProcessor) => false,
-                Err(Failure::DamagedModel(cause) | Failure::Other(cause)) => {
+                Err(ProgramFault::UnsupportedProcessor) => false,
+                Err(ProgramFault::DamagedModel(cause) | ProgramFault::Other(cause)) => {
                     return Err(SpeechError::ProgramFails { path: self.path.clone(), cause });
                 }
             },
@@ -60,33 +46,15 @@ impl Program {
         if is_supported { Ok(()) } else { Err(SpeechError::UnsupportedProcessor) }
     }
 
-    /// Converts the files of a Hugging Face folder into one model file.
+    /// Converts the files of a Hugging Face folder into one model file, which must have a directory of its own.
     pub(super) async fn convert(&self, folder: &Path, output: &Path) -> Result<(), SpeechError> {
-        let result = run(Command::new(&self.path).arg("convert").args([folder, output]), CONVERT_TIMEOUT).await;
-        result.map_err(|failure| match failure {
-            Failure::DamagedModel(cause) => SpeechError::FolderDamaged { folder: folder.to_owned(), cause },
-            Failure::UnsupportedProcessor => SpeechError::UnsupportedProcessor,
-            Failure::Other(cause) => SpeechError::Conversion { folder: folder.to_owned(), cause },
+        let files = self.family.file_names().map(|name| folder.join(name));
+        let result = self.pipeline.convert_speech_model(&self.path, folder, &files, output).await;
+        let folder = folder.to_owned();
+        result.map_err(|fault| match fault {
+            ProgramFault::DamagedModel(cause) => SpeechError::FolderDamaged { family: self.family, folder, cause },
+            ProgramFault::UnsupportedProcessor => SpeechError::UnsupportedProcessor,
+            ProgramFault::Other(cause) => SpeechError::Conversion { folder, cause },
         })
-    }
-}
-
-async fn run(command: &mut Command, timeout: Duration) -> Result<(), Failure> {
-    // The environment may contain the cluster secret, which the program does not need.
-    let running = command.env_clear().stdin(Stdio::null()).kill_on_drop(true).output();
-    let output = match tokio::time::timeout(timeout, running).await {
-        Ok(Ok(output)) => output,
-        Ok(Err(error)) => return Err(Failure::Other(error.to_string())),
-        Err(_) => return Err(Failure::Other(format!("it has not ended within {} seconds", timeout.as_secs()))),
-    };
-    let errors = String::from_utf8_lossy(&output.stderr);
-    let message = errors.trim().lines().last().map_or_else(|| output.status.to_string(), str::to_owned);
-    match output.status.code() {
-        Some(0) => Ok(()),
-        Some(EXIT_DAMAGED_MODEL) => Err(Failure::DamagedModel(message)),
-        Some(EXIT_UNSUPPORTED_PROCESSOR) => Err(Failure::UnsupportedProcessor),
-        // A build for another processor can fail before it reaches its own check.
-        None if output.status.signal() == Some(Signal::ILL.as_raw()) => Err(Failure::UnsupportedProcessor),
-        _ => Err(Failure::Other(message)),
     }
 }

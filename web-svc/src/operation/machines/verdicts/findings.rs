@@ -228,7 +228,7 @@ fn videos(facts: &Facts) -> Vec<Finding> {
 fn speech(statuses: &[SpeechStatus]) -> impl Iterator<Item = Finding> {
     let problems = [
         (SpeechState::Failed, "speech-model-failed", "The speech model for automatic captions is not ready"),
-        (SpeechState::ProgramMissing, "speech-program-missing", "Automatic captions need the program triton-speech"),
+        (SpeechState::ProgramMissing, "speech-program-missing", "Automatic captions need a program that is missing"),
         (SpeechState::UnsupportedProcessor, "speech-processor", "Automatic captions need a newer processor"),
     ];
     problems.into_iter().filter_map(|(state, code, text)| {
