@@ -31,7 +31,7 @@ def end_broadcasts() -> None:
 
 def existing(operation: str, path: str) -> dict[str, Any] | None:
     """Path parameters for a new broadcast, or for a new stream and a link of it. None for other operations."""
-    if operation in ("putSlice", "showBroadcast", "endBroadcast"):
+    if operation in ("putSlice", "showBroadcast", "editBroadcast", "endBroadcast"):
         broadcasts.append(api.post("/api/v1/broadcasts", json={})["id"])
         return {"id": broadcasts[-1], "number": 0}
     if not path.startswith((f"{STREAMS}/", "/api/v1/stream-links/")):

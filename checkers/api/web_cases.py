@@ -98,6 +98,9 @@ def existing(operation: str) -> dict[str, str]:
         case "captionFile" | "deleteCaption":
             api.send("PUT", f"{VIDEO_PATH}/captions/en", data=CAPTIONS)
             return {"id": VIDEO, "language": "en", "file": "en.vtt"}
+        case "deleteDescriptions":
+            api.send("PUT", f"{VIDEO_PATH}/descriptions/en", data=CAPTIONS)
+            return {"id": VIDEO, "language": "en"}
         case "deleteVideo":
             return {"id": upload()}
         case "retryVideo":
@@ -164,12 +167,14 @@ def complete(operation: str, case, kwargs: dict):
         case.headers["if-match"] = "*"
         if operation in ("putCaption", "postCaption"):
             api.send("PUT", f"{VIDEO_PATH}/captions/{case.path_parameters['language']}", data=CAPTIONS)
+        if operation == "putDescriptions":
+            api.send("PUT", f"{VIDEO_PATH}/descriptions/{case.path_parameters['language']}", data=CAPTIONS)
     match operation:
         case "createVideo":
             send_form(case, kwargs, CLIP)
         case "putCaption" | "postCaption" if case.media_type == "multipart/form-data":
             send_form(case, kwargs, CAPTIONS)
-        case "putCaption":
+        case "putCaption" | "putDescriptions":
             kwargs["data"] = CAPTIONS
         case "putPoster" if case.media_type == "application/json":
             case.body["time_ms"] = 0

@@ -22,6 +22,9 @@ pub(crate) enum CaptionsCommand {
         /// The video
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
+        /// List the audio descriptions instead
+        #[arg(long)]
+        descriptions: bool,
     },
     /// Add captions, and replace earlier uploaded ones in the same language
     Add {
@@ -39,6 +42,9 @@ pub(crate) enum CaptionsCommand {
         /// The captions are for people who cannot hear, and describe sounds and speakers
         #[arg(long)]
         hard_of_hearing: bool,
+        /// The file has audio descriptions: it says what the video shows, for people who cannot see it
+        #[arg(long, conflicts_with_all = ["label", "hard_of_hearing"])]
+        descriptions: bool,
     },
     /// Delete uploaded captions
     Delete {
@@ -48,26 +54,42 @@ pub(crate) enum CaptionsCommand {
         /// The language
         #[arg(value_parser = quantities::id::<Language>)]
         language: Language,
+        /// Delete the audio descriptions instead
+        #[arg(long)]
+        descriptions: bool,
     },
 }
 
 pub(crate) async fn run(session: &Session, command: CaptionsCommand) -> Result<(), Failure> {
     match command {
-        CaptionsCommand::List { id } => {
-            let page = session.client.captions(id).await?;
+        CaptionsCommand::List { id, descriptions } => {
+            let page = if descriptions {
+                Page { items: session.client.video(id).await?.descriptions, next_cursor: None }
+            } else {
+                session.client.captions(id).await?
+            };
             session.output.show(&page, |page| render(session, page))
         }
-        CaptionsCommand::Add { id, language, file, label, hard_of_hearing } => {
+        CaptionsCommand::Add { id, language, file, label, hard_of_hearing, descriptions } => {
             let content = read(&file, CAPTION_BYTES_MAX).await?;
             let kind = hard_of_hearing.then_some(CaptionKind::Captions);
             let query = CaptionQuery { label, kind };
-            let caption = session.client.put_captions(id, &language, &query, content.into()).await?;
+            let caption = if descriptions {
+                session.client.put_descriptions(id, &language, content.into()).await?
+            } else {
+                session.client.put_captions(id, &language, &query, content.into()).await?
+            };
             caption.warnings.iter().for_each(|warning| session.output.note(warning));
             session
                 .output
                 .show(&caption, |caption| format!("Added {}: {}", caption.language, session.link(&caption.url)))
         }
-        CaptionsCommand::Delete { id, language } => {
+        CaptionsCommand::Delete { id, language, descriptions: true } => {
+            session.client.delete_descriptions(id, &language).await?;
+            session.output.note(&format!("Deleted the audio descriptions in {language}."));
+            Ok(())
+        }
+        CaptionsCommand::Delete { id, language, descriptions: false } => {
             session.client.delete_captions(id, &language).await?;
             session.output.note(&format!("Deleted the captions in {language}."));
             Ok(())

@@ -82,7 +82,7 @@ async fn set_hidden(session: &Session, id: VideoId, is_hidden: bool) -> Result<(
 
 async fn read_all(session: &Session, wait: bool) -> Result<(), Failure> {
     let mut open = Vec::new();
-    let start = async |id: VideoId| {
+    let start = async |&Video { id, .. }: &Video| {
         let state = session.client.slides(id).await?.state;
         let is_unread = matches!(state, SlidesState::Unread | SlidesState::Failed);
         if is_unread {

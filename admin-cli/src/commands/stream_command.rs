@@ -39,7 +39,7 @@ pub(crate) enum StreamCommand {
     },
     /// Show a stream, the state of its broadcast, and why it last refused an encoder
     Show(Chosen),
-    /// Change the title, the audience or the collection of the next broadcasts
+    /// Change the title, the audience, the collection or the captions of the next broadcasts
     Edit {
         #[command(flatten)]
         stream: Chosen,
@@ -106,6 +106,9 @@ pub(crate) struct Details {
     /// Put the broadcasts into this collection, whose audience can then watch them
     #[arg(long, value_name = "ID", value_parser = quantities::id::<CollectionId>)]
     collection: Option<CollectionId>,
+    /// Let speech recognition write captions during the broadcasts
+    #[arg(long, value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
+    live_captions: Option<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -119,11 +122,12 @@ struct WithStatus {
 pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(), Failure> {
     let client = &session.client;
     match command {
-        StreamCommand::Create { title, details: Details { audience, collection } } => {
+        StreamCommand::Create { title, details: Details { audience, collection, live_captions } } => {
+            let live_captions = live_captions.map(|state| state == "on");
             let (visibility, shared_with) = (audience.visibility(), audience.shared_with());
             show_with_key(
                 session,
-                &client.create_stream(&NewStream { title, visibility, shared_with, collection }).await?,
+                &client.create_stream(&NewStream { title, visibility, shared_with, collection, live_captions }).await?,
             )
         }
         StreamCommand::List { all } => {
@@ -132,10 +136,16 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
             session.output.show_pages(first, all, next, render_list).await
         }
         StreamCommand::Show(Chosen { id }) => show(session, id).await,
-        StreamCommand::Edit { stream, title, details: Details { audience, collection }, no_collection } => {
+        StreamCommand::Edit {
+            stream,
+            title,
+            details: Details { audience, collection, live_captions },
+            no_collection,
+        } => {
+            let live_captions = live_captions.map(|state| state == "on");
             let (visibility, shared_with) = (audience.visibility(), audience.shared_with());
             let collection = (no_collection || collection.is_some()).then_some(collection);
-            let patch = StreamPatch { title, visibility, shared_with, collection };
+            let patch = StreamPatch { title, visibility, shared_with, collection, live_captions };
             if patch == StreamPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl stream edit --help` lists them.".to_owned()));
             }
@@ -204,6 +214,7 @@ fn render(stream: &Stream, status: Option<&LiveStatus>) -> String {
         ("Visibility", enum_name(&stream.visibility)),
         ("Shared with", names(stream.shared_with.as_ref())),
         ("Collection", text(stream.collection)),
+        ("Live captions", text(stream.live_captions.then_some("on"))),
         ("Owner", text(stream.owner.as_ref())),
         ("Page", stream.url.clone()),
         ("Server", text(stream.rtmp_url.as_ref())),

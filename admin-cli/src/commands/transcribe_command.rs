@@ -1,11 +1,11 @@
-//! `tritonctl video transcribe`: automatic captions for one video, or for all that have none.
+//! `tritonctl video transcribe`: automatic captions for one video, for all that have none, or for all that have some.
 
 use std::time::Duration;
 
 use clap::{ArgGroup, Args};
 use serde::Serialize;
 use triton_api::{
-    ProblemType, VideoId,
+    Language, ProblemType, VideoId,
     client::ClientError,
     rest::{
         transcription::{NewTranscription, Transcription, TranscriptionState},
@@ -28,6 +28,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("videos").required(true).args(["id", "all"])))]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct TranscribeCommand {
     /// The video
     #[arg(value_parser = quantities::id::<VideoId>)]
@@ -35,6 +36,10 @@ pub(crate) struct TranscribeCommand {
     /// All videos that you manage and that have sound but no captions. New uploads go first
     #[arg(long)]
     all: bool,
+    /// With --all: make all automatic captions again instead, as after a change of the model. Captions that somebody has
+    /// corrected or uploaded stay
+    #[arg(long, conflicts_with_all = ["id", "language", "cancel"])]
+    again: bool,
     /// The spoken language, such as en or de [default: detect it]
     #[arg(long, value_name = "TAG")]
     language: Option<String>,
@@ -63,7 +68,7 @@ struct Refusal {
 }
 
 pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result<(), Failure> {
-    let TranscribeCommand { id, all, language, cancel, wait } = command;
+    let TranscribeCommand { id, all, again, language, cancel, wait } = command;
     let new = NewTranscription { language, background: all };
     match id {
         Some(id) if cancel => {
@@ -73,11 +78,24 @@ pub(crate) async fn run(session: &Session, command: TranscribeCommand) -> Result
         }
         Some(id) => start(session, id, &new, wait).await,
         None if cancel => {
-            let cancel = async |id| session.client.cancel_transcription(id).await.map(|()| true);
+            let cancel = async |video: &Video| session.client.cancel_transcription(video.id).await.map(|()| true);
             change_all(session, "Cancelled", "transcription", is_open, cancel).await
         }
+        None if again => {
+            let start = async |video: &Video| {
+                // Somebody may have corrected the language.
+                let language = automatic_language(video).map(ToString::to_string);
+                session
+                    .client
+                    .transcribe(video.id, &NewTranscription { language, background: true })
+                    .await
+                    .map(|_| true)
+            };
+            let is_wanted = |video: &Video| automatic_language(video).is_some() && !is_open(video);
+            change_all(session, "Started", "transcription", is_wanted, start).await
+        }
         None => {
-            let start = async |id| session.client.transcribe(id, &new).await.map(|_| true);
+            let start = async |video: &Video| session.client.transcribe(video.id, &new).await.map(|_| true);
             change_all(session, "Started", "transcription", needs_captions, start).await
         }
     }
@@ -138,7 +156,7 @@ pub(super) async fn change_all(
     verb: &str,
     noun: &str,
     is_wanted: fn(&Video) -> bool,
-    mut change: impl AsyncFnMut(VideoId) -> Result<bool, ClientError>,
+    mut change: impl AsyncFnMut(&Video) -> Result<bool, ClientError>,
 ) -> Result<(), Failure> {
     let mut summary = Summary::default();
     let mut query = VideoQuery { all: true, limit: Some(100), ..VideoQuery::default() };
@@ -149,7 +167,7 @@ pub(super) async fn change_all(
                 summary.skipped += 1;
                 continue;
             }
-            match change(video.id).await {
+            match change(video).await {
                 Ok(true) => summary.changed.push(video.id),
                 Ok(false) => summary.skipped += 1,
                 Err(error) if concerns_one_video(&error) => {
@@ -178,6 +196,10 @@ fn concerns_one_video(error: &ClientError) -> bool {
 
 fn is_open(video: &Video) -> bool {
     video.transcription.as_ref().is_some_and(|transcription| transcription.state.is_open())
+}
+
+fn automatic_language(video: &Video) -> Option<&Language> {
+    video.captions.iter().find(|caption| caption.automatic).map(|caption| &caption.language)
 }
 
 fn needs_captions(video: &Video) -> bool {

@@ -7,6 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use triton_api::{
     CollectionId, Page, ProblemType, VideoId,
     rest::{
+        caption::CaptionFilter,
         file_notice::kind,
         loan::Loan,
         share::NewShareLink,
@@ -49,6 +50,9 @@ pub(crate) enum VideoCommand {
         /// List only your own videos
         #[arg(long)]
         mine: bool,
+        /// List only videos without captions, or those that have only automatic ones
+        #[arg(long, value_enum)]
+        captions: Option<Captions>,
         /// Sort order
         #[arg(long, value_enum, default_value_t)]
         sort: Sort,
@@ -92,7 +96,7 @@ pub(crate) enum VideoCommand {
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
     },
-    /// List, add and delete captions
+    /// List, add and delete captions and audio descriptions
     #[command(subcommand)]
     Captions(CaptionsCommand),
     /// Create captions from the speech in a video
@@ -176,6 +180,21 @@ impl From<Sort> for VideoSort {
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
+pub(crate) enum Captions {
+    None,
+    Automatic,
+}
+
+impl From<Captions> for CaptionFilter {
+    fn from(captions: Captions) -> Self {
+        match captions {
+            Captions::None => Self::None,
+            Captions::Automatic => Self::Automatic,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
 pub(crate) enum VisibilityName {
     /// Everybody, and the video is in the list
     Public,
@@ -200,12 +219,13 @@ impl From<VisibilityName> for Visibility {
 
 pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), Failure> {
     match command {
-        VideoCommand::List { query, tag, mine, sort, limit, all, deleted } => {
+        VideoCommand::List { query, tag, mine, captions, sort, limit, all, deleted } => {
             let sort = Some(sort.into());
             let query = VideoQuery {
                 q: query,
                 tag,
                 mine,
+                captions: captions.map(Into::into),
                 limit: Some(limit),
                 sort,
                 all: true,

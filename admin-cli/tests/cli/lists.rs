@@ -66,6 +66,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         transcription: None,
         visibility: Visibility::Public,
         created_at: "2026-11-23T02:30:00Z".parse().unwrap(),
+        descriptions: Vec::new(),
         captions: Vec::new(),
         chapters: Vec::new(),
         original_bytes: 5 << 20,

@@ -84,3 +84,22 @@ async fn all_takes_the_videos_without_captions_and_continues_after_a_refusal() {
     let cancelled = run(&server.url, &["--json", "video", "transcribe", "--all", "--cancel"]).await;
     assert_eq!(cancelled.json(), json!({"changed": [queued["id"], running["id"]], "skipped": 7, "refused": []}));
 }
+
+#[tokio::test]
+async fn again_takes_only_automatic_captions_and_keeps_their_language() {
+    let server = Server::start().await;
+    let caption = |language: &str, automatic: bool| json!({"language": language, "label": null, "kind": "subtitles", "origin": "uploaded", "url": "/", "automatic": automatic});
+    let automatic = talk("captions", json!([caption("en", false), caption("fr", true)]));
+    let corrected = talk("captions", json!([caption("fr", false)]));
+    let mut growing = talk("captions", json!([caption("de", true)]));
+    growing["transcription"] = transcription("running");
+    server.on(
+        "GET /api/v1/videos",
+        200,
+        &json!({"items": [corrected, automatic, growing, talk("captions", json!([]))]}),
+    );
+    server.on(&request("POST", &automatic), 202, &transcription("queued"));
+    let started = run(&server.url, &["video", "transcribe", "--all", "--again"]).await;
+    assert_eq!((started.code, started.stdout.as_str()), (0, "Started 1 transcription, and skipped 3 videos.\n"));
+    assert_eq!(body(&server, 1), json!({"language": "fr", "background": true}));
+}

@@ -186,6 +186,23 @@ impl WebClient {
         self.send_delete(&caption_path(id, language)).await
     }
 
+    /// Uploads audio descriptions, and replaces earlier ones in this language.
+    pub async fn put_descriptions(
+        &self,
+        id: VideoId,
+        language: &Language,
+        file: Bytes,
+    ) -> Result<Caption, ClientError> {
+        let url = format!("{}{}", self.origin, descriptions_path(id, language));
+        let request = self.caller.request(Method::PUT, &url).timeout(ANSWER_TIMEOUT).body(file);
+        self.caller.json(&url, request).await
+    }
+
+    /// Deletes audio descriptions.
+    pub async fn delete_descriptions(&self, id: VideoId, language: &Language) -> Result<(), ClientError> {
+        self.send_delete(&descriptions_path(id, language)).await
+    }
+
     /// Starts the automatic captions of a video, or starts them again.
     pub async fn transcribe(&self, id: VideoId, new: &NewTranscription) -> Result<Transcription, ClientError> {
         self.call(Method::POST, &video_path(transcription::route::TRANSCRIPTION, id), Some(new)).await
@@ -274,6 +291,10 @@ pub(super) fn query_string(query: &impl Serialize) -> String {
 
 fn video_path(route: &str, id: VideoId) -> String {
     route.replace("{id}", &id.to_string())
+}
+
+fn descriptions_path(id: VideoId, language: &Language) -> String {
+    video_path(caption::route::DESCRIPTIONS, id).replace("{language}", language.as_str())
 }
 
 fn caption_path(id: VideoId, language: &Language) -> String {

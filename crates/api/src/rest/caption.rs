@@ -12,6 +12,8 @@ pub mod route {
     pub const CAPTIONS: &str = "/api/v1/videos/{id}/captions";
     /// Upload or delete the captions in one language.
     pub const CAPTION: &str = "/api/v1/videos/{id}/captions/{language}";
+    /// Upload or delete the audio descriptions in one language.
+    pub const DESCRIPTIONS: &str = "/api/v1/videos/{id}/descriptions/{language}";
     /// The text (`{language}.vtt`, `.srt` or `.txt`), and its HLS playlist (`{language}.m3u8`).
     pub const CAPTION_FILE: &str = "/media/{id}/captions/{file}";
 }
@@ -35,6 +37,16 @@ pub enum CaptionKind {
     /// A value that only a newer server knows.
     #[serde(skip_deserializing)]
     Unknown,
+}
+
+/// A filter for videos whose captions need work.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum CaptionFilter {
+    /// The video has no captions.
+    None,
+    /// The video has captions, and speech recognition wrote all of them.
+    Automatic,
 }
 
 /// The origin of captions.

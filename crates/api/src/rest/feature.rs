@@ -53,11 +53,15 @@ pub enum Feature {
     EarlyRenditions,
     /// Playback grants that name their person, and end with that person's rights.
     PersonalGrants,
+    /// Texts that say what a video shows.
+    Descriptions,
+    /// The captions of running broadcasts, with their blobs.
+    LiveCaptions,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 25] = [
+    pub const ALL: [Self; 27] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -83,6 +87,8 @@ impl Feature {
         Self::Lti,
         Self::EarlyRenditions,
         Self::PersonalGrants,
+        Self::Descriptions,
+        Self::LiveCaptions,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -113,6 +119,8 @@ impl Feature {
             Self::Lti => "lti",
             Self::EarlyRenditions => "early-renditions",
             Self::PersonalGrants => "personal-grants",
+            Self::Descriptions => "descriptions",
+            Self::LiveCaptions => "live-captions",
         }
     }
 
@@ -144,6 +152,8 @@ impl Feature {
             Self::Lti => "end the loans of instructors, and show internal videos to people from a learning platform",
             Self::EarlyRenditions => "fail to play new videos, and let them wait for unknown jobs",
             Self::PersonalGrants => "refuse the addresses of restricted videos",
+            Self::Descriptions => "show them as captions",
+            Self::LiveCaptions => "neither write nor serve them",
         }
     }
 
@@ -175,6 +185,8 @@ impl Feature {
             Self::Lti => "Connecting a learning platform",
             Self::EarlyRenditions => "Playing all of a video while it is encoded",
             Self::PersonalGrants => "Ending playback when a person leaves a group or a course",
+            Self::Descriptions => "Adding audio descriptions",
+            Self::LiveCaptions => "Turning live captions on",
         }
     }
 }

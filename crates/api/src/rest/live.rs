@@ -13,7 +13,7 @@ pub mod route {
     pub const BROADCASTS: &str = "/api/v1/broadcasts";
     /// The next piece of such a broadcast.
     pub const SLICE: &str = "/api/v1/videos/{id}/slices/{number}";
-    /// The state of a broadcast.
+    /// The state of a broadcast, and its settings.
     pub const STATUS: &str = "/api/v1/videos/{id}/live";
     /// End a broadcast.
     pub const END: &str = "/api/v1/videos/{id}/end";
@@ -32,11 +32,31 @@ pub struct Live {
     pub stream: Option<StreamId>,
 }
 
+/// The automatic captions of a broadcast. The HLS playlist lists the same segments.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct LiveCaptions {
+    /// The path of a `WebVTT` file. Replace `{number}` with the number of a segment, from 1. Each file has the two lines
+    /// that are shown during that segment. Their words were spoken some seconds earlier.
+    #[schema(example = "/media/AZqxJ2QkcYuS5T3mVb0aXw/1/captions/seg-{number}.vtt")]
+    pub segments: String,
+    /// The length of each segment.
+    pub segment_seconds: f64,
+}
+
+/// Changes to a running broadcast. Absent fields stay unchanged.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BroadcastPatch {
+    /// True if speech recognition writes captions while it is sent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<bool>,
+}
+
 /// A broadcast whose sender puts slices over HTTP, as the page does.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewBroadcast {
-    /// A stream that the caller manages. It decides the owner, the title and the audience; the other fields are ignored.
+    /// A stream that the caller manages. It decides the owner, the title and the audience, and their fields are ignored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stream: Option<StreamId>,
     /// The title.
@@ -49,6 +69,9 @@ pub struct NewBroadcast {
     /// The home of the video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
+    /// True if speech recognition writes captions while it is sent. The default is the setting of the stream, or else false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<bool>,
 }
 
 /// The state of a broadcast, for the people who manage its video. The figures are up to ten seconds old.
@@ -60,7 +83,12 @@ pub struct LiveStatus {
     pub received_bytes: u64,
     /// The recent bit rate of the sender, in bits per second.
     pub bitrate_bps: u64,
-    /// The problems right now: `no-signal`, `slow-line`, `slow-machine` or `slow-storage`. Later versions may add more.
+    /// True if live captions are turned on.
+    #[serde(default)]
+    #[schema(required)]
+    pub live_captions: bool,
+    /// The problems right now: `no-signal`, `slow-line`, `slow-machine`, `slow-storage`, `slow-captions` or `no-captions`.
+    /// Later versions may add more.
     pub problems: Vec<LiveReason>,
     /// The reason why it has ended. Null until then. The kinds are `ended` (by a person), `sender-left`, `changed`,
     /// `not-allowed`, `too-long`, `too-large`, `quota`, `bitrate`, `storage` and `unreadable`. Later versions may add more.

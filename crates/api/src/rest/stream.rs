@@ -52,6 +52,10 @@ pub struct Stream {
     /// The home of its next broadcasts. Null if there is none, or if the caller may not know it.
     #[schema(required)]
     pub collection: Option<CollectionId>,
+    /// True if speech recognition writes captions during its next broadcasts.
+    #[serde(default)]
+    #[schema(required)]
+    pub live_captions: bool,
     /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
     #[schema(required)]
     pub owner: Option<String>,
@@ -139,6 +143,9 @@ pub struct NewStream {
     /// The home of its broadcasts, into which the caller must be allowed to upload.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
+    /// True if speech recognition writes captions during its next broadcasts. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<bool>,
 }
 
 /// Changes to a stream. Absent fields stay unchanged.
@@ -159,6 +166,9 @@ pub struct StreamPatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<CollectionId>)]
     pub collection: Option<Option<CollectionId>>,
+    /// True if speech recognition writes captions during its next broadcasts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<bool>,
 }
 
 /// Parameters of the list of streams.

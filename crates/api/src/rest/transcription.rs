@@ -126,7 +126,7 @@ pub enum SpeechState {
     Ready,
     /// The model could not be fetched, or is damaged. The process tries again.
     Failed,
-    /// The program `triton-speech` is not installed beside `web-svc`.
+    /// The program `triton-speech` or `triton-parakeet` is not installed beside `web-svc`.
     ProgramMissing,
     /// The processor lacks instructions that the program needs.
     UnsupportedProcessor,
@@ -145,7 +145,7 @@ pub struct SpeechStatus {
     /// The state.
     #[serde(deserialize_with = "super::open_enum::one")]
     pub state: SpeechState,
-    /// The model: `tiny`, `base`, `small`, or the folder that the operator has named.
+    /// The model: `tiny`, `base`, `small`, `parakeet`, or the folder that the operator has named.
     pub model: String,
     /// The progress of the download, from 0 to 1.
     pub progress: f32,

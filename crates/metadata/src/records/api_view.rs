@@ -5,14 +5,14 @@ use triton_api::{
     rest::{
         editing::{FormerFile, VideoFiles},
         job::{Job, JobState},
-        live::Live,
+        live::{Live, LiveCaptions},
         statistics,
         video::{Playback, Video, VideoState, route},
     },
 };
-use triton_media::{EarlyPiece, EarlyTrack};
+use triton_media::{EarlyPiece, EarlyTrack, live::LiveFormat};
 
-use super::{Ability, JobKind, JobRecord, JobRules, Piece, VideoRecord};
+use super::{Ability, BroadcastRecord, JobKind, JobRecord, JobRules, Piece, VideoRecord};
 
 /// Converts a video to its API type; `progress` is that of its current generation. The addresses of media begin with
 /// `prefix`. The fields that depend on the caller are empty.
@@ -47,12 +47,18 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
             poster_chosen: record.shown_poster().is_some(),
             storyboard: p.storyboard.then(|| at(route::STORYBOARD)),
             played: Some(at(statistics::route::PLAYED)),
+            live_captions: live_captions(record, prefix),
         }),
         download: record.check_has_original().is_ok().then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
         allow_comments: record.allow_comments,
         notices: Vec::new(),
         captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
+        descriptions: record
+            .text_tracks()
+            .iter()
+            .filter_map(|track| track.view_as_description(record.id, prefix))
+            .collect(),
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
         slide_count: record.shown_slides().map(|deck| deck.count),
         slides_hidden: record.slides_hidden,
@@ -86,6 +92,13 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         saved: None,
         duplicate_of: None,
     }
+}
+
+fn live_captions(record: &VideoRecord, prefix: &str) -> Option<LiveCaptions> {
+    let broadcast = record.broadcast.as_ref().filter(|one| record.plays_broadcast() && one.has_captions())?;
+    let folder = format!("{}{}/{}", route::MEDIA_PREFIX, record.id, BroadcastRecord::GENERATION);
+    let segments = format!("{prefix}{folder}/{}/seg-{{number}}.vtt", LiveFormat::CAPTIONS);
+    Some(LiveCaptions { segments, segment_seconds: broadcast.format.as_ref()?.seconds(1) })
 }
 
 /// The path of the file that viewers download.

@@ -12,9 +12,8 @@ use super::VideoRecord;
 /// The folder of captions. In a blob's key it takes the place of the rendition's name.
 const FOLDER: &str = "captions";
 
-/// The ending of the names of automatic captions. A field of the record would be wrong after an older version has stored a
-/// person's text, because it keeps unknown fields. The name also survives a recovery from the storage nodes.
-const AUTOMATIC_ENDING: &str = ".auto.vtt";
+/// Audio descriptions are stored as captions whose language has this ending. So cuts, backups and recoveries treat them alike.
+const DESCRIPTIONS_ENDING: &str = "-x-tritonad";
 
 /// The record of the captions in one language.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,6 +34,10 @@ pub struct CaptionRecord {
 }
 
 impl CaptionRecord {
+    /// The ending of the names of automatic captions. A field of the record would be wrong after an older version has stored a
+    /// person's text, because it keeps unknown fields. The name also survives a recovery from the storage nodes.
+    pub(crate) const AUTOMATIC_ENDING: &str = ".auto.vtt";
+
     /// Creates the name for a new upload. It is always new, because the key of a deleted blob must not be used again.
     pub fn new_file(language: &Language) -> String {
         format!("{language}-{}.vtt", uuid::Uuid::now_v7().simple())
@@ -42,7 +45,7 @@ impl CaptionRecord {
 
     /// Creates the record for a new version of automatic captions.
     pub fn automatic(language: Language, blake3: BlobHash) -> Self {
-        let file = format!("{language}-{}{AUTOMATIC_ENDING}", uuid::Uuid::now_v7().simple());
+        let file = format!("{language}-{}{}", uuid::Uuid::now_v7().simple(), Self::AUTOMATIC_ENDING);
         Self { language, label: None, kind: CaptionKind::Subtitles, file, blake3, rest: UnknownFields::new() }
     }
 
@@ -60,7 +63,22 @@ impl CaptionRecord {
 
     /// Like [`Self::is_automatic`], for a file without a record.
     pub fn is_automatic_file(file: &str) -> bool {
-        file.ends_with(AUTOMATIC_ENDING)
+        file.ends_with(Self::AUTOMATIC_ENDING)
+    }
+
+    /// The tag under which the audio descriptions in a language are stored. `None` if it would be too long.
+    pub fn descriptions_tag(language: &Language) -> Option<Language> {
+        format!("{language}{DESCRIPTIONS_ENDING}").parse().ok()
+    }
+
+    /// The language of the audio descriptions that are stored under a tag. `None` for the tag of captions.
+    pub fn described_language(tag: &Language) -> Option<Language> {
+        tag.as_str().strip_suffix(DESCRIPTIONS_ENDING)?.parse().ok()
+    }
+
+    /// Returns true if the text says what the video shows, and not what people say in it.
+    pub fn is_description(&self) -> bool {
+        Self::described_language(&self.language).is_some()
     }
 
     /// The strong validator of the text, as HTTP writes it.
@@ -111,6 +129,11 @@ impl AvailableCaption {
             warnings: Vec::new(),
             warning_details: Vec::new(),
         }
+    }
+
+    /// Like [`Self::view`]. `None` unless these are audio descriptions.
+    pub fn view_as_description(&self, id: VideoId, prefix: &str) -> Option<Caption> {
+        Some(Caption { language: CaptionRecord::described_language(&self.record.language)?, ..self.view(id, prefix) })
     }
 
     /// The key of the blob.

@@ -32,6 +32,9 @@ pub struct StreamRecord {
     /// The home of its next broadcasts.
     #[serde(default)]
     pub collection: Option<CollectionId>,
+    /// True if its next broadcasts get live captions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub live_captions: bool,
     /// The hash of its key.
     pub key_hash: String,
     pub created_at: Timestamp,
@@ -69,6 +72,7 @@ impl StreamRecord {
             visibility: Visibility::Private,
             access: VideoAccess { owner, ..VideoAccess::default() },
             collection: None,
+            live_captions: false,
             key_hash: String::new(),
             created_at: clock::now(),
             video: None,

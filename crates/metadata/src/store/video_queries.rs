@@ -10,7 +10,10 @@ use serde::de::DeserializeOwned;
 use sqlx::{QueryBuilder, Row, Sqlite, sqlite::SqliteRow};
 use triton_api::{
     Language, UserId, VideoId,
-    rest::video::{VideoSort, VideoState, Visibility},
+    rest::{
+        caption::CaptionFilter,
+        video::{VideoSort, VideoState, Visibility},
+    },
 };
 use triton_media::SourceInfo;
 
@@ -23,7 +26,7 @@ use super::{
 };
 use crate::{
     journal::RecordKey,
-    records::{Media, VideoRecord, folded_tag},
+    records::{CaptionRecord, Media, VideoRecord, folded_tag},
 };
 
 /// Sorting this many videos takes about as long as finding a page of them among 100,000.
@@ -63,6 +66,8 @@ pub struct VideoListing {
     pub state: Option<VideoState>,
     /// Only videos with this visibility.
     pub visibility: Option<Visibility>,
+    /// Only videos whose captions need work.
+    pub captions: Option<CaptionFilter>,
     /// Only these few videos.
     pub among: Option<Vec<VideoId>>,
 }
@@ -92,6 +97,12 @@ impl VideoListing {
         }
         if let Some(visibility) = self.visibility {
             query.push(" AND +v.visibility = ").push_bind(enum_name(&visibility));
+        }
+        if let Some(filter) = self.captions {
+            // Without captions, the minimum is null.
+            query.push(" AND (SELECT min(blob LIKE '%' || ").push_bind(CaptionRecord::AUTOMATIC_ENDING);
+            query.push(") FROM captions WHERE video = v.row_id AND source = 'speech') IS ");
+            query.push(if filter == CaptionFilter::None { "NULL" } else { "1" });
         }
         if let Some(ids) = &self.among {
             query.push(" AND v.id IN (SELECT value FROM json_each(");

@@ -112,7 +112,9 @@ fn new_captions(before: &VideoRecord, after: &VideoRecord) -> Vec<String> {
         |video: &VideoRecord| video.transcription.as_ref().is_some_and(|one| one.state == TranscriptionState::Done);
     let playing = |video: &VideoRecord| video.published.as_ref().map(|published| published.generation);
     let is_new = |caption: &&CaptionRecord| {
-        if caption.is_automatic() {
+        if caption.is_description() {
+            false
+        } else if caption.is_automatic() {
             is_done(after) && !is_done(before)
         } else {
             before.captions.iter().all(|known| known.file != caption.file)

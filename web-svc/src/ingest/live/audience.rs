@@ -7,7 +7,11 @@ use std::{collections::BTreeMap, sync::Mutex, time::Duration};
 use bytes::Bytes;
 use tokio::time::{Instant, timeout};
 use triton_api::{VideoId, clock};
-use triton_media::{LiveEdge, live::Place, poster_size};
+use triton_media::{
+    LiveEdge,
+    live::{LiveFormat, Place},
+    poster_size,
+};
 use triton_metadata::records::BroadcastRecord;
 
 use super::{SLICE_BYTES_MAX, claim, read_place, run::lock};
@@ -36,8 +40,14 @@ struct State {
     checked_at: Option<Instant>,
     /// The newest segment that a DASH player has asked about.
     place: Place,
-    /// By their form, each with the edge that it shows.
-    playlists: BTreeMap<PlaylistForm, (LiveEdge, Bytes)>,
+    /// By their kind and their form, each with the edge that it shows.
+    playlists: BTreeMap<(TrackKind, PlaylistForm), (LiveEdge, Bytes)>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum TrackKind {
+    Media,
+    Captions,
 }
 
 /// A form of the HLS media playlist.
@@ -72,18 +82,25 @@ impl Audience {
         &self,
         app: &App,
         broadcast: &BroadcastRecord,
+        kind: TrackKind,
         form: PlaylistForm,
     ) -> (LiveEdge, Bytes) {
         let mut state = self.state.lock().await;
         let edge = self.edge(app, broadcast, &mut state).await;
-        if let Some(known) = state.playlists.get(&form).filter(|(shown, _)| *shown == edge) {
+        if let Some(known) = state.playlists.get(&(kind, form)).filter(|(shown, _)| *shown == edge) {
             return known.clone();
         }
-        let text = broadcast.format.as_ref().map(|format| format.hls_media(edge, form == PlaylistForm::Delta));
+        let write = if kind == TrackKind::Media { LiveFormat::hls_media } else { LiveFormat::hls_captions };
+        let text = broadcast.format.as_ref().map(|format| write(format, edge, form == PlaylistForm::Delta));
         let text = text.unwrap_or_default().into_bytes();
         let playlist = Bytes::from(if form == PlaylistForm::Gzip { gzip(&text) } else { text });
-        state.playlists.insert(form, (edge, playlist.clone()));
+        state.playlists.insert((kind, form), (edge, playlist.clone()));
         (edge, playlist)
+    }
+
+    /// The number of segments that viewers can get.
+    pub(crate) async fn segments(&self, app: &App, broadcast: &BroadcastRecord) -> u32 {
+        self.edge(app, broadcast, &mut *self.state.lock().await).await.segments
     }
 
     /// A recent frame as a JPEG picture.
@@ -99,7 +116,7 @@ impl Audience {
     }
 
     async fn make_poster(&self, app: &App, broadcast: &BroadcastRecord) -> Option<Bytes> {
-        let newest = self.edge(app, broadcast, &mut *self.state.lock().await).await.segments;
+        let newest = self.segments(app, broadcast).await;
         let format = broadcast.format.as_ref()?;
         let size = format.rungs.first().map(|top| poster_size(top.width, top.height))?;
         let place = format.presentation(BroadcastRecord::GENERATION).frame_at(0, size.0)?;

@@ -101,6 +101,7 @@ pub(super) async fn begin(
     mut video: VideoRecord,
     stream: Option<&Stored<StreamRecord>>,
     is_over_http: bool,
+    live_captions: Option<bool>,
 ) -> Result<(VideoRecord, Slot), ApiError> {
     let former = stream.and_then(|stream| stream.value.video);
     let slot = app.live.reserve(video.id, former)?;
@@ -110,6 +111,10 @@ pub(super) async fn begin(
     };
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
     video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }))?;
+    let has_captions = live_captions.unwrap_or(stream.is_some_and(|stream| stream.value.live_captions));
+    // During an upgrade, a broadcast without captions is better than none.
+    let has_captions = has_captions && app.membership.require(Feature::LiveCaptions).is_ok();
+    video.apply(Event::Broadcast(BroadcastEvent::Captioned(has_captions)))?;
     video.recorded_at = Some(video.created_at);
     let change = Box::pin(events::announce(app, change, None, Some(&video))).await?;
     app.journal.commit(change.put(RecordKey::video(video.id), Expect::Absent, &video)?).await?;

@@ -68,7 +68,7 @@ pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Re
         }
     }
     claim::check(app, (video.access.owner, video.collection), None).await?;
-    let (video, slot) = claim::begin(app, video, stream.as_ref(), true).await?;
+    let (video, slot) = claim::begin(app, video, stream.as_ref(), true, new.live_captions).await?;
     app.tasks.spawn(follow(app.clone(), video.clone(), slot).boxed());
     Ok(video)
 }

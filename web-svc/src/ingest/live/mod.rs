@@ -2,11 +2,12 @@
 //!
 //! 1. A sender arrives by RTMP or HTTP, and `claim` commits a *run* for it.
 //! 2. The `run` stores the input as slices, and its `encoder` stores segments, also during gaps. Neither commits anything
-//!    while it goes on.
+//!    while it goes on. The `captioner` adds live captions.
 //! 3. Any web service finds the newest segment in the storage, and serves its `audience`.
 //! 4. After the `ending`, the `finisher` joins the slices, and the video is encoded like an upload.
 
 mod audience;
+mod captioner;
 mod claim;
 mod encoder;
 mod ending;
@@ -29,7 +30,7 @@ use std::{
 use bytes::Bytes;
 use moka::future::Cache;
 use tokio::sync::Notify;
-use triton_api::{BlobKey, ProblemType, VideoId};
+use triton_api::{BlobKey, ProblemType, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_media::{
     RenditionName,
@@ -44,14 +45,20 @@ use self::{
     run::{Figures, lock},
 };
 pub(crate) use self::{
-    audience::PlaylistForm,
+    audience::{PlaylistForm, TrackKind},
     ending::{Silences, end_and_wait},
     finisher::Finisher,
     http_sender::{begin, put_slice},
     report::{arriving_bytes_of, report, status},
     rtmp_sender::receive,
 };
-use crate::{app::App, library::videos::lifecycle::apply_to};
+use crate::{
+    app::App,
+    library::{
+        access::{Manage, Permit},
+        videos::lifecycle::apply_to,
+    },
+};
 
 /// No sender can make a larger slice.
 const SLICE_BYTES_MAX: u64 = 8 << 20;
@@ -164,13 +171,19 @@ async fn commit(app: &App, id: VideoId, event: BroadcastEvent) -> Result<VideoRe
     apply_to(app, id, Event::Broadcast(event)).await
 }
 
+/// Turns the live captions of a broadcast on or off. Its run follows the record.
+pub(crate) async fn set_captions(app: &App, permit: &Permit<Manage>, is_on: bool) -> Result<VideoRecord, ApiError> {
+    if is_on {
+        app.membership.require(Feature::LiveCaptions)?;
+    }
+    commit(app, permit.id(), BroadcastEvent::Captioned(is_on)).await
+}
+
 /// Converts a time in the video that viewers get now to the time in its recording, which lacks the gaps of a broadcast.
 pub(crate) async fn recorded_ms(app: &App, video: &VideoRecord, shown_ms: u64) -> u64 {
     let Some(broadcast) = video.shown_broadcast().filter(|_| video.plays_broadcast()) else { return shown_ms };
     let Some(format) = &broadcast.format else { return shown_ms };
-    let Ok(number) = u32::try_from((shown_ms.saturating_mul(3) / format.duration_ms(3)).saturating_add(1)) else {
-        return shown_ms;
-    };
+    let number = format.segment_at(shown_ms);
     match read_place(app, video.id, broadcast, number).await {
         Ok(place) if place.is_filler => format.duration_ms(place.recorded),
         Ok(place) => shown_ms.saturating_sub(format.duration_ms(number - place.recorded)),

@@ -45,6 +45,9 @@ pub(super) struct RunReport {
     pub(super) bytes: u64,
     pub(super) bitrate_bps: u64,
     pub(super) problems: Vec<Problem>,
+    /// Version 0.3 could not read a report with further kinds of `problems`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) caption_problem: Option<CaptionProblem>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +57,13 @@ pub(super) enum Problem {
     SlowLine,
     SlowMachine,
     SlowStorage,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum CaptionProblem {
+    SlowCaptions,
+    NoCaptions,
 }
 
 impl Problem {
@@ -66,11 +76,26 @@ impl Problem {
             Self::SlowMachine => "The server is too slow, so viewers get fewer frames. The recording loses nothing.",
             Self::SlowStorage => "The storage of the server is slow or away. Tell an administrator.",
         };
-        LiveReason {
-            kind: serde_json::json!(self).as_str().unwrap_or_default().to_owned(),
-            message: message.to_owned(),
-        }
+        reason(self, message)
     }
+}
+
+impl CaptionProblem {
+    fn view(self) -> LiveReason {
+        let message = match self {
+            Self::SlowCaptions => {
+                "The server is too slow, so the live captions skip some words. The recording gets all of them."
+            }
+            Self::NoCaptions => {
+                "There are no live captions yet, because speech recognition is off or not ready on this server."
+            }
+        };
+        reason(self, message)
+    }
+}
+
+fn reason(kind: impl Serialize, message: &str) -> LiveReason {
+    LiveReason { kind: serde_json::json!(kind).as_str().unwrap_or_default().to_owned(), message: message.to_owned() }
 }
 
 /// Commits the reports of this process until it stops.
@@ -149,11 +174,17 @@ pub(crate) async fn status(app: &App, id: VideoId, broadcast: &BroadcastRecord) 
     let is_dead = broadcast.stop.is_some() || !app.membership.is_live(&broadcast.process);
     let problems =
         if is_on_air && is_dead { &[Problem::NoSignal][..] } else { run.map_or(&[][..], |run| &run.problems) };
+    let caption_problem = run.and_then(|run| run.caption_problem).filter(|_| broadcast.has_captions());
     Ok(LiveStatus {
+        live_captions: broadcast.has_captions(),
         viewers: recent.iter().map(|(report, _)| report.viewers).sum(),
         received_bytes: received_bytes(app, id, broadcast).await?,
         bitrate_bps: run.map_or(0, |run| run.bitrate_bps),
-        problems: problems.iter().map(|problem| problem.view()).collect(),
+        problems: problems
+            .iter()
+            .map(|problem| problem.view())
+            .chain(caption_problem.map(CaptionProblem::view))
+            .collect(),
         end: broadcast.end.map(|(reason, _)| reason.view()),
     })
 }

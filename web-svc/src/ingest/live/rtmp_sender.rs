@@ -95,7 +95,9 @@ async fn claim_run(
             refusal::forget(app, stream.value.id).await;
             continued
         }
-        _ => claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false).await?,
+        _ => {
+            claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false, None).await?
+        }
     };
     Ok((video, slot, stream.value.key_hash))
 }

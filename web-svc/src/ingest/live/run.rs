@@ -18,7 +18,7 @@ use triton_metadata::{
 };
 
 use super::{
-    Slot, claim, commit,
+    Slot, captioner, claim, commit,
     encoder::{self, Output},
     ending,
     report::{Problem, RunReport},
@@ -156,6 +156,7 @@ impl Run {
                 biased;
                 () = self.abandoned.cancelled() => {}
                 () = Box::pin(encoder::encode(self)) => {}
+                never = Box::pin(captioner::caption(self)) => never,
                 () = async { self.stopped.cancelled().await; sleep(ENCODER_GRACE).await } => {}
             }
         };
@@ -215,6 +216,7 @@ impl Run {
             self.abandon();
             return Ok(());
         };
+        self.output.set_captions(broadcast.has_captions());
         let stream = match broadcast.stream {
             Some(id) => Some(self.app.store.stream(id).await?),
             None => None,

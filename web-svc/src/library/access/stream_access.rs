@@ -92,6 +92,7 @@ pub(crate) async fn view(
         shared_with: if can_manage { Some(people::names(app, People::of(&stream.access)).await?) } else { None },
         collection: home.filter(|home| finds(caller, home)).map(|home| home.id),
         owner: people::owner_name(app, caller, &stream.access).await?,
+        live_captions: stream.live_captions,
         can_manage,
         url: page_address(app.public_url.as_deref(), headers, &format!("/live/{}", stream.id)),
         rtmp_url: server("rtmp", ports.rtmp),

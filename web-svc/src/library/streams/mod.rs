@@ -41,8 +41,9 @@ pub(crate) async fn create(
     app.membership.require(Feature::Live)?;
     let count = app.store.streams_owned_by(caller.user_id()).await?.len();
     check_limit(count, STREAMS_MAX, false, "streams of yours", "Delete one first.")?;
-    let NewStream { title, visibility, shared_with, collection } = new;
-    let patch = StreamPatch { title: Some(title), visibility, shared_with, collection: Some(collection) };
+    let NewStream { title, visibility, shared_with, collection, live_captions } = new;
+    let patch =
+        StreamPatch { title: Some(title), visibility, shared_with, collection: Some(collection), live_captions };
     let mut stream = StreamRecord::new(StreamId::generate(), caller.user_id());
     apply(app, caller, &mut stream, &patch).await?;
     let key = keys::replace(&mut stream);
@@ -205,6 +206,10 @@ async fn apply(app: &App, caller: &Identity, stream: &mut StreamRecord, patch: &
     if let Some(title) = &patch.title {
         stream.title = Title::parse(title).map_err(Refusal::invalid)?.into_string();
     }
+    if patch.live_captions == Some(true) && !stream.live_captions {
+        app.membership.require(Feature::LiveCaptions)?;
+    }
+    stream.live_captions = patch.live_captions.unwrap_or(stream.live_captions);
     let former = people::existing(app, People::of(&stream.access)).await?;
     let audience = match &patch.shared_with {
         Some(names) => people::look_up(app, names, &stream.access.groups).await?,

@@ -6,7 +6,10 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
-use triton_api::{BlobHash, Language, UnknownFields, rest::caption::CaptionKind};
+use triton_api::{
+    BlobHash, Language, UnknownFields,
+    rest::{caption::CaptionKind, feature::Feature},
+};
 use triton_http::ApiError;
 use triton_metadata::{
     records::{BlobSet, CaptionRecord, Event, VideoRecord},
@@ -40,6 +43,9 @@ impl NewCaption {
         permit: &Permit<Manage>,
         check: impl Fn(Option<String>) -> Result<(), ApiError>,
     ) -> Result<(bool, VideoRecord), ApiError> {
+        if CaptionRecord::described_language(&self.language).is_some() {
+            app.membership.require(Feature::Descriptions)?;
+        }
         let is_first = AtomicBool::new(false);
         let saved = lifecycle::edit(app, permit.id(), async |Stored { mut value, .. }| {
             check(etag(&value, &self.language))?;
@@ -80,9 +86,5 @@ pub(crate) async fn delete(
 }
 
 fn etag(video: &VideoRecord, language: &Language) -> Option<String> {
-    video
-        .shown_captions()
-        .iter()
-        .find(|caption| caption.record.language == *language)
-        .map(|caption| caption.record.etag())
+    video.text_tracks().iter().find(|caption| caption.record.language == *language).map(|caption| caption.record.etag())
 }

@@ -10,7 +10,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{Event, Occasion, Refusal, TranscriptionRecord, VideoRecord},
+    records::{CaptionRecord, Event, Occasion, Refusal, TranscriptionRecord, VideoRecord},
     store::Stored,
 };
 
@@ -23,7 +23,7 @@ use crate::{
 /// Queues the transcription of a new upload. It begins when the video is ready, unless it has captions by then.
 pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, may_have_sound: bool) -> Result<(), Refusal> {
     let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
-    if is_possible && may_have_sound && video.captions.is_empty() {
+    if is_possible && may_have_sound && video.captions.iter().all(CaptionRecord::is_description) {
         video.apply(Event::TranscriptionRequested(Occasion::Upload, None))?;
     }
     Ok(())

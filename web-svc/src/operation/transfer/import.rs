@@ -143,6 +143,11 @@ fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
     }
 }
 
+fn has_descriptions(record: &MetadataRecord) -> bool {
+    let has_some = |video: VideoRecord| video.has_descriptions();
+    RecordKind::of(&record.key) == RecordKind::Video && serde_json::from_str(record.value.get()).is_ok_and(has_some)
+}
+
 fn is_early_job(record: &MetadataRecord) -> bool {
     let is_early = |job: JobRecord| job.kind.early_piece().is_some();
     RecordKind::of(&record.key) == RecordKind::Job && serde_json::from_str(record.value.get()).is_ok_and(is_early)
@@ -150,6 +155,9 @@ fn is_early_job(record: &MetadataRecord) -> bool {
 
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if has_descriptions(record) {
+        return Some(Feature::Descriptions);
+    }
     if is_early_job(record) {
         return Some(Feature::EarlyRenditions);
     }

@@ -66,6 +66,8 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "putCaption"
         | "postCaption"
         | "deleteCaption"
+        | "putDescriptions"
+        | "deleteDescriptions"
         | "downloadOriginal"
         | "downloadEpisode"
         | "restoreVideo"
@@ -103,10 +105,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "createComment"
         | "editComment"
         | "deleteComment"
-        | "editDiscussion"
-        | "putSlice"
-        | "showBroadcast"
-        | "endBroadcast" => Access::OfVideo,
+        | "editDiscussion" => Access::OfVideo,
         "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
         | "slidePicture" => Access::Media,
         // Creators search for people and groups to share a video with.
@@ -124,8 +123,14 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
         | "cancelYearEnd" | "countRoles" | "testMail" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
-        _ => return access_in_library(operation).or_else(|| access_for_platforms(operation)),
+        _ => {
+            return [access_in_library, access_for_platforms, access_to_broadcasts].iter().find_map(|of| of(operation));
+        }
     })
+}
+
+fn access_to_broadcasts(operation: &str) -> Option<Access> {
+    matches!(operation, "putSlice" | "showBroadcast" | "editBroadcast" | "endBroadcast").then_some(Access::OfVideo)
 }
 
 /// The operations on one collection or one stream.

@@ -4,6 +4,7 @@ mod bad_input;
 pub(crate) mod caption_files;
 mod chosen_posters;
 pub(crate) mod cross_site_requests;
+mod descriptions;
 mod etag_edits;
 mod other_sites;
 mod recording_times;

@@ -2,6 +2,8 @@
 
 mod disturbances;
 mod lifecycle;
+mod live_captions;
+mod parakeet;
 mod speaking;
 
 use std::time::Duration;

@@ -18,7 +18,7 @@ use super::{
     editing::{Cuts, VideoFiles},
     file_notice::FileNotice,
     hand_in::HandedIn,
-    live::Live,
+    live::{Live, LiveCaptions},
     loan::{AttendanceNote, Loan},
     schema::Name,
     transcription::Transcription,
@@ -143,7 +143,7 @@ pub struct Rendition {
 }
 
 /// The playback paths of a video on the web service.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Playback {
     /// The MPEG-DASH manifest.
     pub dash: String,
@@ -160,6 +160,9 @@ pub struct Playback {
     /// The path to which a player reports what it has played.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub played: Option<String>,
+    /// The live captions. Absent unless a broadcast plays that has them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<LiveCaptions>,
 }
 
 /// A video.
@@ -218,6 +221,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub captions: Vec<Caption>,
+    /// Audio descriptions as text: they say what the video shows, for people who cannot see it. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub descriptions: Vec<Caption>,
     /// The work on the automatic captions. Null if there has been none, or if it was cancelled.
     #[serde(default)]
     #[schema(required)]

@@ -9,6 +9,7 @@ use crate::{
     CollectionId, json_object,
     rest::{
         account::present,
+        caption::CaptionFilter,
         library::Tag,
         schema::{Binary, Name},
     },
@@ -166,6 +167,10 @@ pub struct VideoQuery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(inline)]
     pub visibility: Option<Visibility>,
+    /// List only videos without captions, or those that have only automatic ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(inline)]
+    pub captions: Option<CaptionFilter>,
     /// List only broadcasts that are running.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub live: bool,

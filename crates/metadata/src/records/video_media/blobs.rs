@@ -162,7 +162,7 @@ impl Media {
         self.published.iter().chain(former).chain(self.all_cuts().flat_map(|cuts| &cuts.uncut))
     }
 
-    fn all_cuts(&self) -> impl Iterator<Item = &CutsRecord> {
+    pub(super) fn all_cuts(&self) -> impl Iterator<Item = &CutsRecord> {
         self.cuts.iter().chain(self.former_files.iter().flat_map(|former| &former.cuts))
     }
 }

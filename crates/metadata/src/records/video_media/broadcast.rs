@@ -39,6 +39,9 @@ pub struct BroadcastRecord {
     pub end: Option<(EndReason, Timestamp)>,
     /// True if the slices have become the original.
     pub is_joined: bool,
+    /// True while runs store a segment of captions with each segment. `None` if they never have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live_captions: Option<bool>,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -83,6 +86,8 @@ pub enum BroadcastEvent {
         run: u32,
         segment: u32,
     },
+    /// Live captions are turned on or off.
+    Captioned(bool),
     Ended(EndReason),
     /// The original is stored.
     Joined {
@@ -121,7 +126,17 @@ impl BroadcastRecord {
 
     /// The key of a segment. They count from 1; 0 stands for the init segment. `None` if `rendition` is not valid in a key.
     pub fn segment(&self, id: VideoId, rendition: &str, number: u32) -> Option<BlobKey> {
-        segment_of_run(id, rendition, self.runs.partition_point(|start| start.segments < number.max(1)), number)
+        segment_of_run(id, rendition, self.run_of_segment(number), number)
+    }
+
+    /// Returns true if live captions are turned on.
+    pub fn has_captions(&self) -> bool {
+        self.live_captions == Some(true)
+    }
+
+    /// The key of the live captions of a segment. Those from a time without captions do not exist.
+    pub fn captions(&self, id: VideoId, number: u32) -> BlobKey {
+        captions_of_run(id, self.run_of_segment(number), number)
     }
 
     /// The number for the name of a file in the manifests.
@@ -143,9 +158,17 @@ impl BroadcastRecord {
 
     /// The keys of all segments that may exist.
     pub(in crate::records) fn all_segments(&self, id: VideoId) -> impl Iterator<Item = BlobKey> + '_ {
-        self.format.iter().flat_map(LiveFormat::names).flat_map(move |name| {
-            self.written(|mark| mark.segments).filter_map(move |(run, at)| segment_of_run(id, name.as_str(), run, at))
-        })
+        let numbers = move || self.written(|mark| mark.segments);
+        let media =
+            self.format.iter().flat_map(LiveFormat::names).flat_map(move |name| {
+                numbers().filter_map(move |(run, at)| segment_of_run(id, name.as_str(), run, at))
+            });
+        let captions = self.live_captions.into_iter().flat_map(move |_| numbers());
+        media.chain(captions.map(move |(run, at)| captions_of_run(id, run, at)))
+    }
+
+    fn run_of_segment(&self, number: u32) -> usize {
+        self.runs.partition_point(|start| start.segments < number.max(1))
     }
 
     fn written(&self, count: fn(&Mark) -> u32) -> impl Iterator<Item = (usize, u32)> + '_ {
@@ -171,6 +194,7 @@ impl BroadcastRecord {
             format: None,
             end: None,
             is_joined: false,
+            live_captions: None,
             rest: UnknownFields::new(),
         }
     }
@@ -178,6 +202,10 @@ impl BroadcastRecord {
 
 fn segment_of_run(id: VideoId, rendition: &str, run: usize, number: u32) -> Option<BlobKey> {
     VideoRecord::media_file(id, BroadcastRecord::GENERATION, rendition, &format!("run-{run}-{number:05}.m4s"))
+}
+
+fn captions_of_run(id: VideoId, run: usize, number: u32) -> BlobKey {
+    key(&format!("v/{id}/{}/{}/run-{run}-{number:05}.vtt", BroadcastRecord::GENERATION, LiveFormat::CAPTIONS))
 }
 
 impl Media {
@@ -239,6 +267,12 @@ impl Media {
                 let is_next = broadcast.stop.is_some_and(|stop| stop.segments + 1 == segment);
                 require(is_next && run == broadcast.run() && broadcast.end.is_none(), LATE)?;
                 broadcast.stop = broadcast.stop.map(|stop| Mark { segments: segment, ..stop });
+            }
+            BroadcastEvent::Captioned(is_on) => {
+                require(broadcast.end.is_none(), "The broadcast has ended.")?;
+                if is_on != broadcast.has_captions() {
+                    broadcast.live_captions = Some(is_on);
+                }
             }
             BroadcastEvent::Ended(reason) => broadcast.end = broadcast.end.or(Some((reason, now))),
             BroadcastEvent::Joined { len_bytes, file_name } => {

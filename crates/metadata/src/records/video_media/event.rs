@@ -216,7 +216,8 @@ impl Media {
         let reason = format!("The video already has {CAPTIONS_MAX} captions. Delete some of them first.");
         require(is_replaced || self.captions.len() < CAPTIONS_MAX, &reason)?;
         self.transcription.take_if(|TranscriptionRecord { state, language, occasion, .. }| {
-            state.is_open() && language.as_ref().map_or(*occasion == Occasion::Upload, |one| *one == caption.language)
+            let is_unasked = *occasion == Occasion::Upload && !caption.is_description();
+            state.is_open() && language.as_ref().map_or(is_unasked, |one| *one == caption.language)
         });
         self.captions.push(caption);
         Ok(())

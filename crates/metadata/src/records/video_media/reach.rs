@@ -10,7 +10,7 @@ use triton_api::{
 
 use super::former_file::{Switch, applied};
 use crate::records::{
-    AvailableCaption, Media, PositionRecord,
+    AvailableCaption, CaptionRecord, Media, PositionRecord,
     chapters::chapters,
     poster::{frame_ms, is_picture},
 };
@@ -61,6 +61,11 @@ impl Media {
 
     /// The captions in the order of their languages. There is one per language; an uploaded one hides an embedded one.
     pub fn shown_captions(&self) -> Vec<AvailableCaption> {
+        self.text_tracks().into_iter().filter(|track| !track.record.is_description()).collect()
+    }
+
+    /// The shown captions, and the audio descriptions.
+    pub fn text_tracks(&self) -> Vec<AvailableCaption> {
         let uploaded = self.captions.iter().map(|record| (record, CaptionOrigin::Uploaded, Generation::new(0)));
         let embedded = self.published.iter().flat_map(|published| {
             published.captions.iter().map(|record| (record, CaptionOrigin::Embedded, published.generation))
@@ -70,6 +75,13 @@ impl Media {
             all.entry(&record.language).or_insert(AvailableCaption { record: record.clone(), origin, generation });
         }
         all.into_values().collect()
+    }
+
+    /// Returns true if the video has audio descriptions, also in a part that is cut out or with a former file.
+    pub fn has_descriptions(&self) -> bool {
+        let complete = self.all_cuts().flat_map(|cuts| &cuts.captions).map(|complete| &complete.record);
+        let former = self.former_files.iter().flat_map(|former| &former.captions);
+        self.captions.iter().chain(complete).chain(former).any(CaptionRecord::is_description)
     }
 
     /// Returns true if the video has captions in this language that speech recognition did not write.

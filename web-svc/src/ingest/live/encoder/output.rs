@@ -3,27 +3,35 @@
 //! Other people's players give up if a playlist stands still, or if it falls behind the clock. A filler shows the last picture
 //! without sound. It shifts all later segments, so the encoder and the original know nothing of it.
 
-use std::{sync::Arc, time::Duration};
+use std::{future::pending, pin::pin, sync::Arc, time::Duration};
 
 use bytes::Bytes;
-use futures_util::future::try_join_all;
+use futures_util::future::{maybe_done, try_join_all};
 use tokio::{
     sync::Mutex,
-    time::{Instant, sleep},
+    time::{Instant, sleep, timeout},
 };
 use triton_api::{ProblemType, VideoId, clock};
 use triton_http::ApiError;
-use triton_media::live::{LiveFormat, LiveSegment, Place};
+use triton_media::{
+    captions::RollingCaptions,
+    live::{LiveFormat, LiveSegment, Place},
+};
 use triton_metadata::records::{BroadcastEvent, BroadcastRecord};
 
 use super::rhythm::Rhythm;
 use crate::{
     app::App,
-    ingest::live::{commit, read_place, read_segment, run::Run},
+    ingest::live::{
+        commit, read_place, read_segment,
+        run::{Run, lock},
+    },
 };
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// The picture waits at most this long for the captions of its segment.
+const CAPTIONS_WAIT_MAX: Duration = Duration::from_millis(100);
 /// A gap begins only after this time without input. A slow encoder catches up by itself.
 const SILENCE: Duration = Duration::from_secs(1);
 /// The time that a sender who has returned may need for the next segment.
@@ -39,6 +47,8 @@ pub(in crate::ingest::live) struct Output {
     broadcast: BroadcastRecord,
     /// Locked while a segment is stored, because a key must never get two contents.
     state: Mutex<State>,
+    /// `None` while live captions are off.
+    captions: std::sync::Mutex<Option<RollingCaptions>>,
 }
 
 #[derive(Default)]
@@ -55,7 +65,29 @@ struct State {
 
 impl Output {
     pub(in crate::ingest::live) fn new(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Self {
-        Self { app: app.clone(), id, broadcast: broadcast.clone(), state: Mutex::default() }
+        let captions = broadcast.has_captions().then(RollingCaptions::default).into();
+        Self { app: app.clone(), id, broadcast: broadcast.clone(), state: Mutex::default(), captions }
+    }
+
+    /// The format, once viewers get the broadcast.
+    pub(in crate::ingest::live) async fn aired(&self) -> Option<Arc<LiveFormat>> {
+        self.state.lock().await.aired.clone()
+    }
+
+    pub(in crate::ingest::live) fn has_captions(&self) -> bool {
+        lock(&self.captions).is_some()
+    }
+
+    pub(in crate::ingest::live) fn set_captions(&self, is_on: bool) {
+        let mut captions = lock(&self.captions);
+        *captions = is_on.then(|| captions.take().unwrap_or_default());
+    }
+
+    /// Adds words to the captions of the next segments.
+    pub(in crate::ingest::live) fn show_words(&self, words: Vec<String>) {
+        if let Some(captions) = &mut *lock(&self.captions) {
+            captions.add(words);
+        }
     }
 
     /// Finds the place at which the former run has stopped.
@@ -80,7 +112,8 @@ impl Output {
     pub(super) async fn store(&self, format: &LiveFormat, segment: &LiveSegment) -> Place {
         let mut state = self.state.lock().await;
         let place = state.place.next(false);
-        while let Err(error) = self.put(format, segment, place).await {
+        let captions = self.next_captions(format, place);
+        while let Err(error) = self.put(format, segment, captions.as_ref(), place).await {
             self.pause_after(&error).await;
         }
         state.place = place;
@@ -168,7 +201,8 @@ impl Output {
             return Ok(None);
         }
         let place = last.next(true);
-        while let Err(error) = self.put(&format, &filler, place).await {
+        let captions = self.next_captions(&format, place);
+        while let Err(error) = self.put(&format, &filler, captions.as_ref(), place).await {
             // After a run that was cut off, the key may have another content.
             if !self.is_current().await {
                 return Err(error);
@@ -207,7 +241,26 @@ impl Output {
         filler.map_err(ApiError::internal)
     }
 
-    async fn put(&self, format: &LiveFormat, segment: &LiveSegment, place: Place) -> Result<(), ApiError> {
+    fn next_captions(&self, format: &LiveFormat, place: Place) -> Option<Bytes> {
+        let time_ms = format.duration_ms(place.number - 1)..format.duration_ms(place.number);
+        lock(&self.captions).as_mut().map(|captions| captions.next_segment(time_ms).into())
+    }
+
+    /// The picture goes on without them. Viewers then get an empty segment.
+    async fn put_captions(&self, captions: Option<&Bytes>, number: u32) {
+        let Some(captions) = captions else { return };
+        if let Err(error) = self.app.ring.put(&self.broadcast.captions(self.id, number), captions.clone()).await {
+            tracing::warn!(video.id = %self.id, %error, "cannot store a segment of live captions");
+        }
+    }
+
+    async fn put(
+        &self,
+        format: &LiveFormat,
+        segment: &LiveSegment,
+        captions: Option<&Bytes>,
+        place: Place,
+    ) -> Result<(), ApiError> {
         let names = format.names();
         let put = async |position: usize, number: u32, content: &Bytes| {
             let key = names.get(position).and_then(|name| self.broadcast.segment(self.id, name.as_str(), number));
@@ -219,7 +272,14 @@ impl Output {
         }
         let files = segment.files(place).map_err(ApiError::internal)?;
         let Some((audio, rungs)) = files.split_last() else { return Ok(()) };
-        try_join_all((0..rungs.len()).map(|at| put(at, place.number, &rungs[at]))).await?;
+        let put_rungs = try_join_all((0..rungs.len()).map(|at| put(at, place.number, &rungs[at])));
+        let mut put_captions = pin!(maybe_done(self.put_captions(captions, place.number)));
+        // Cancel safe: the captions are only borrowed.
+        tokio::select! {
+            stored = put_rungs => stored?,
+            never = async { put_captions.as_mut().await; pending().await } => never,
+        };
+        timeout(CAPTIONS_WAIT_MAX, put_captions).await.ok();
         // The audio comes last, so it proves that the whole segment exists.
         Ok(put(rungs.len(), place.number, audio).await?)
     }

@@ -2,19 +2,23 @@
 
 use axum::response::Response;
 use http::{HeaderMap, HeaderValue, Uri, header};
+use triton_api::ProblemType;
 use triton_http::ApiError;
-use triton_media::live::LiveFormat;
+use triton_media::{captions::RollingCaptions, live::LiveFormat};
 use triton_metadata::records::BroadcastRecord;
 
 use crate::{
     app::App,
     base::http::immutable_content::{self, Content, ContentMeta},
-    ingest::live::PlaylistForm,
+    ingest::live::{PlaylistForm, TrackKind},
     library::{
         access::{Freshness, Playable},
-        playback::routes::media::{segment_meta, serve_cached},
+        playback::routes::media::{segment_meta, serve_cached, text},
     },
 };
+
+const PLAYLIST_FILE: &str = "index.m3u8";
+const WEBVTT_TYPE: &str = "text/vtt; charset=utf-8";
 
 pub(crate) async fn file(
     app: &App,
@@ -24,12 +28,17 @@ pub(crate) async fn file(
     uri: &Uri,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    let missing = || ApiError::not_found("The broadcast has no such file.");
+    if rendition == LiveFormat::CAPTIONS && broadcast.live_captions.is_some() {
+        if file == PLAYLIST_FILE {
+            return playlist(app, playable, broadcast, TrackKind::Captions, uri, headers).await;
+        }
+        return Box::pin(captions(app, playable, broadcast, file, headers)).await;
+    }
     if !broadcast.format.iter().flat_map(LiveFormat::names).any(|name| name.as_str() == rendition) {
         return Err(missing());
     }
-    if file == "index.m3u8" {
-        return playlist(app, playable, broadcast, uri, headers).await;
+    if file == PLAYLIST_FILE {
+        return playlist(app, playable, broadcast, TrackKind::Media, uri, headers).await;
     }
     let number = BroadcastRecord::segment_number(file).ok_or_else(missing)?;
     let key = broadcast.segment(playable.id(), rendition, number).ok_or_else(missing)?;
@@ -40,11 +49,38 @@ pub(crate) async fn file(
     Ok(answer)
 }
 
+/// Players give up on a missing segment, so a time without captions gets empty ones.
+async fn captions(
+    app: &App,
+    playable: &Playable,
+    broadcast: &BroadcastRecord,
+    file: &str,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let number = file.strip_prefix("seg-").and_then(|rest| rest.strip_suffix(".vtt")?.parse().ok());
+    let number: u32 = number.filter(|number| *number > 0).ok_or_else(missing)?;
+    // Captions are stored first. So those of a segment that exists before they are read can no longer appear.
+    let is_listed = number <= app.live.audience(playable.id()).await.segments(app, broadcast).await;
+    if broadcast.has_captions() {
+        let meta = ContentMeta { media_type: WEBVTT_TYPE, cache_control: playable.cache_control(Freshness::Immutable) };
+        match serve_cached(app, playable, &broadcast.captions(playable.id(), number), meta, headers).await {
+            Err(error) if error.kind() == ProblemType::NotFound => {}
+            answer => return answer,
+        }
+    }
+    if is_listed { text(playable, headers, WEBVTT_TYPE, RollingCaptions::EMPTY.to_owned()) } else { Err(missing()) }
+}
+
+fn missing() -> ApiError {
+    ApiError::not_found("The broadcast has no such file.")
+}
+
 /// The playlist contains no secret, so its compressed length reveals none.
 async fn playlist(
     app: &App,
     playable: &Playable,
     broadcast: &BroadcastRecord,
+    kind: TrackKind,
     uri: &Uri,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -56,7 +92,7 @@ async fn playlist(
     } else {
         PlaylistForm::Whole
     };
-    let (edge, playlist) = app.live.audience(playable.id()).await.playlist(app, broadcast, form).await;
+    let (edge, playlist) = app.live.audience(playable.id()).await.playlist(app, broadcast, kind, form).await;
     let etag = immutable_content::etag(format_args!("{form:?}-{}-{}", edge.segments, edge.since.is_some()))?;
     let cache_control = playable.cache_control(Freshness::Revalidate);
     let meta = ContentMeta { media_type: "application/vnd.apple.mpegurl", cache_control };

@@ -13,7 +13,7 @@ use triton_accounts::{Identity, Unaudited};
 use triton_api::{
     ProblemType, VideoId,
     rest::{
-        live::{LiveStatus, NewBroadcast, SLICE_BYTES_MAX, route},
+        live::{BroadcastPatch, LiveStatus, NewBroadcast, SLICE_BYTES_MAX, route},
         schema::Binary,
         video::{self, Video},
     },
@@ -23,6 +23,7 @@ use triton_http::{
     request::extract::{Json, Path},
     routes,
 };
+use triton_metadata::records::VideoRecord;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
@@ -35,7 +36,11 @@ use crate::{
 };
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(begin)).routes(routes!(put_slice)).routes(routes!(status)).routes(routes!(end))
+    OpenApiRouter::new()
+        .routes(routes!(begin))
+        .routes(routes!(put_slice))
+        .routes(routes!(status, edit))
+        .routes(routes!(end))
 }
 
 /// Begin a broadcast that is sent over HTTP.
@@ -108,9 +113,34 @@ async fn status(
     State(app): State<App>,
     Authorized { video, .. }: Authorized<Manage>,
 ) -> Result<Json<LiveStatus>, ApiError> {
-    let broadcast = video.value.broadcast.as_ref();
+    status_of(&app, &video.value).await
+}
+
+/// Turn the live captions of a running broadcast on or off.
+#[utoipa::path(
+    patch, path = route::STATUS, tag = "live", operation_id = "editBroadcast", request_body = BroadcastPatch,
+    params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses(
+        (status = 200, description = "The state of the broadcast.", body = LiveStatus),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is not a broadcast, or it has ended."),
+    )
+)]
+async fn edit(
+    State(app): State<App>,
+    Authorized { permit, video, .. }: Authorized<Manage>,
+    Json(patch): Json<BroadcastPatch>,
+) -> Result<Json<LiveStatus>, ApiError> {
+    match patch.live_captions {
+        Some(is_on) => status_of(&app, &live::set_captions(&app, &permit, is_on).await?).await,
+        None => status_of(&app, &video.value).await,
+    }
+}
+
+async fn status_of(app: &App, video: &VideoRecord) -> Result<Json<LiveStatus>, ApiError> {
+    let broadcast = video.broadcast.as_ref();
     let broadcast = broadcast.ok_or_else(|| ApiError::new(ProblemType::Conflict, "The video is not a broadcast."))?;
-    Ok(Json(live::status(&app, video.value.id, broadcast).await?))
+    Ok(Json(live::status(app, video.id, broadcast).await?))
 }
 
 /// End a broadcast.

@@ -84,11 +84,13 @@ pub(super) async fn hls(
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let presentation = match playable.playing_broadcast().and_then(|broadcast| broadcast.format.as_ref()) {
-        Some(format) => format.presentation(BroadcastRecord::GENERATION),
-        None => presentation(&app, &playable, WhileEarly::Early).await?.0,
+    let playlist = match playable.playing_broadcast() {
+        Some(broadcast @ BroadcastRecord { format: Some(format), .. }) => {
+            format.hls_master(BroadcastRecord::GENERATION, broadcast.has_captions())
+        }
+        _ => presentation(&app, &playable, WhileEarly::Early).await?.0.hls_master(),
     };
-    text(&playable, &headers, HLS_TYPE, presentation.hls_master())
+    text(&playable, &headers, HLS_TYPE, playlist)
 }
 
 /// Get the preview image.
@@ -163,6 +165,7 @@ pub(crate) struct MediaFile {
 /// Get a file of a rendition.
 ///
 /// The file is a media playlist (`index.m3u8`), an init segment (`init.mp4`) or a media segment (`seg-00001.m4s`).
+/// The rendition `captions` of a broadcast has its live captions (`seg-00001.vtt`).
 /// A request for a segment of an early rendition waits up to two minutes while that is encoded.
 #[utoipa::path(
     get, path = route::MEDIA_FILE, tag = "media", operation_id = "mediaFile",
@@ -174,7 +177,7 @@ pub(crate) struct MediaFile {
     ),
     responses(
         (status = 200, description = "The whole file.",
-         content((Binary = "video/mp4"), (Binary = "audio/mp4"), (String = "application/vnd.apple.mpegurl"))),
+         content((Binary = "video/mp4"), (Binary = "audio/mp4"), (String = "application/vnd.apple.mpegurl"), (String = "text/vtt"))),
         (status = 206, description = "The requested range of the file.",
          content((Binary = "video/mp4"), (Binary = "audio/mp4"))),
         (status = 304, description = "The client already has the file."),

@@ -35,6 +35,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(captions::put))
         .routes(routes!(captions::post))
         .routes(routes!(captions::delete))
+        .routes(routes!(captions::description_routes::put, captions::description_routes::delete))
         .routes(routes!(captions::transcription_routes::start, captions::transcription_routes::cancel))
         .routes(routes!(slide_routes::list, slide_routes::read))
         .routes(routes!(selection_routes::edit))

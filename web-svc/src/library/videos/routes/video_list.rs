@@ -60,7 +60,7 @@ pub(super) async fn list(
     let sort = query.sort.unwrap_or_default();
     let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
     let among = if query.live { Some(running_broadcasts(&app).await?) } else { None };
-    let VideoQuery { q: search, before, deleted, tag, state, visibility, .. } = query;
+    let VideoQuery { q: search, before, deleted, tag, state, visibility, captions, .. } = query;
     let language = language(&headers);
     // Ask for one more entry than needed, to find out if there is a next page.
     let listing = VideoListing {
@@ -75,6 +75,7 @@ pub(super) async fn list(
         tag,
         state,
         visibility,
+        captions,
         among,
     };
     let mut videos = app.store.videos(&listing).await?;

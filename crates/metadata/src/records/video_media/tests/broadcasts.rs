@@ -29,8 +29,15 @@ fn three_runs() -> [BroadcastEvent; 4] {
     [began, BroadcastEvent::Aired { run: 1, format: format() }, continued(2), continued(3)]
 }
 
-fn ending() -> [BroadcastEvent; 2] {
-    [BroadcastEvent::Ended(EndReason::Ended), BroadcastEvent::Stopped { run: 3, stop: mark(20, 19), has_left: false }]
+/// The last run has live captions for a while.
+fn ending() -> [BroadcastEvent; 4] {
+    let stopped = BroadcastEvent::Stopped { run: 3, stop: mark(20, 19), has_left: false };
+    [
+        BroadcastEvent::Captioned(true),
+        BroadcastEvent::Captioned(false),
+        BroadcastEvent::Ended(EndReason::Ended),
+        stopped,
+    ]
 }
 
 fn video_after(events: impl IntoIterator<Item = BroadcastEvent>) -> VideoRecord {
@@ -72,6 +79,7 @@ fn each_slice_and_segment_belongs_to_one_run_and_ends_in_the_trash() {
     for rendition in ["144p", "audio-0"] {
         assert!((0..=19).all(|number| segments.contains(&broadcast.segment(id, rendition, number).unwrap())));
     }
+    assert!((1..=19).all(|number| segments.contains(&broadcast.captions(id, number))));
     assert!(segments.is_disjoint(&slices));
 }
 

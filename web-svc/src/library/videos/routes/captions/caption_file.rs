@@ -55,7 +55,7 @@ pub(crate) async fn file(
     let language: Language = name.parse().map_err(|_| absent())?;
     let id = playable.id();
     let blob = async || {
-        let captions = find(&app, id).await?.value.shown_captions();
+        let captions = find(&app, id).await?.value.text_tracks();
         let available = captions.into_iter().find(|available| available.record.language == language);
         available.and_then(|available| available.blob(id)).ok_or_else(absent)
     };

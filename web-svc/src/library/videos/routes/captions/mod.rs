@@ -2,6 +2,7 @@
 
 mod caption_body;
 pub(crate) mod caption_file;
+pub(super) mod description_routes;
 pub(super) mod transcription_routes;
 
 use axum::extract::{Request, State};
@@ -31,7 +32,7 @@ use crate::{
 pub(super) use self::caption_file::{__path_file, file};
 
 #[derive(Debug, Clone, Deserialize)]
-pub(super) struct CaptionPath {
+pub(crate) struct CaptionPath {
     language: Language,
 }
 
@@ -111,7 +112,7 @@ pub(super) async fn put(
     let new = NewCaption { language, label, kind: query.kind.unwrap_or_default(), blake3: BlobHash::of(&text), text };
     let (is_first, record) = new.save(&app, &permit, |tag| precondition.check_captions(tag)).await?;
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
-    let caption = record.shown_captions().into_iter().find(|available| available.record.language == new.language);
+    let caption = record.text_tracks().into_iter().find(|available| available.record.language == new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
     let prefix = media_prefix(&app, &caller, &record, &collections, None).await?;
     Ok((status, Json(Caption { warnings, warning_details, ..caption.view(record.id, &prefix) })))

@@ -18,7 +18,7 @@ use triton_http::{
     request::extract::{Json, Path, Query},
 };
 use triton_media::{PEAK_INTERVAL_MS, Presentation};
-use triton_metadata::records::{Published, VideoRecord};
+use triton_metadata::records::{CaptionRecord, Published, VideoRecord};
 
 use crate::{
     app::App,
@@ -66,6 +66,7 @@ pub(super) async fn show(
     let path = |file: &str| route::UNCUT_FILE.replace("{id}", &video.id.to_string()).replace("{file}", file);
     let mut languages: BTreeSet<_> = video.caption_sources().into_keys().cloned().collect();
     languages.extend(uncut.captions.iter().map(|embedded| embedded.language.clone()));
+    languages.retain(|tag| CaptionRecord::described_language(tag).is_none());
     let caption = |language| UncutCaption { url: path(&format!("{language}.vtt")), language };
     Ok(Json(Uncut {
         duration_ms: uncut.duration_ms,

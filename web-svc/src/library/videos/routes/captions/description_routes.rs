@@ -1,0 +1,89 @@
+//! Uploads and deletes audio descriptions. They are stored as captions with a tag of their own.
+
+use axum::extract::{Request, State};
+use http::StatusCode;
+use triton_api::{
+    Language, ProblemType, VideoId,
+    rest::caption::{Caption, CaptionQuery, route},
+};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Path, Query},
+};
+use triton_metadata::records::CaptionRecord;
+
+use super::CaptionPath;
+use crate::{
+    app::App,
+    base::http::etag::Precondition,
+    library::{
+        access::{Authorized, Manage},
+        videos::captions,
+    },
+};
+
+/// Upload audio descriptions.
+///
+/// Each cue says what the video shows at its time. The page speaks the cues for people who cannot see the video. The formats
+/// and the limits are those of captions. The video lists them in `descriptions`, and neither its manifests nor the search
+/// contain them.
+#[utoipa::path(
+    put, path = route::DESCRIPTIONS, tag = "videos", operation_id = "putDescriptions",
+    params(
+        ("id" = VideoId, Path, description = "The id of the video."),
+        ("language" = Language, Path, description = "A BCP 47 tag of at most 24 characters, such as `en` or `pt-BR`."),
+        ("if-match" = Option<String>, Header, description = "The `etag` of the descriptions that you want to change. A list of ETags and `*` are allowed, too."),
+    ),
+    request_body(content((String = "text/vtt"), (String = "application/x-subrip"))),
+    responses(
+        (status = 200, description = "The descriptions replace earlier ones, or are unchanged.", body = Caption),
+        (status = 201, description = "The descriptions are the first ones in this language.", body = Caption),
+        (status = 400, description = "The language tag is invalid."),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "The video is still being uploaded or has too many captions, or an older web service is running."),
+        (status = 412, description = "The descriptions have a newer version."),
+        (status = 413, description = "The file is too large."),
+        (status = 422, description = "The language tag is too long, or the file contains no readable cues."),
+    )
+)]
+pub(crate) async fn put(
+    app: State<App>,
+    authorized: Authorized<Manage>,
+    Path(CaptionPath { language }): Path<CaptionPath>,
+    precondition: Precondition,
+    request: Request,
+) -> Result<(StatusCode, Json<Caption>), ApiError> {
+    let too_long = || ApiError::new(ProblemType::Unprocessable, "The language tag has more than 24 characters.");
+    let path = Path(CaptionPath { language: CaptionRecord::descriptions_tag(&language).ok_or_else(too_long)? });
+    let query = Query(CaptionQuery::default());
+    let (status, Json(stored)) = super::put(app, authorized, path, query, precondition, request).await?;
+    Ok((status, Json(Caption { language, ..stored })))
+}
+
+/// Delete audio descriptions.
+#[utoipa::path(
+    delete, path = route::DESCRIPTIONS, tag = "videos", operation_id = "deleteDescriptions",
+    params(
+        ("id" = VideoId, Path, description = "The id of the video."),
+        ("language" = Language, Path, description = "A BCP 47 tag, such as `en`."),
+        ("if-match" = Option<String>, Header, description = "The `etag` of the descriptions that you want to delete. A list of ETags and `*` are allowed, too."),
+    ),
+    responses(
+        (status = 204, description = "The descriptions are deleted."),
+        (status = 404, description = "The video does not exist, or has no descriptions in this language."),
+        (status = 412, description = "The descriptions have a newer version."),
+    )
+)]
+pub(crate) async fn delete(
+    State(app): State<App>,
+    Authorized { permit, video, .. }: Authorized<Manage>,
+    Path(CaptionPath { language }): Path<CaptionPath>,
+    precondition: Precondition,
+) -> Result<StatusCode, ApiError> {
+    let exists = |tag: &Language| video.value.captions.iter().any(|stored| stored.language == *tag);
+    let tag = CaptionRecord::descriptions_tag(&language).filter(exists);
+    let tag =
+        tag.ok_or_else(|| ApiError::not_found(format!("The video has no descriptions in the language {language}.")))?;
+    captions::delete(&app, &permit, &tag, |etag| precondition.check_captions(etag)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
