@@ -1,4 +1,4 @@
-# The services of TritonTube: `--target web` (also the worker, tritonctl and triton-speech), `--target storage`, `--target all-in-one`.
+# The services of TritonTube: `--target web` (also the worker, tritonctl and the speech engines), `--target storage`, `--target all-in-one`.
 # The sources are one Debian image, Debian's packages, crates.io and npm. BuildKit is optional: without
 # it, Docker builds every stage before the target, so the quick ones come first.
 ARG BASE_IMAGE=debian:trixie-slim
@@ -101,24 +101,27 @@ RUN cargo chef prepare --recipe-path /recipe.json
 
 FROM rust AS build
 COPY --from=recipe /recipe.json /recipe.json
-# It has the settings for whisper.cpp, without which the program would run only on processors like this one.
+# It has the settings for the speech engines, without which they would run only on processors like this one.
 COPY --from=source /src/.cargo/ .cargo/
 RUN cargo chef cook --release --locked --recipe-path /recipe.json \
-      --package web-svc --package storage-svc --package admin-cli --package triton-speech
+      --package web-svc --package storage-svc --package admin-cli --package triton-speech \
+      --package triton-parakeet --features triton-parakeet/engine
 COPY --from=source /src/ ./
 COPY --from=ui /src/web-svc/ui/dist/ web-svc/ui/dist/
 # The programs name this commit. The build has no .git from which to read it.
 ARG TRITON_BUILD_COMMIT
 RUN cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech \
+      --package triton-parakeet --features triton-parakeet/engine \
  && mkdir /out \
- && cp target/release/web-svc target/release/storage-svc target/release/tritonctl target/release/triton-speech /out/ \
+ && cp target/release/web-svc target/release/storage-svc target/release/tritonctl target/release/triton-speech \
+      target/release/triton-parakeet /out/ \
  && strip /out/*
 
 FROM storage-runtime AS storage
 COPY --from=build /out/storage-svc /usr/local/bin/
 
 FROM web-runtime AS web
-COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /usr/local/bin/
+COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /out/triton-parakeet /usr/local/bin/
 
 FROM all-in-one-runtime AS all-in-one
-COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /usr/local/bin/
+COPY --from=build /out/web-svc /out/tritonctl /out/triton-speech /out/triton-parakeet /usr/local/bin/

@@ -11,7 +11,7 @@ choose_builder
 if [ -n "${PROGRAMS:-}" ]; then
   SCRATCH=$(mktemp -d)
   trap 'rm -rf "$SCRATCH"' EXIT
-  prebuilt all-in-one web-svc tritonctl triton-speech
+  prebuilt all-in-one web-svc tritonctl triton-speech triton-parakeet
 else
   say "Building the image (the first time takes a while)"
   # Each week, the image gets the security updates of Debian.

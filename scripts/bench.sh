@@ -12,7 +12,11 @@ for service in "${services[@]}"; do packages+=(--package "$service"); done
 cargo build --release --locked "${packages[@]}"
 cases=$("$TARGET/release/triton-bench" --list "$@")
 if grep --quiet '^speech ' <<<"$cases"; then scripts/install.sh bench-speech; fi
+if grep --quiet '^parakeet' <<<"$cases"; then
+  cargo build --release --locked "${packages[@]}" --package triton-parakeet --features triton-parakeet/engine
+  scripts/install.sh parakeet
+fi
 if grep --quiet '^live-latency ' <<<"$cases"; then scripts/install.sh bench-live; fi
-if grep --quiet --extended-regexp '^(player|early-play) ' <<<"$cases"; then scripts/install.sh bench-player; fi
+if grep --quiet --extended-regexp '^(player|early-play|parakeet-live) ' <<<"$cases"; then scripts/install.sh bench-player; fi
 # Debian installs nginx in /usr/sbin, which is not in the PATH of every user.
 PATH="$PATH:/usr/sbin" exec "$TARGET/release/triton-bench" "$@"

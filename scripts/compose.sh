@@ -264,7 +264,7 @@ test_smoke() {
   check_source
   say "Images with the programs of $TARGET/debug"
   prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl triton-speech
+  prebuilt web web-svc tritonctl triton-speech triton-parakeet
   compose build --quiet etcd-1 proxy
   # An interrupted run may have left containers.
   remove
@@ -316,9 +316,9 @@ test_upgrade() {
   prebuilt storage storage-svc
   prebuilt web web-svc tritonctl
   TRITON_TAG=later
-  cargo build --locked --workspace --bins
+  cargo build --locked --workspace --bins --features triton-parakeet/engine
   prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl triton-speech
+  prebuilt web web-svc tritonctl triton-speech triton-parakeet
   export TRITON_TAG=earlier
   compose build --quiet etcd-1 proxy
   for service in etcd proxy; do docker tag "tritontube/$service:earlier" "tritontube/$service:later"; done

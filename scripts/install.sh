@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Installs missing programs, only from Debian, npm, PyPI, crates.io and conda-forge, and the tests' model from Hugging Face:
 #   install.sh run      for building and running the server
-#   install.sh speech   only for building triton-speech
+#   install.sh speech   only for building the speech engines
 #   install.sh check    also for the fast checks
 #   install.sh test     also for `make test`
 #   install.sh system   also for `make test-system`
 #   install.sh bench    also for the benchmarks
+#   install.sh parakeet only Parakeet and the model `base` (2.8 GB), for the tests of a release and the benchmarks
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
 #   install.sh bench-live    only the browser, the player and the other servers, for the benchmark of live streams
 #   install.sh bench-player  only the browser and the other players, for the benchmark of the player
@@ -18,9 +19,14 @@ readonly NODE_OLDEST=20.19.0
 readonly NODE_FALLBACK=22.23.3
 RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 readonly RUST_OLDEST
-# web-svc/src/ingest/speech/models.rs pins the same commit.
+# web-svc/src/ingest/speech/published.rs pins the same commits.
 readonly TINY_MODEL=openai/whisper-tiny/resolve/169d4a4341b33bc18d8881c4b69c2e104e1cc0af
 readonly TINY_WEIGHTS_SHA256=7ebd0e69e78190ffe1438491fa05cc1f5c1aa3a4c4db3bc1723adbb551ea2395
+readonly BASE_MODEL=openai/whisper-base/resolve/e37978b90ca9030d5170a5c07aadb050351a65bb
+readonly BASE_WEIGHTS_SHA256=07cadb9f25677c8d50df603e66a98fbd842cce45047139baeb16e6219a1e807b
+readonly PARAKEET_MODEL=nvidia/parakeet-tdt-0.6b-v3/resolve/541d1f99c6b0c3cd0b11a95167540bb8edefd82b
+readonly PARAKEET_WEIGHTS_SHA256=3a2026366188c8c68598edbbff92f8d11590a08e0ae2e6775544e7b07d6a5e11
+readonly WHISPER_FILES=(preprocessor_config.json vocab.json)
 
 missing=()
 need() { command -v "$1" >/dev/null || missing+=("$2"); }
@@ -229,17 +235,19 @@ install_ffmpeg7() {
   micromamba create --yes --quiet --prefix "$PWD/.run/ffmpeg7" --override-channels --channel conda-forge 'ffmpeg=7.1.*=gpl*'
 }
 
-install_speech_model() {
-  if [ -d "$TEST_SPEECH_MODEL" ]; then return 0; fi
-  say "Downloading the speech model of the tests into ${TEST_SPEECH_MODEL#"$PWD/"}"
-  local file folder=$TEST_SPEECH_MODEL.download hub=${HF_ENDPOINT:-https://huggingface.co}
+# install_model FOLDER MODEL SHA256 FILE...: downloads the configuration, the weights and these further files.
+install_model() {
+  local target=$1 model=$2 sha256=$3
+  if [ -d "$target" ]; then return 0; fi
+  say "Downloading a speech model of the tests into ${target#"$PWD/"}"
+  local file folder=$target.download hub=${HF_ENDPOINT:-https://huggingface.co}
   mkdir -p "$folder"
-  for file in config.json preprocessor_config.json vocab.json model.safetensors; do
-    curl -sSfL --retry 5 --retry-all-errors --speed-time 60 -o "$folder/$file" "${hub%/}/$TINY_MODEL/$file" ||
-      fail "cannot download $file: set HF_ENDPOINT to a mirror, or put the files of $TINY_MODEL into $TEST_SPEECH_MODEL"
+  for file in config.json "${@:4}" model.safetensors; do
+    curl -sSfL --retry 5 --retry-all-errors --speed-time 60 -o "$folder/$file" "${hub%/}/$model/$file" ||
+      fail "cannot download $file: set HF_ENDPOINT to a mirror, or put the files of $model into $target"
   done
-  sha256sum --check --quiet <<<"$TINY_WEIGHTS_SHA256  $folder/model.safetensors" || fail "the download is damaged: run this again"
-  mv "$folder" "$TEST_SPEECH_MODEL"
+  sha256sum --check --quiet <<<"$sha256  $folder/model.safetensors" || fail "the download is damaged: run this again"
+  mv "$folder" "$target"
 }
 
 # install_python LIST DIRECTORY: installs packages in a virtual environment, again after each change of the list.
@@ -264,6 +272,15 @@ fi
 if [ "${1:-}" = speech ]; then
   speech_packages
   install_packages
+  exit
+fi
+if [ "${1:-}" = parakeet ]; then
+  # A voice for a language that Parakeet does not know. Whisper cannot tell the languages of espeak.
+  need text2wave festival
+  need_file /usr/share/festival/voices/catalan festvox-ca-ona-hts
+  install_packages
+  install_model "$PWD/.run/parakeet" "$PARAKEET_MODEL" "$PARAKEET_WEIGHTS_SHA256" processor_config.json tokenizer.json
+  install_model "$PWD/.run/parakeet/whisper" "$BASE_MODEL" "$BASE_WEIGHTS_SHA256" "${WHISPER_FILES[@]}"
   exit
 fi
 if [ "${1:-}" = bench-speech ]; then
@@ -305,5 +322,5 @@ install_nextest
 install_promtool
 install_seaweedfs
 install_ffmpeg7
-install_speech_model
+install_model "$TEST_SPEECH_MODEL" "$TINY_MODEL" "$TINY_WEIGHTS_SHA256" "${WHISPER_FILES[@]}"
 install_python checkers/requirements.txt "$CHECKERS_PYTHON"

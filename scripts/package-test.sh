@@ -51,6 +51,7 @@ check_image() {
   one_machine up --detach
   in_image serves_page
   in_image triton-speech check
+  in_image triton-parakeet check
   [[ "$(one_machine logs)" == *'/setup#token='* ]] || fail "the log has no address for the first administrator"
   curl -sf -o /dev/null "http://$(one_machine port tritontube 8080)/" || fail "the published port does not answer"
   video=$(in_image upload)

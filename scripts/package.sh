@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a Debian package and a tarball of the optimised programs. These variables change that:
-#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl, triton-speech and xtask to use, such as target/debug
+#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl, triton-speech, triton-parakeet and xtask to use, such as target/debug
 #   DIST               the folder for the two files; the default is dist
 #   SOURCE_DATE_EPOCH  the time in the version, which makes later packages upgrades; the default is that of the commit
 #   MAINTAINER         the name and the e-mail address in the package
@@ -15,7 +15,8 @@ build_programs() {
   scripts/install.sh package
   scripts/ui.sh
   say "Building the optimised programs (the first time takes a while)"
-  cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech --package xtask
+  cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech --package xtask \
+    --package triton-parakeet --features triton-parakeet/engine
   PROGRAMS=$TARGET/release
 }
 
@@ -23,12 +24,12 @@ build_programs() {
 common_files() {
   local program documents=$1/share/doc/tritontube
   mkdir -p "$1/bin" "$documents"
-  for program in web-svc storage-svc tritonctl triton-speech; do
+  for program in web-svc storage-svc tritonctl triton-speech triton-parakeet; do
     strip --remove-section .comment -o "$1/bin/$program" "$PROGRAMS/$program"
     chmod 0755 "$1/bin/$program"
   done
   "$PROGRAMS/xtask" manuals "$1/share"
-  install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1"
+  install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1" "$FILES/triton-parakeet.1"
   # The manual links to the last three files.
   cp --recursive --parents --no-preserve=mode -t "$documents" README.md CHANGELOG.md docs \
     bench/RESULTS.md deploy/alerts.yml storage-svc/README.md

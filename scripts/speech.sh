@@ -1,12 +1,19 @@
 #!/usr/bin/env bash
-# `speech.sh PROFILE ADDRESS PID` builds triton-speech for the web-svc with this address and process id, which finds the
-# program by itself. The build begins when the server answers, so that it does not delay the first page, and ends with the server.
+# `speech.sh PROFILE ADDRESS PID` builds the speech engines for the web-svc with this address and process id, which finds
+# them by itself. The build begins when the server answers, so that it does not delay the first page, and ends with the server.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 readonly PROFILE=$1 ADDRESS=$2 SERVER_PID=$3
 readonly LOG=.run/triton-speech.log
 # The first page comes first, even if the server needs this long to start.
 readonly START_SECONDS=120
+
+PACKAGES=(--package triton-speech)
+# The second engine takes another five minutes, so it is built only if it is needed.
+if [ "${TRITON_SPEECH_MODEL:-}" = parakeet ] || grep -qs '"parakeet' "${TRITON_SPEECH_MODEL:-auto}/config.json"; then
+  PACKAGES+=(--package triton-parakeet --features triton-parakeet/engine)
+fi
+readonly PACKAGES
 
 server_runs() { grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$SERVER_PID/status"; }
 
@@ -17,7 +24,7 @@ build() {
   # An interrupted installation would leave the package manager broken, so this short step may finish.
   nice -n 19 scripts/install.sh speech || return
   # `timeout` passes a signal on to all compilers.
-  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked --package triton-speech &
+  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked "${PACKAGES[@]}" &
   builder=$!
   trap 'kill "$builder"; exit' HUP TERM
   while kill -0 "$builder" 2>/dev/null; do

@@ -44,8 +44,13 @@ program_changed() {
   case "$1" in
     triton-bench | triton-faults | triton-testkit | xtask) return ;;
     admin-cli) ;;
-    # web-svc starts this program, but does not depend on its crate.
-    triton-speech)
+    # web-svc starts these programs, but does not depend on their crates.
+    triton-parakeet)
+      filters+=('package(web-svc) & test(/^system::transcription::parakeet::/)')
+      stages+=(parakeet)
+      return
+      ;;
+    triton-speech | triton-speech-core)
       filters+=('package(triton-media) & test(speech)' 'package(web-svc) & test(/^system::(speech_models|transcription)::/)')
       stages+=(package)
       return

@@ -31,6 +31,7 @@ readonly STAGES=(
   'test-release faults 0'
   'test-release ffmpeg7 0'
   'test-release long-tests 0'
+  'test-release parakeet 0'
 )
 # A selection may have no test in some stages.
 [ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
@@ -98,6 +99,9 @@ stage_build_release() {
   cargo build --workspace --locked --test media --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
 }
 
+# No other build includes this program, because its engine takes minutes to compile.
+build_parakeet() { compile build --test media --bin triton-parakeet --features triton-parakeet/engine; }
+
 stage_translations() {
   # In the other tiers, a new text may still lack its translations.
   export TRITON_ALL_TRANSLATED=1
@@ -106,13 +110,25 @@ stage_translations() {
   scripts/rust-tests.sh "($RUST_TESTS) & test(/^api::languages::/)" --test web
 }
 
-stage_containers() { scripts/compose.sh smoke; }
+stage_containers() {
+  build_parakeet
+  scripts/compose.sh smoke
+}
 
-stage_package() { scripts/package-test.sh; }
+stage_package() {
+  build_parakeet
+  scripts/package-test.sh
+}
 
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
 
 stage_long_tests() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
+
+stage_parakeet() {
+  scripts/install.sh parakeet
+  build_parakeet
+  with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $PARAKEET_TESTS"
+}
 
 stage_schemathesis() { scripts/checkers.sh long; }
 

@@ -18,9 +18,10 @@ readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web
 readonly UNIT_TESTS='(kind(lib) - test(crash::workloads)) | package(xtask)'
 readonly API_TESTS='binary(/^(cli|http)$/) | (binary(web) & test(/^api::/))'
 readonly SHORT_FAULT_TESTS='package(triton-faults) & kind(test)'
+readonly PARAKEET_TESTS='test(/^system::transcription::parakeet::/)'
 LONG_TESTS="test(/$(grep '^[a-z]' scripts/long-tests.txt | paste -s -d '|')/)"
 readonly LONG_TESTS
-readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS | ($SHORT_FAULT_TESTS) | $LONG_TESTS)"
+readonly INTEGRATION_TESTS="not ($UNIT_TESTS | $API_TESTS | ($SHORT_FAULT_TESTS) | $LONG_TESTS | $PARAKEET_TESTS)"
 
 # with_quick_ffmpeg COMMAND...
 with_quick_ffmpeg() {

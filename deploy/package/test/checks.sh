@@ -193,6 +193,7 @@ tarball() {
   tar -xf /files/newer/*.tar.gz -C /usr/local --strip-components 1 --no-overwrite-dir
   cd "$(mktemp -d)"
   /usr/local/bin/triton-speech check
+  /usr/local/bin/triton-parakeet check
   TRITON_SANDBOX=$SANDBOX TRITON_SPEECH_MODEL=off /usr/local/bin/web-svc >/tmp/log 2>&1 &
   serves_page
   video=$(upload)
