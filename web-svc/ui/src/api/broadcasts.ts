@@ -28,6 +28,10 @@ export function getBroadcastStatus(id: string, signal?: AbortSignal): Promise<Br
   return bodyOf(api.GET('/api/v1/videos/{id}/live', { params: { path: { id } }, signal }));
 }
 
+export function switchLiveCaptions(id: string, live_captions: boolean): Promise<BroadcastStatus> {
+  return bodyOf(api.PATCH('/api/v1/videos/{id}/live', { params: { path: { id } }, body: { live_captions } }));
+}
+
 /** Works while the page is being closed. */
 export async function endBroadcast(id: string): Promise<void> {
   await request(`${videoUrl(id)}/end`, { method: 'POST', keepalive: true });

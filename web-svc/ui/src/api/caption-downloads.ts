@@ -4,7 +4,7 @@ import { Download } from 'lucide';
 import type { MenuEntry } from '../components/Menu.svelte';
 import { m } from '../paraglide/messages';
 import { getVideo } from './client';
-import type { Video } from './video';
+import { textsOf, type TextKind, type Video } from './video';
 
 const FORMATS = { txt: m.watch_download_text, srt: m.watch_download_srt, vtt: m.watch_download_vtt };
 
@@ -15,17 +15,18 @@ export function captionDownloads(video: Video, language: string): MenuEntry[] {
   return Object.entries(FORMATS).map(([extension, label]) => ({
     label: label(),
     icon: Download,
-    onSelect: () => void download(video, language, extension),
+    onSelect: () => void downloadTexts(video, 'captions', language, extension),
   }));
 }
 
-async function download(known: Video, language: string, extension: string): Promise<void> {
+export async function downloadTexts(known: Video, of: TextKind, language: string, extension: string): Promise<void> {
   // The known address may have expired.
   const { video } = await getVideo(known.id).catch(() => ({ video: known }));
-  const caption = video.captions.find((one) => one.language === language);
+  const caption = textsOf(video, of).find((one) => one.language === language);
   if (!caption) return;
   const href = caption.url.replace(/\.vtt(?=\?|$)/, `.${extension}`);
   // Browsers replace the characters that a file system forbids.
   const title = [...video.title].slice(0, TITLE_IN_NAME_CHARS_MAX).join('').trim() || video.id;
-  Object.assign(document.createElement('a'), { href, download: `${title}.${language}.${extension}` }).click();
+  const name = of === 'captions' ? title : `${title}.${of}`;
+  Object.assign(document.createElement('a'), { href, download: `${name}.${language}.${extension}` }).click();
 }

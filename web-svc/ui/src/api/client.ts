@@ -4,7 +4,7 @@ import { launch, launchHeaders } from '../lib/launch';
 import { captionWarnings } from './caption-warnings';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
-import type { Caption, Video, VideoPage, VideoPatch } from './video';
+import { textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
 
 /** Metadata requests are small: one that takes longer than this counts as unanswered. */
 const TIMEOUT_MS = 20_000;
@@ -31,6 +31,7 @@ export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promi
   if (query.mine) params.set('mine', 'true');
   if (query.live) params.set('live', 'true');
   if (query.tag) params.set('tag', query.tag);
+  if (query.captions) params.set('captions', query.captions);
   if (query.deleted) params.set('deleted', 'true');
   const suffix = params.size > 0 ? `?${params}` : '';
   try {
@@ -136,9 +137,11 @@ export async function cancelUpload(id: string): Promise<void> {
 }
 
 export interface NewCaption {
+  /** The default is `captions`. Descriptions have neither a label nor a kind. */
+  of?: TextKind;
   language: string;
-  label: string;
-  kind: Caption['kind'];
+  label?: string | null;
+  kind?: Caption['kind'];
   file: Blob;
 }
 
@@ -147,9 +150,10 @@ export interface NewCaption {
  * version, and otherwise fails with status 412.
  */
 export async function putCaption(id: string, caption: NewCaption, etag?: string): Promise<string[]> {
-  const params = new URLSearchParams({ kind: caption.kind });
-  if (caption.label) params.set('label', caption.label);
-  const url = `${captionUrl(id, caption.language)}?${params}`;
+  const { of = 'captions', language, kind = 'subtitles', label } = caption;
+  const params = new URLSearchParams({ kind });
+  if (label) params.set('label', label);
+  const url = captionUrl(id, language, of) + (of === 'captions' ? `?${params}` : '');
   const response = await request(url, { method: 'PUT', headers: ifMatch(etag), body: caption.file });
   return captionWarnings((await response.json()) as Caption);
 }
@@ -157,20 +161,20 @@ export async function putCaption(id: string, caption: NewCaption, etag?: string)
 /** The captions of one language at one moment. */
 export interface CaptionVersion {
   video: Video;
-  /** Undefined if somebody has deleted them. */
+  /** Undefined if they do not exist, or no longer. */
   caption: Caption | undefined;
   /** The WebVTT file. It is never older than `caption.etag`. */
   file: string;
 }
 
-export async function getCaptionVersion(id: string, language: string): Promise<CaptionVersion> {
+export async function getCaptionVersion(id: string, language: string, of: TextKind = 'captions'): Promise<CaptionVersion> {
   const { video } = await getVideo(id);
-  const caption = video.captions.find((one) => one.language === language);
+  const caption = textsOf(video, of).find((one) => one.language === language);
   return { video, caption, file: caption ? await (await request(caption.url, {})).text() : '' };
 }
 
-export async function deleteCaption(id: string, language: string, etag?: string): Promise<void> {
-  await request(captionUrl(id, language), { method: 'DELETE', headers: ifMatch(etag) });
+export async function deleteCaption(id: string, language: string, etag?: string, of: TextKind = 'captions'): Promise<void> {
+  await request(captionUrl(id, language, of), { method: 'DELETE', headers: ifMatch(etag) });
 }
 
 /** During an upgrade, an older web service may answer, which sends no tags for captions. */
@@ -178,8 +182,8 @@ function ifMatch(etag: string | undefined): Record<string, string> {
   return etag ? { 'if-match': etag } : {};
 }
 
-function captionUrl(id: string, language: string): string {
-  return `${videoUrl(id)}/captions/${encodeURIComponent(language)}`;
+function captionUrl(id: string, language: string, of: TextKind): string {
+  return `${videoUrl(id)}/${of}/${encodeURIComponent(language)}`;
 }
 
 /** True when the request ended because its caller gave up, which is no error to show. */

@@ -17,6 +17,9 @@ export type VideoChange = Schemas['VideoEvent'];
 export type VideoPatch = Schemas['VideoPatch'];
 export type VideoPage = Schemas['Page_Video'];
 
+/** Descriptions are timed texts like captions, but say what the picture shows. */
+export type TextKind = 'captions' | 'descriptions';
+
 /** The server's limits, in characters as it counts them (Unicode scalar values). */
 export const TITLE_CHARS_MAX = 300;
 export const DESCRIPTION_CHARS_MAX = 10_000;
@@ -83,6 +86,11 @@ export function canBeCut(video: Video): boolean {
 /** The tags of a video. During an upgrade, an older web service may answer, which sends none. */
 export function tagsOf({ tags = [] }: Partial<Video>): string[] {
   return tags;
+}
+
+/** The captions or the descriptions of a video, one for each language. */
+export function textsOf(video: Video, of: TextKind): Caption[] {
+  return video[of] ?? [];
 }
 
 /** The notices about a video's file. During an upgrade, an older web service may answer, which sends none. */

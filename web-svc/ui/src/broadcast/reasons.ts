@@ -10,6 +10,8 @@ const PROBLEMS: Texts = {
   'slow-line': m.live_problem_slow_line,
   'slow-machine': m.live_problem_slow_machine,
   'slow-storage': m.live_problem_slow_storage,
+  'slow-captions': m.live_problem_slow_captions,
+  'no-captions': m.live_problem_no_captions,
 };
 
 const ENDS: Texts = {

@@ -17,6 +17,13 @@ const SLOW_BYTES_PER_MS = 50;
 /** The server ends a broadcast after a minute without a slice, so a slow connection must not spend that long on one. */
 const MERGED_BYTES_MAX = SLICE_BYTES_MAX / 4;
 
+export interface BroadcastSetup {
+  /** A stream decides the title and the audience. */
+  stream?: string;
+  /** Without it, the stream decides, or they are off. */
+  live_captions?: boolean;
+}
+
 export class SliceUpload {
   id: string | null = $state(null);
   /** A broadcast never continues as another video. */
@@ -27,7 +34,7 @@ export class SliceUpload {
   setback: RequestFailed | null = $state.raw(null);
 
   readonly #events: UploadEvents;
-  readonly #stream: string | undefined;
+  readonly #setup: BroadcastSetup;
   readonly #pieces: Pieces;
   #goal: 'grow' | 'finish' | 'discard' | 'none' = 'grow';
   #number = 0;
@@ -36,9 +43,9 @@ export class SliceUpload {
   #isRunning = false;
   #next_ms = 0;
 
-  constructor(events: UploadEvents, stream: string | undefined) {
+  constructor(events: UploadEvents, setup: BroadcastSetup) {
     this.#events = events;
-    this.#stream = stream;
+    this.#setup = setup;
     this.#pieces = new Pieces(() => {
       this.recorded_bytes = this.#pieces.len_bytes;
       events.onUnreadable();
@@ -50,7 +57,8 @@ export class SliceUpload {
   async create(): Promise<void> {
     const metadata = this.#events.metadata();
     const details = { title: metadata.title, visibility: metadata.visibility as Visibility, collection: metadata.collection || undefined };
-    this.id = (await beginBroadcast(this.#stream ? { stream: this.#stream } : details)).id;
+    const { stream, live_captions } = this.#setup;
+    this.id = (await beginBroadcast(stream ? { stream, live_captions } : { ...details, live_captions })).id;
     this.#events.onCreated(this.id, metadata);
   }
 

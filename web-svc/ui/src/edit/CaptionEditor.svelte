@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { captionName } from '../api/caption-names';
-  import { getCaptionVersion, getVideo, putCaption, type CaptionVersion } from '../api/client';
+  import { captionName, languageName } from '../api/caption-names';
+  import { deleteCaption, getCaptionVersion, getVideo, putCaption, type CaptionVersion } from '../api/client';
   import { pollVideo } from '../api/live';
   import { isOutdated } from '../api/problem';
   import { areCaptionsGrowing } from '../api/video';
@@ -8,14 +8,16 @@
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatDuration, formatPercent } from '../lib/format';
-  import { language } from '../lib/language.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { toaster } from '../lib/toast.svelte';
   import { m } from '../paraglide/messages';
   import { textFilter } from '../search/marked-words';
-  import { isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
-  import { readTexts, replaceTexts } from './caption-texts';
+  import { fileOf, isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
+  import { readTexts } from './caption-texts';
   import type { Correction } from './correct-captions';
+  import CueField from './CueField.svelte';
+  import DescriptionEditor from './descriptions/DescriptionEditor.svelte';
+  import { WORDS } from './text-words';
 
   interface Props extends Correction {
     version: CaptionVersion;
@@ -24,7 +26,7 @@
     /** Gets the corrections that are not saved. */
     onClose(unsaved: Draft | null): void;
   }
-  const { id, caption, start_s, onChange, version, kept, onClose }: Props = $props();
+  const { id, of = 'captions', caption, start_s, onChange, version, kept, onClose }: Props = $props();
 
   /** The captions can change again between the check and the request that saves them. */
   const TRIES_MAX = 5;
@@ -46,7 +48,8 @@
   let news: string | null = $state(null);
   // svelte-ignore state_referenced_locally
   let video = $state.raw(version.video);
-  const isGrowing = $derived(areCaptionsGrowing(video, caption.language));
+  const isGrowing = $derived(of === 'captions' && areCaptionsGrowing(video, caption.language));
+  const name = $derived(version.caption ? captionName(version.caption) : languageName(caption.language));
 
   let words = $state('');
   const found = $derived(words.trim() ? find(words) : null);
@@ -83,18 +86,26 @@
     const knowsOfGrowth = isGrowing;
     news = null;
     for (let attempt = 1; !isSettled; attempt += 1) {
-      take(await getCaptionVersion(id, caption.language));
+      take(await getCaptionVersion(id, caption.language, of));
       if (news || (isGrowing && !knowsOfGrowth)) return;
-      const { language, kind, label } = draft.version.caption ?? caption;
-      const file = new Blob([replaceTexts(draft.file, draft.texts)], { type: 'text/vtt' });
       try {
-        await putCaption(id, { language, kind, label: label ?? '', file }, draft.version.caption?.etag);
+        await send();
         isSettled = true;
       } catch (error) {
         if (!isOutdated(error) || attempt >= TRIES_MAX) throw error;
       }
     }
     onChange((await getVideo(id)).video);
+  }
+
+  async function send(): Promise<void> {
+    const stored = draft.version.caption;
+    const { language, kind, label } = stored ?? caption;
+    const file = fileOf(draft);
+    // The server takes no file without texts.
+    const isEmptied = of === 'descriptions' && readTexts(file).length === 0;
+    if (!isEmptied) await putCaption(id, { of, language, kind, label, file: new Blob([file], { type: 'text/vtt' }) }, stored?.etag);
+    else if (stored) await deleteCaption(id, language, stored.etag, of);
   }
 
   /** Merges the server's version into the draft. Automatic captions that have only grown are no news. */
@@ -105,11 +116,11 @@
       draft.version = latest;
     } else if (!latest.caption) {
       draft.version = latest;
-      news = m.edit_text_deleted();
+      news = WORDS[of].deletedMeanwhile();
     } else {
       draft = mergeDraft(draft, latest);
       const hasOnlyGrown = known.caption?.automatic && latest.caption.automatic && Object.keys(draft.theirs).length === 0;
-      if (!hasOnlyGrown) news = m.edit_text_replaced();
+      if (!hasOnlyGrown) news = WORDS[of].changedMeanwhile();
     }
   }
 
@@ -125,30 +136,36 @@
 
 <svelte:window onbeforeunload={warnBeforeClosing} />
 
-<Dialog title={m.edit_caption_correct({ name: captionName(caption) })} {footer} bind:open>
-  <div class="editor">
-    <div class="find">
-      <input class="input" type="search" placeholder={m.edit_text_find()} aria-label={m.edit_text_find()} bind:value={words} />
+<Dialog title={WORDS[of].edit({ name })} {footer} bind:open>
+  {#if of === 'descriptions'}
+    <DescriptionEditor language={caption.language} {formId} {dispute} onSubmit={save} bind:video bind:draft />
+  {:else}
+    <div class="editor">
+      <div class="find">
+        <input class="input" type="search" placeholder={m.edit_text_find()} aria-label={m.edit_text_find()} bind:value={words} />
+      </div>
+      {#if found?.size === 0}<p class="muted" role="status">{m.watch_found_none()}</p>{/if}
+      <form id={formId} onsubmit={save}>
+        <ol>
+          {#each cues as cue, i (cue.key)}
+            <li hidden={found !== null && !found.has(i)}>
+              <label>
+                <span class="muted number">{formatDuration(cue.start_ms)}</span>
+                <CueField lang={caption.language} placeholder={m.edit_text_removed()} data-focus={cue.key === first || undefined} bind:value={draft.texts[i]} />
+              </label>
+              {@render dispute(cue.key)}
+            </li>
+          {/each}
+        </ol>
+      </form>
     </div>
-    {#if found?.size === 0}<p class="muted" role="status">{m.watch_found_none()}</p>{/if}
-    <form id={formId} onsubmit={save}>
-      <ol lang={caption.language}>
-        {#each cues as cue, i (cue.key)}
-          {@const theirs = draft.theirs[cue.key]}
-          <li hidden={found !== null && !found.has(i)}>
-            <label>
-              <span class="muted number">{formatDuration(cue.start_ms)}</span>
-              <span class="text" data-text={draft.texts[i]}>
-                <textarea class="input" rows="1" placeholder={m.edit_text_removed()} data-focus={cue.key === first || undefined} bind:value={draft.texts[i]}></textarea>
-              </span>
-            </label>
-            {#if theirs !== undefined}<p class="theirs" lang={language.current}>{theirs ? m.edit_text_theirs({ text: theirs }) : m.edit_text_theirs_removed()}</p>{/if}
-          </li>
-        {/each}
-      </ol>
-    </form>
-  </div>
+  {/if}
 </Dialog>
+
+{#snippet dispute(key: string)}
+  {@const theirs = draft.theirs[key]}
+  {#if theirs !== undefined}<p class="theirs">{theirs ? m.edit_text_theirs({ text: theirs }) : m.edit_text_theirs_removed()}</p>{/if}
+{/snippet}
 
 {#snippet footer()}
   {#if news}<p class="notice warning" role="alert">{news}</p>{/if}
@@ -208,46 +225,5 @@
     color: var(--warning);
     font-size: var(--text-s);
     overflow-wrap: anywhere;
-  }
-
-  /* The copy of the text gives the field its height. */
-  .text {
-    display: grid;
-    font-size: var(--text-m);
-    line-height: 1.45;
-  }
-
-  .text::after {
-    padding: 0.5rem 0.75rem;
-    border: 1px solid transparent;
-    content: attr(data-text) ' ';
-    overflow-wrap: anywhere;
-    visibility: hidden;
-    white-space: pre-wrap;
-  }
-
-  .text > .input,
-  .text::after {
-    grid-area: 1 / 1;
-    min-width: 0;
-  }
-
-  .text > .input {
-    min-height: 2.5rem;
-    overflow: hidden;
-    overflow-wrap: anywhere;
-    resize: none;
-    /* Below the search field. */
-    scroll-margin-top: 4rem;
-  }
-
-  @media (pointer: coarse) {
-    .text {
-      font-size: 1rem;
-    }
-
-    .text > .input {
-      min-height: 2.75rem;
-    }
   }
 </style>

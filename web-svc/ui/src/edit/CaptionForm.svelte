@@ -6,15 +6,19 @@
   import { formatBytes } from '../lib/format';
   import { Attempt } from '../lib/attempt.svelte';
   import { m } from '../paraglide/messages';
-  import { CAPTION_BYTES_MAX, LABEL_CHARS_MAX, type Video } from '../api/video';
+  import { CAPTION_BYTES_MAX, LABEL_CHARS_MAX, textsOf, type TextKind, type Video } from '../api/video';
+  import { WORDS } from './text-words';
 
   interface Props {
     video: Video;
+    of: TextKind;
+    /** The language that is chosen at first, instead of the person's own. */
+    suggested?: string;
     /** Returns what the person should know about the file although it was taken. */
     onAdd(caption: NewCaption): Promise<string[]>;
     onDone(): void;
   }
-  const { video, onAdd, onDone }: Props = $props();
+  const { video, of, suggested, onAdd, onDone }: Props = $props();
 
   /** A language that is not in the list. */
   const OTHER = 'other';
@@ -22,7 +26,8 @@
   const own = navigator.languages.map((tag) => inLanguage(known, tag)).find(Boolean);
 
   let file: File | undefined = $state();
-  let picked = $state(own?.language ?? OTHER);
+  // svelte-ignore state_referenced_locally
+  let picked = $state(suggested ?? own?.language ?? OTHER);
   let typed = $state('');
   let label = $state('');
   let forDeaf = $state(false);
@@ -30,7 +35,7 @@
   let warnings: string[] = $state([]);
 
   const language = $derived(picked === OTHER ? typed.trim() : picked);
-  const replaced = $derived(video.captions.find((one) => one.language.toLowerCase() === language.toLowerCase()));
+  const replaced = $derived(textsOf(video, of).find((one) => one.language.toLowerCase() === language.toLowerCase()));
   const tooLarge = $derived(file !== undefined && file.size > CAPTION_BYTES_MAX);
 
   function onFile(event: Event): void {
@@ -45,7 +50,7 @@
     const chosen = file;
     if (!chosen) return;
     const isAdded = await sending.run(async () => {
-      warnings = await onAdd({ language, label: label.trim(), kind: forDeaf ? 'captions' : 'subtitles', file: chosen });
+      warnings = await onAdd({ of, language, label: label.trim(), kind: forDeaf ? 'captions' : 'subtitles', file: chosen });
     }, explainFile);
     if (isAdded && warnings.length === 0) onDone();
   }
@@ -54,13 +59,13 @@
   function explainFile(error: unknown): Explanation {
     const explanation = explain(error);
     if (!(error instanceof RequestFailed && error.problem.status === 422)) return explanation;
-    return { ...explanation, what: m.edit_no_captions_found(), todo: m.edit_no_captions_found_hint(), reference: null };
+    return { ...explanation, what: WORDS[of].unreadable(), todo: m.edit_no_captions_found_hint(), reference: null };
   }
 </script>
 
 {#if warnings.length > 0}
   <div class="added" role="status">
-    <p>{m.edit_added()}</p>
+    <p>{WORDS[of].added()}</p>
     <ul class="notice warning">
       {#each warnings as warning, i (i)}<li>{warning}</li>{/each}
     </ul>
@@ -87,12 +92,14 @@
         <span class="hint">{m.edit_language_tag_hint()}</span>
       </label>
     {/if}
-    <label class="field">
-      {m.edit_label()}
-      <input class="input" maxlength={LABEL_CHARS_MAX} placeholder={languageName(language || 'und')} bind:value={label} />
-    </label>
-    <label class="check-row"><input class="check" type="checkbox" bind:checked={forDeaf} />{m.edit_for_deaf()}</label>
-    {#if replaced}<p class="notice">{replaced.origin === 'uploaded' ? m.edit_replaces() : m.edit_hides()}</p>{/if}
+    {#if of === 'captions'}
+      <label class="field">
+        {m.edit_label()}
+        <input class="input" maxlength={LABEL_CHARS_MAX} placeholder={languageName(language || 'und')} bind:value={label} />
+      </label>
+      <label class="check-row"><input class="check" type="checkbox" bind:checked={forDeaf} />{m.edit_for_deaf()}</label>
+    {/if}
+    {#if replaced}<p class="notice">{replaced.origin === 'uploaded' ? WORDS[of].replaces() : m.edit_hides()}</p>{/if}
     {#if sending.error}<Notice error={sending.error} />{/if}
     <div class="buttons">
       <button class="button" type="button" onclick={onDone}>{m.edit_cancel()}</button>

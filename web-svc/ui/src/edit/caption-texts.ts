@@ -1,14 +1,18 @@
-/** Corrects the texts in a WebVTT file. Everything else in the file stays byte for byte. */
+/** Corrects, moves and adds the texts in a WebVTT file. Everything else in the file stays byte for byte. */
 
-export interface CaptionText {
-  /** Identifies the cue in other versions of the file: its start, and its place among the cues with that start. */
-  key: string;
+export interface TimedText {
   start_ms: number;
+  end_ms: number;
   /** The text as people read it, without tags. */
   text: string;
 }
 
-interface Cue extends Omit<CaptionText, 'key'> {
+export interface CaptionText extends TimedText {
+  /** Identifies the cue in other versions of the file: its start, and its place among the cues with that start. */
+  key: string;
+}
+
+interface Cue extends TimedText {
   /** An identifier, and the times with their settings. */
   head: string;
   /** The text with its tags. */
@@ -26,9 +30,9 @@ interface Token {
 const LINE_END = String.raw`(?:\r\n|\n|\r(?!\n))`;
 /** Some lines of text, and the empty lines after them. */
 const BLOCK = new RegExp(String.raw`[^\r\n]+(?:${LINE_END}[^\r\n]+)*${LINE_END}*`, 'g');
-const CUE = new RegExp(
-  String.raw`^((?:[^\r\n]*${LINE_END})?\s*((?:\d+:)?\d\d:\d\d\.\d{3})\s+-->[^\r\n]*${LINE_END})([^]+?)(${LINE_END}*)$`,
-);
+const TIME = String.raw`(?:\d+:)?\d\d:\d\d\.\d{3}`;
+const TIMES = new RegExp(String.raw`(${TIME})\s+-->\s*(${TIME})`);
+const CUE = new RegExp(String.raw`^((?:[^\r\n]*${LINE_END})?\s*${TIMES.source}[^\r\n]*${LINE_END})([^]+?)(${LINE_END}*)$`);
 /** Marks for the direction of writing are invisible. */
 const REFERENCES: Record<string, string> = {
   '&amp;': '&', '&lt;': '<', '&gt;': '>', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0', '&lrm;': '', '&rlm;': '',
@@ -54,8 +58,30 @@ export function takeCues(file: string, other: string, keys: Set<string>): string
     if (same >= 0) merged[same] = taken;
     else merged.splice(later >= 0 ? later : merged.length, 0, taken);
   }
-  // The last block of a file may lack the empty line that ends it.
-  return merged.map(({ block }, i) => (block && i < merged.length - 1 ? withEmptyLine(block) : block)).join('');
+  return join(merged.map(({ block }) => block));
+}
+
+/** Gives the cues with these keys a new start. They keep their length and their place in the file. */
+export function moveCues(file: string, starts_ms: Record<string, number>): string {
+  const moved = keyedBlocks(file).map(({ block, cue }) => {
+    const start_ms = cue ? starts_ms[cue.key] : undefined;
+    if (!cue || start_ms === undefined) return block;
+    return block.replace(TIMES, writeTimes(start_ms, start_ms + cue.end_ms - cue.start_ms));
+  });
+  return moved.join('');
+}
+
+/** Adds cues to a file, which may be empty, and sorts all cues by their start. */
+export function addCues(file: string, added: TimedText[]): string {
+  const written = added.map(({ start_ms, end_ms, text }) => `${writeTimes(start_ms, end_ms)}\n${escape(withoutEmptyLines(text))}\n`);
+  const all = keyedBlocks(join([file || 'WEBVTT\n', ...written]));
+  const sorted = all.flatMap(({ block, cue }) => (cue ? [{ block, cue }] : [])).sort((a, b) => a.cue.start_ms - b.cue.start_ms);
+  return join(all.map(({ block, cue }) => (cue ? (sorted.shift()?.block ?? '') : block)));
+}
+
+/** The last block of a file may lack the empty line that ends it. */
+function join(parts: string[]): string {
+  return parts.map((block, i) => (block && i < parts.length - 1 ? withEmptyLine(block) : block)).join('');
 }
 
 function withEmptyLine(block: string): string {
@@ -67,9 +93,9 @@ function keyedBlocks(file: string): { block: string; cue: CaptionText | null }[]
   return blocks(file).map((block) => {
     const cue = parseCue(block);
     if (!cue) return { block, cue };
-    const { start_ms, text } = cue;
+    const { start_ms, end_ms, text } = cue;
     counts.set(start_ms, (counts.get(start_ms) ?? 0) + 1);
-    return { block, cue: { key: `${start_ms} ${counts.get(start_ms)}`, start_ms, text } };
+    return { block, cue: { key: `${start_ms} ${counts.get(start_ms)}`, start_ms, end_ms, text } };
   });
 }
 
@@ -94,11 +120,25 @@ function blocks(file: string): string[] {
 
 /** Returns null for headers, notes, styles and regions, and for cues without a text. */
 function parseCue(block: string): Cue | null {
-  const [, head = '', time = '', marked = '', tail = ''] = CUE.exec(block) ?? [];
+  const [, head = '', start = '', end = '', marked = '', tail = ''] = CUE.exec(block) ?? [];
   const text = tokens(marked).map(({ read }) => read).join('');
   if (!text.trim()) return null;
+  return { start_ms: readTime(start), end_ms: readTime(end), text, head, marked, tail };
+}
+
+function readTime(time: string): number {
   const [ms = 0, s = 0, min = 0, h = 0] = time.split(/[:.]/).map(Number).reverse();
-  return { start_ms: ((h * 60 + min) * 60 + s) * 1000 + ms, text, head, marked, tail };
+  return ((h * 60 + min) * 60 + s) * 1000 + ms;
+}
+
+function writeTimes(start_ms: number, end_ms: number): string {
+  return `${writeTime(start_ms)} --> ${writeTime(end_ms)}`;
+}
+
+function writeTime(time_ms: number): string {
+  const hours = String(Math.floor(time_ms / 3_600_000)).padStart(2, '0');
+  const withinHour = new Date(time_ms).toISOString().slice(-':00:00.000Z'.length, -1);
+  return hours + withinHour;
 }
 
 function tokens(marked: string): Token[] {

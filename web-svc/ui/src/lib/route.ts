@@ -65,6 +65,7 @@ export interface VideoFilters {
 
 const STUDIO_SORTS = [...SORTS, 'largest'] as const;
 const STUDIO_STATES = ['processing', 'failed'] as const;
+const STUDIO_CAPTIONS = ['none', 'automatic'] as const;
 const VISIBILITIES = ['public', 'unlisted', 'internal', 'private'] as const;
 
 /** The filters of the page "My videos". */
@@ -73,6 +74,7 @@ export interface StudioFilters {
   tag?: string;
   state?: (typeof STUDIO_STATES)[number];
   visibility?: (typeof VISIBILITIES)[number];
+  captions?: (typeof STUDIO_CAPTIONS)[number];
   sort?: (typeof STUDIO_SORTS)[number];
 }
 
@@ -143,6 +145,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
         tag: query.get('tag')?.trim() || undefined,
         state: oneOf(STUDIO_STATES, query.get('state')),
         visibility: oneOf(VISIBILITIES, query.get('visibility')),
+        captions: oneOf(STUDIO_CAPTIONS, query.get('captions')),
         sort: oneOf(STUDIO_SORTS, query.get('sort')),
       };
     case '/saved':

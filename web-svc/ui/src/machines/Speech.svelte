@@ -4,6 +4,7 @@
   import { formatPercent } from '../lib/format';
   import { m } from '../paraglide/messages';
   import type { Health } from './health.svelte';
+  import ParakeetNote from './ParakeetNote.svelte';
 
   const { speech }: { speech: Health['speech'] } = $props();
 
@@ -33,6 +34,7 @@
       <li><strong>{m.machines_speech_off()}</strong><span class="muted">{m.machines_speech_off_hint()}</span></li>
     {/each}
   </ul>
+  <ParakeetNote models={speech.map(({ model }) => model)} />
 </section>
 
 <style>

@@ -31,6 +31,8 @@
     }
     for (const cue of [...track.cues]) track.removeCue(cue);
     for (const cue of cues) track.addCue(cue);
+    // Browsers do not report the removal of a cue that is on the screen.
+    track.dispatchEvent(new Event('cuechange'));
   }
 </script>
 

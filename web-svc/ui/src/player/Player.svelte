@@ -10,19 +10,21 @@
   import { isIsolated } from '../lib/session.svelte';
   import { m } from '../paraglide/messages';
   import { reportPlayed } from '../statistics/played-reports';
-  import { CaptionChoice } from './captions.svelte';
+  import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from './captions.svelte';
   import CaptionTrack from './CaptionTrack.svelte';
   import { addChapterTrack, chapterAt } from './chapters';
   import { isForFocusedControl, perform } from './controls/actions';
   import Controls from './controls/Controls.svelte';
   import { doubleTap } from './controls/double-tap';
   import { actionFor, type PlayerAction } from './controls/shortcuts';
+  import { audioToChoose, DescriptionChoice, hasDescribedAudio, isDescribed, unlockSpeech } from './descriptions/description-choice.svelte';
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
   import { playerLanguage } from './media-chrome';
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
+  import ViewingAids from './ViewingAids.svelte';
 
   // LazyPlayer.svelte describes them.
   interface Props {
@@ -57,6 +59,7 @@
   let media: HTMLVideoElement | undefined = $state();
   let controller: (HTMLElement & { fullscreenElement: HTMLElement }) | undefined = $state();
   const captionChoice = new CaptionChoice();
+  const descriptionChoice = new DescriptionChoice();
   let helpOpen = $state(false);
   // Few people open the help, and its files would delay the first picture.
   let ShortcutHelp: (typeof import('./controls/ShortcutHelp.svelte'))['default'] | undefined = $state.raw();
@@ -77,7 +80,10 @@
     onMissing,
   });
   loader.silenced = muted;
-  const captions = $derived(video.captions);
+  const captions = $derived(playback.live_captions ? [...video.captions, liveCaption()] : video.captions);
+  const isAudioDescribed = $derived(hasDescribedAudio(loader.audioTracks));
+  const hasDescriptions = $derived(isAudioDescribed || Boolean(video.descriptions?.length));
+  const dueAudio = $derived(player.hasData ? audioToChoose(loader.audioTracks, descriptionChoice.isOn) : null);
   const isLive: boolean = $derived(Boolean(video.live) && !loader.edge.hasEnded);
   const total_s = $derived(video.duration_ms == null || video.live ? player.duration_s : video.duration_ms / 1000);
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
@@ -108,6 +114,11 @@
   $effect(() => doubleTap((direction) => act({ do: 'seek-by', seconds: direction * JUMP_S }))(stage));
 
   $effect(() => {
+    const index = dueAudio;
+    if (index !== null) untrack(() => loader.chooseAudio(index));
+  });
+
+  $effect(() => {
     const offered = captions;
     // This value adds and removes the tracks below. Reading it here runs the effect again.
     void loader.hasOwnTracks;
@@ -132,6 +143,7 @@
     if (!media || !controller) return;
     if (action.do === 'help') void toggleHelp();
     else if (action.do === 'toggle-theatre') onTheatre();
+    else if (action.do === 'toggle-descriptions') show(toggleDescriptions());
     else show(action.do === 'toggle-captions' ? toggleCaptions() : perform(action, media, controller, video.chapters));
   }
 
@@ -148,6 +160,19 @@
     if (captions.length === 0) return m.player_no_captions();
     captionChoice.toggle();
     return captionChoice.shown ? captionName(captionChoice.shown) : m.player_captions_off();
+  }
+
+  function toggleDescriptions(): string {
+    if (!hasDescriptions) return m.player_no_descriptions();
+    descriptionChoice.choose(!descriptionChoice.isOn);
+    unlockSpeech();
+    return descriptionChoice.isOn ? m.player_audio_description() : m.player_descriptions_off();
+  }
+
+  function chooseAudio(index: number): void {
+    const track = loader.audioTracks[index];
+    loader.chooseAudio(index);
+    if (track && isAudioDescribed) descriptionChoice.choose(isDescribed(track));
   }
 
   function chooseQuality(trackId: number | null): void {
@@ -204,7 +229,7 @@
       {#key video.duration_ms}<track kind="metadata" label="thumbnails" src={playback.storyboard} default />{/key}
     {/if}
     {#if loader.hasOwnTracks}
-      {#each captions as caption (caption.language)}<CaptionTrack {caption} />{/each}
+      {#each video.captions as caption (caption.language)}<CaptionTrack {caption} />{/each}
     {/if}
   </video>
   {#if playback.poster && !player.hasPicture}
@@ -223,6 +248,17 @@
       <Icon icon={Play} size_px={34} />
     </button>
   {/if}
+  {#if media && player.hasData}
+    <ViewingAids
+      {media}
+      {stage}
+      {player}
+      hasOwnTracks={loader.hasOwnTracks}
+      showsCaptions={captionChoice.shown !== undefined}
+      liveCaptions={captionChoice.shown?.language === LIVE_LANGUAGE ? playback.live_captions : undefined}
+      descriptions={descriptionChoice.isOn && !isAudioDescribed ? (video.descriptions ?? []) : []}
+    />
+  {/if}
   <Controls
     {player}
     {total_s}
@@ -234,10 +270,11 @@
     qualities={loader.qualities}
     pickedQuality={loader.pickedQuality}
     audioTracks={loader.audioTracks}
+    isDescribing={hasDescriptions ? descriptionChoice.isOn : null}
     {inTheatre}
     onAction={act}
     onQuality={chooseQuality}
-    onAudio={(index) => loader.chooseAudio(index)}
+    onAudio={chooseAudio}
     {onChapters}
   />
   {#if loader.silenced && player.muted}
@@ -279,22 +316,31 @@
     object-fit: contain;
   }
 
-  /* Browsers make captions a twentieth of the picture's height, which nobody can read on a phone. */
+  /* Captions keep clear of the controls. They return only after those have faded. */
+  media-controller {
+    --bar-transition: var(--normal) 700ms;
+  }
+
+  media-controller:global(:is(:not([userinactive]), [mediapaused], [mediaisairplaying], :has(> .controls[noautohide]))) {
+    --bar-height: calc(44px + 2.5rem);
+    --bar-transition: var(--fast);
+  }
+
+  media-controller:global(:is(:not([userinactive]), [mediapaused])):has(> .title) {
+    --title-height: 2.75rem;
+  }
+
+  /* The browser draws captions only where CaptionLayer.svelte cannot. Its own size would be unreadable on a phone. */
   video::cue {
-    background: var(--media-scrim);
-    color: var(--media-text);
-    font-family: var(--font);
-    font-size: max(100%, 1rem);
+    background: rgb(var(--caption-ground, 8 14 15) / var(--caption-opacity, 0.78));
+    color: var(--caption-colour, var(--media-text));
+    font-family: var(--caption-font, var(--font));
+    font-size: max(100% * var(--caption-scale, 1), var(--caption-size-min, 1rem));
   }
 
-  /* Captions make room for the controls. */
   video::-webkit-media-text-track-container {
-    transition: transform var(--normal);
-  }
-
-  media-controller:not(:global([userinactive])) video::-webkit-media-text-track-container,
-  media-controller:global([mediapaused]) video::-webkit-media-text-track-container {
-    transform: translateY(-5rem);
+    transform: translateY(calc(-1 * var(--bar-height, 0px)));
+    transition: transform var(--bar-transition);
   }
 
   .title {
@@ -304,6 +350,13 @@
     background: linear-gradient(rgb(0 0 0 / 75%), transparent);
     line-height: 1.45;
     pointer-events: none;
+  }
+
+  @media (forced-colors: active) {
+    .title {
+      padding-bottom: var(--space-1);
+      background: Canvas;
+    }
   }
 
   .title a {

@@ -143,6 +143,8 @@ export class Loader {
   /** Plays another audio track in the same quality. */
   chooseAudio(index: number): void {
     const picked = this.qualities.find((quality) => quality.trackId === this.pickedQuality);
+    // The engine reports the change later. Meanwhile, the player would take the former track for the choice.
+    this.audioTracks = this.audioTracks.map((track, position) => ({ ...track, active: position === index }));
     const qualities = this.#engine?.chooseAudio(index) ?? [];
     if (picked) this.choose(qualities.find((quality) => quality.label === picked.label)?.trackId ?? null);
   }

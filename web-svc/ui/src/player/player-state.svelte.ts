@@ -10,6 +10,8 @@ export class PlayerState {
   time_s: number = $state(0);
   duration_s: number = $state(0);
   paused: boolean = $state(true);
+  /** The video is paused only until a description has been spoken. */
+  isHeld: boolean = $state(false);
   ended: boolean = $state(false);
   muted: boolean = $state(false);
   rate: number = $state(1);

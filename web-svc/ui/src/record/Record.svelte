@@ -3,6 +3,7 @@
   import { VideoOff } from 'lucide';
   import { untrack } from 'svelte';
   import BroadcastFigures from '../broadcast/BroadcastFigures.svelte';
+  import LiveCaptionsSwitch from '../broadcast/LiveCaptionsSwitch.svelte';
   import LiveQuestions from '../broadcast/LiveQuestions.svelte';
   import EmptyState from '../components/EmptyState.svelte';
   import { uploadPath } from '../lib/route';
@@ -42,6 +43,7 @@
   const offersQuestions = $derived(recorder.isForLive && !liveStream && !recording && session.hasAccount && !home?.allow_comments);
   const activity = $derived(recording?.isBroadcast ? m.live_badge() : m.record_recording());
   const title = $derived(recordingStatus.label ? `${recordingStatus.label} · ${activity}` : heading);
+  let streamHasCaptions = $state(false);
 
   // The video opens after Stop, also if the server was updated meanwhile.
   void import('../watch/Watch.svelte').catch(() => undefined);
@@ -84,7 +86,15 @@
             <p class="muted hint">{m.live_take_questions_hint()}</p>
           </div>
         {/if}
-        {#if liveId}<BroadcastFigures id={liveId} />{/if}
+        {#if liveId}
+          <BroadcastFigures id={liveId} onCaptions={(areOn) => recorder.chooseLiveCaptions(areOn)} />
+        {:else if recorder.isForLive && !recording}
+          <LiveCaptionsSwitch
+            bind:checked={
+              () => recorder.liveCaptions ?? (Boolean(liveStream) && streamHasCaptions), (areOn) => recorder.chooseLiveCaptions(areOn)
+            }
+          />
+        {/if}
         <RecordNotices />
       </div>
       <div class="column">
@@ -94,7 +104,10 @@
         <div class="column panel">
           <!-- The camera is on already, so the audience is the open question. -->
           {#if !recorder.isForLive}{@render devices()}{/if}
-          {#if liveStream}<StreamSummary id={liveStream} />{:else}<RecordDetails {home} offersCollection={!collection} />{/if}
+          {#if liveStream}<StreamSummary
+              id={liveStream}
+              onLoaded={({ live_captions }) => (streamHasCaptions = live_captions)}
+            />{:else}<RecordDetails {home} offersCollection={!collection} />{/if}
           {#if recorder.isForLive}{@render devices()}{/if}
         </div>
       </div>

@@ -6,6 +6,7 @@ import { regionalLocale } from '../lib/format';
 import { navigation } from '../lib/navigation.svelte';
 import { watchPath } from '../lib/route';
 import { session } from '../lib/session.svelte';
+import { readChoice, saveChoice } from '../lib/storage';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
 import { destinations } from '../upload/collect/destinations.svelte';
@@ -16,6 +17,8 @@ import { explanation, type Device } from './capture/devices';
 import { hasStatus } from './live-upload.svelte';
 import { recordingStatus } from './recording-status.svelte';
 import { Recording } from './recording.svelte';
+
+const LIVE_CAPTIONS_KEY = 'tritontube-live-captions';
 
 class Recorder {
   readonly capture = new Capture((device) => this.#onLost(device));
@@ -29,6 +32,8 @@ class Recorder {
   /** True if the next broadcast turns its comments on. */
   takesQuestions: boolean = $state(false);
   isAllowingQuestions: boolean = $state(false);
+  /** True if the next broadcast gets live captions. Undefined leaves it to the stream, and otherwise means off. */
+  liveCaptions: boolean | undefined = $state();
   isStarting: boolean = $state(false);
   /** The reason why the last recording did not start. */
   error: Explanation | null = $state.raw(null);
@@ -48,6 +53,7 @@ class Recorder {
     this.liveStream = liveStream;
     this.isForLive = live || liveStream !== undefined;
     this.takesQuestions = live && !liveStream && session.hasAccount;
+    this.liveCaptions = !liveStream && readChoice(LIVE_CAPTIONS_KEY) ? true : undefined;
     this.error = null;
     this.draft = new VideoDraft('');
     this.chooseCollection(collection);
@@ -61,6 +67,12 @@ class Recorder {
     if (!collection && this.isForLive && session.open) this.draft.details = { ...this.draft.details, visibility: 'unlisted' };
   }
 
+  /** The device remembers the choice, except on a stream, which has its own setting. */
+  chooseLiveCaptions(areOn: boolean): void {
+    this.liveCaptions = areOn;
+    if (!this.liveStream) saveChoice(LIVE_CAPTIONS_KEY, areOn ? 'on' : null);
+  }
+
   /** Switches the preview off. */
   leave(): void {
     if (!this.recording && !this.isStarting) this.capture.close();
@@ -69,7 +81,7 @@ class Recorder {
   async start(kind: 'recording' | 'broadcast'): Promise<void> {
     if ((await this.completeDetails?.()) === false) return;
     const { capture, draft, collection } = this;
-    const broadcast = kind === 'broadcast' ? { stream: this.liveStream } : null;
+    const broadcast = kind === 'broadcast' ? { stream: this.liveStream, live_captions: this.liveCaptions } : null;
     if (!capture.stream || this.recording || this.isStarting) return;
     capture.sound?.wake();
     this.isStarting = true;

@@ -5,7 +5,7 @@ import { getBroadcastStatus } from '../api/broadcasts';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
 import type { Visibility } from '../api/video';
 import { endText } from '../broadcast/reasons';
-import { SliceUpload } from '../broadcast/slice-upload.svelte';
+import { SliceUpload, type BroadcastSetup } from '../broadcast/slice-upload.svelte';
 import { formatDuration } from '../lib/format';
 import { toaster } from '../lib/toast.svelte';
 import { m } from '../paraglide/messages';
@@ -48,8 +48,8 @@ interface Setup {
   /** The title if the person has typed none. */
   title: string;
   collection: string | undefined;
-  /** Null unless people watch while it is recorded. A stream decides the title and the audience. */
-  broadcast: { stream: string | undefined } | null;
+  /** Null unless people watch while it is recorded. */
+  broadcast: BroadcastSetup | null;
   /** The devices are no longer needed. */
   onStopped(): void;
   /** `id` is null if the recording was discarded. */
@@ -106,7 +106,7 @@ export class Recording {
         if (broadcast && id && hasStatus(error, [409])) void this.#explainEnd(id);
       },
     };
-    this.upload = broadcast ? new SliceUpload(events, broadcast.stream) : new LiveUpload(events);
+    this.upload = broadcast ? new SliceUpload(events, broadcast) : new LiveUpload(events);
   }
 
   /** Records only after the server has agreed, so that nobody talks in vain. */

@@ -1,10 +1,11 @@
-<!-- The title, the collection and the audience of a stream. -->
+<!-- The title, the collection, the audience and the live captions of a stream. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
   import { audienceOf, type AudienceChoice } from '../api/audiences';
   import { getCollection, type Collection } from '../api/collections';
   import type { NewStream, Stream } from '../api/streams';
   import { TITLE_CHARS_MAX } from '../api/video';
+  import LiveCaptionsSwitch from '../broadcast/LiveCaptionsSwitch.svelte';
   import CollectionField from '../collections/CollectionField.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
@@ -27,6 +28,7 @@
   let title = $state(first?.title ?? '');
   // Without accounts, nobody could watch a private stream.
   let audience: AudienceChoice = $state.raw(audienceOf(first ?? { visibility: session.open ? 'unlisted' : 'private', shared_with: null }));
+  let live_captions = $state(first?.live_captions ?? false);
   let home: Collection | null = $state.raw(null);
   let homeField: CollectionField | undefined = $state();
 
@@ -37,7 +39,8 @@
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (await homeField?.complete()) await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id }));
+    if (await homeField?.complete())
+      await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id, live_captions }));
   }
 </script>
 
@@ -58,6 +61,7 @@
   {#if loading.error}<Notice error={loading.error} />{/if}
   {#if home}<p class="muted">{m.live_collection_hint({ title: home.title })}</p>{/if}
   <Audience folds value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
+  <LiveCaptionsSwitch bind:checked={live_captions} />
   {#if first}<p class="muted">{m.live_change_hint()}</p>{/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   <div class="form-buttons"><button class="button primary" type="submit" disabled={saving.busy || loading.busy}>{action}</button></div>

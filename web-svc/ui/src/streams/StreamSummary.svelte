@@ -2,7 +2,7 @@
 <script lang="ts">
   import { audienceName } from '../api/audiences';
   import { explain } from '../api/problem';
-  import { getStream } from '../api/streams';
+  import { getStream, type Stream } from '../api/streams';
   import CopyField from '../components/CopyField.svelte';
   import Notice from '../components/Notice.svelte';
   import { streamPath } from '../lib/route';
@@ -10,11 +10,18 @@
 
   interface Props {
     id: string;
+    onLoaded(stream: Stream): void;
   }
-  const { id }: Props = $props();
+  const { id, onLoaded }: Props = $props();
+
+  async function load(wanted: string): Promise<Stream> {
+    const stream = await getStream(wanted);
+    onLoaded(stream);
+    return stream;
+  }
 </script>
 
-{#await getStream(id) then stream}
+{#await load(id) then stream}
   <div>
     <h2><a href={streamPath(id)}>{stream.title}</a></h2>
     <p class="muted">{m.sharing_who()}: {audienceName(stream.visibility)}{stream.collection ? ` ${m.live_in_collection()}` : ''}</p>

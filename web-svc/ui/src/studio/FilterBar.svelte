@@ -90,6 +90,16 @@
     ]}
     onChoose={(visibility) => change({ visibility })}
   />
+  <ChoiceChip
+    label={m.edit_captions()}
+    value={filters.captions}
+    choices={[
+      { label: m.studio_any_captions() },
+      { value: 'none', label: m.studio_no_captions() },
+      { value: 'automatic', label: m.studio_automatic_captions() },
+    ]}
+    onChoose={(captions) => change({ captions })}
+  />
 </div>
 
 <style>

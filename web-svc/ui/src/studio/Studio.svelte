@@ -6,11 +6,11 @@
   import { pageTitle } from '../site/site.svelte';
   import OwnVideoList from './OwnVideoList.svelte';
 
-  const { q, tag, state, visibility, sort }: StudioFilters = $props();
+  const { q, tag, state, visibility, captions, sort }: StudioFilters = $props();
 </script>
 
 <svelte:head><title>{pageTitle(m.shell_studio())}</title></svelte:head>
 
 <Gate allowed={session.mayUpload}>
-  <OwnVideoList filters={{ q, tag, state, visibility, sort }} />
+  <OwnVideoList filters={{ q, tag, state, visibility, captions, sort }} />
 </Gate>

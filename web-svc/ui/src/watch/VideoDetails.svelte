@@ -2,8 +2,7 @@
   import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Trash2 } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { restoreVideo } from '../api/client';
-  import { attendanceOf, authorOf, canBeCut, dateOf, isAhead, isGrowing, pendingEdit, tagsOf, type Video } from '../api/video';
-  import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
+  import { attendanceOf, authorOf, canBeCut, dateOf, isAhead, isGrowing, noticesOf, pendingEdit, tagsOf, type Video } from '../api/video';
   import { collectEntry, loadCollecting } from '../cards/video-actions';
   import Clamp from '../components/Clamp.svelte';
   import Icon from '../components/Icon.svelte';
@@ -26,10 +25,7 @@
   import AttendanceNote from '../statistics/AttendanceNote.svelte';
   import CaptionProgress from './CaptionProgress.svelte';
   import Description from './Description.svelte';
-  import FileNotices from './FileNotices.svelte';
-  import PendingEdit from './PendingEdit.svelte';
   import Progress from './Progress.svelte';
-  import TechnicalDetails from './TechnicalDetails.svelte';
   import type { WatchedVideo } from './watched-video.svelte';
 
   interface Props {
@@ -50,6 +46,8 @@
   const needsRelease = $derived(Boolean(video.hand_in) || video.audience?.withheld === 'draft');
   const release = $derived(needsRelease ? loadOrExplain(() => import('./Release.svelte')) : null);
   let detailsOpen = $state(false);
+  // The parts that only managers see would delay the first picture for everybody.
+  let TechnicalDetails: (typeof import('./TechnicalDetails.svelte'))['default'] | undefined = $state.raw();
 
   const siteEntries: MenuEntry[] = $derived([
     {
@@ -72,10 +70,15 @@
       { label: m.watch_captions(), icon: Captions, href: `${editPath(video.id)}#captions` },
       ...(video.cuts && video.files && !launch.token ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
       { label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', video.id) },
-      { label: m.watch_technical(), icon: Info, onSelect: () => (detailsOpen = true) },
+      { label: m.watch_technical(), icon: Info, onSelect: () => void showDetails() },
       'line',
       { label: m.watch_delete(), icon: Trash2, onSelect: remove, danger: true },
     ];
+  }
+
+  async function showDetails(): Promise<void> {
+    TechnicalDetails ??= (await loadOrExplain(() => import('./TechnicalDetails.svelte')))?.default;
+    detailsOpen = TechnicalDetails !== undefined;
   }
 
   function share(): void {
@@ -148,13 +151,25 @@
     </div>
   </div>
   {#if video.can_manage && hasReasons}<p class="reasons">{@render badge()}</p>{/if}
-  {#if video.live && video.can_manage}<div class="pending"><BroadcastPanel id={video.id} onEnded={() => void watched.renew()} /></div>{/if}
+  {#if video.live && video.can_manage}
+    {#await loadOrExplain(() => import('../broadcast/BroadcastPanel.svelte')) then loaded}
+      {#if loaded}<div class="pending"><loaded.default id={video.id} onEnded={() => void watched.renew()} /></div>{/if}
+    {/await}
+  {/if}
   {#if deleting.error}<Notice error={deleting.error} />{/if}
-  {#if video.playable && pendingEdit(video)}<div class="pending"><PendingEdit {video} {watched} /></div>{/if}
+  {#if video.playable && pendingEdit(video)}
+    {#await loadOrExplain(() => import('./PendingEdit.svelte')) then loaded}
+      {#if loaded}<div class="pending"><loaded.default {video} {watched} /></div>{/if}
+    {/await}
+  {/if}
   {#await release then loaded}
     {#if loaded}<loaded.default {video} onChange={(changed) => watched.replace(changed)} />{/if}
   {/await}
-  <FileNotices {video} onChange={(changed) => watched.replace(changed)} />
+  {#if noticesOf(video).length > 0}
+    {#await loadOrExplain(() => import('./FileNotices.svelte')) then loaded}
+      {#if loaded}<loaded.default {video} onChange={(changed) => watched.replace(changed)} />{/if}
+    {/await}
+  {/if}
   {#if video.slide_count}<SlideStrip {video} {player} />{/if}
   {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
   {#if tagsOf(video).length > 0}
@@ -164,7 +179,7 @@
   {/if}
 </article>
 
-{#if video.can_manage}<TechnicalDetails {video} bind:open={detailsOpen} />{/if}
+{#if TechnicalDetails && video.can_manage}<TechnicalDetails {video} bind:open={detailsOpen} />{/if}
 
 <style>
   .about {

@@ -17,7 +17,6 @@
   import { PlayerState } from '../player/player-state.svelte';
   import { pageTitle } from '../site/site.svelte';
   import type { Tab } from './panel/SidePanel.svelte';
-  import Pending from './Pending.svelte';
   import { takePrepared } from './prepare';
   import { keepPosition, storePosition } from './resume';
   import ResumeNote from './ResumeNote.svelte';
@@ -178,7 +177,11 @@
         />
         {#if start_s === undefined && resume_s > 0}<ResumeNote {player} from_s={resume_s} />{/if}
       {:else}
-        <Pending {video} onRetry={() => watched.retry()} />
+        {#await loadOrExplain(() => import('./Pending.svelte'))}
+          <div class="room"></div>
+        {:then loaded}
+          {#if loaded}<loaded.default {video} onRetry={() => watched.retry()} />{/if}
+        {/await}
       {/if}
       <a class="icon-button leave" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
     </div>

@@ -16,7 +16,7 @@ import {
 } from '../api/client';
 import { followVideo, pollVideo, type Follower } from '../api/live';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
-import { isActive, isTranscribing, type Caption, type Video } from '../api/video';
+import { isActive, isTranscribing, type Caption, type TextKind, type Video } from '../api/video';
 import { session } from '../lib/session.svelte';
 import { resumeAt_s } from './resume';
 
@@ -116,18 +116,18 @@ export class WatchedVideo {
   }
 
   /** Returns a function that restores the captions. The server keeps no deleted ones, so the page keeps their file. */
-  async deleteCaption({ language, kind, label, etag }: Caption): Promise<() => Promise<void>> {
-    const latest = await getCaptionVersion(this.#id, language);
+  async deleteCaption({ language, kind, label, etag }: Caption, of: TextKind = 'captions'): Promise<() => Promise<void>> {
+    const latest = await getCaptionVersion(this.#id, language, of);
     const file = new Blob([latest.file], { type: 'text/vtt' });
     try {
       // Automatic captions may have grown since the page saw them, but they contain nobody's work.
-      await deleteCaption(this.#id, language, latest.caption?.automatic ? latest.caption.etag : etag);
+      await deleteCaption(this.#id, language, latest.caption?.automatic ? latest.caption.etag : etag, of);
     } finally {
       // This reports no errors, because the captions can be restored even if it fails.
       await this.renew();
     }
     return async () => {
-      await putCaption(this.#id, { language, kind, label: label ?? '', file });
+      await putCaption(this.#id, { of, language, kind, label, file });
       // The person may have gone on from the form to the video.
       await renewOpenVideo();
     };

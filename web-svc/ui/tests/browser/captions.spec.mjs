@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { preventAutoplay } from './support/autoplay.mjs';
+import { readCaptions } from './support/caption-places.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { ENCODING_MS, makeClip } from './support/installation.mjs';
 import { openSetting, pickAction, untilLoaded } from './support/playback.mjs';
@@ -56,6 +57,48 @@ test('a text track of the file is read over the picture, and corrected', async (
     await page.reload();
     await showFirstSecond(page);
     await expectShown(page, [ENGLISH_CUE]);
+  });
+
+  await test.step('the viewer chooses a style, which the page remembers until a reset', async () => {
+    const caption = page.locator('media-controller .captions p > span');
+    const style = await openStyle(page);
+    const usual_px = await caption.evaluate((text) => parseFloat(getComputedStyle(text).fontSize));
+    const choices = { Size: 'Very large', Colour: 'Yellow', Background: 'Solid', Font: 'Serif' };
+    for (const [name, label] of Object.entries(choices)) await style.getByRole('combobox', { name }).selectOption({ label });
+    await session.picture('watch-captions-style');
+    await session.audit('watch-captions-style');
+    await style.getByRole('button', { name: 'Done' }).click();
+    await expect(page.getByRole('button', { name: 'Quality and speed' })).toBeFocused();
+
+    await page.reload();
+    await showFirstSecond(page);
+    await expect(caption).toHaveCSS('color', 'rgb(255, 255, 0)');
+    await expect(caption).toHaveCSS('background-color', 'rgb(8, 14, 15)');
+    await expect(caption).toHaveCSS('font-family', /^Georgia/);
+    expect(await caption.evaluate((text) => parseFloat(getComputedStyle(text).fontSize))).toBeCloseTo(2 * usual_px, 0);
+    await session.picture('watch-captions-large');
+    await openStyle(page);
+    await style.getByRole('button', { name: 'Reset' }).click();
+    await page.keyboard.press('Escape');
+    await expect(caption).toHaveCSS('color', 'rgb(255, 255, 255)');
+  });
+
+  await test.step('in forced colours, the bar is solid and the captions are above it', async () => {
+    await page.emulateMedia({ forcedColors: 'active' });
+    const bar = page.locator('media-controller .controls');
+    await expect(bar).toHaveCSS('background-color', /^rgb\(/);
+    const [text, controls] = await Promise.all([page.locator('media-controller .captions p').boundingBox(), bar.boundingBox()]);
+    expect(text.y + text.height).toBeLessThanOrEqual(controls.y);
+    await session.picture('watch-captions-forced-colours');
+    await page.emulateMedia({ forcedColors: 'none' });
+  });
+
+  await test.step('the captions return to the lower edge when the controls hide', async () => {
+    await page.evaluate(() => Object.assign(window.triton.video, { playbackRate: 0.1 }).play());
+    await page.locator('media-controller').hover();
+    await page.getByRole('heading', { level: 1 }).hover();
+    await expect.poll(() => page.evaluate(readCaptions)).toMatchObject({ hasControls: false, cues: [{ isClear: false }] });
+    await showFirstSecond(page);
   });
 
   const dialog = page.getByRole('dialog', { name: 'Correct the text: English' });
@@ -172,14 +215,16 @@ test('captions are added on the Edit page, reach the players, and are deleted', 
   });
 });
 
-/** Waits until the browser shows exactly these texts over the picture. */
-function expectShown(page, texts) {
-  const shown = () =>
-    page.evaluate(() => {
-      const showing = [...window.triton.video.textTracks].filter(({ mode, kind }) => mode === 'showing' && kind !== 'metadata');
-      return showing.flatMap((track) => [...(track.activeCues ?? [])].map((cue) => cue.text));
-    });
-  return expect.poll(shown).toEqual(texts);
+/** Waits until the player shows exactly these texts over the picture. */
+async function expectShown(page, texts) {
+  const drawn = () => page.locator('media-controller .captions p > span').evaluateAll((all) => all.map((text) => text.innerHTML));
+  await expect.poll(drawn).toEqual(texts);
+}
+
+async function openStyle(page) {
+  await page.getByRole('button', { name: 'Quality and speed' }).press('Enter');
+  await page.getByRole('menuitem', { name: 'Caption style' }).press('Enter');
+  return page.getByRole('dialog', { name: 'Caption style' });
 }
 
 /** The poster covers the captions until the video has been played. */

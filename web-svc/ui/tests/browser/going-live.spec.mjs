@@ -13,6 +13,7 @@ const QUESTION = 'We <b>cannot</b> hear you!';
 const ONE_PROCESS = '--disable-site-isolation-trials';
 
 const goLiveLink = (within) => within.getByRole('main').getByRole('link', { name: 'Go live', exact: true });
+const captionsSwitch = (page) => page.getByRole('switch', { name: 'Live captions' });
 const questionsOf = (page) => page.getByRole('region', { name: 'Questions' });
 
 test('a teacher is live for a class in 2 clicks, and answers a question beside the preview', async ({ installation, openSession }) => {
@@ -31,9 +32,23 @@ test('a teacher is live for a class in 2 clicks, and answers a question beside t
     const video = await test.step(`on a ${device}, the class alone can watch`, () => goLive(teacher, id));
     await test.step(`on a ${device}, a question arrives and gets its answer`, () => answer(teacher, pupil, video));
     if (device === 'phone') await test.step('the home page of the pupil begins with it', () => findAtHome(pupil, video));
+    await test.step(`on a ${device}, live captions are switched`, () => switchCaptions(teacher, video, device === 'phone'));
     await teacher.picture('going-live');
     await endLiveVideo(teacher.page);
   }
+
+  await test.step('a stream keeps its live captions, and Go live shows them', async () => {
+    const { page } = teacher;
+    const stream = await teacher.send('POST', '/streams', { title: 'Hall' });
+    await teacher.visit(`/streams/${stream.id}`);
+    await captionsSwitch(page).check();
+    await page.getByRole('button', { name: /^Save/ }).click();
+    await expect(page.getByText('Your changes are saved.')).toBeVisible();
+    await teacher.picture('stream-captions');
+    await page.getByRole('link', { name: 'Go live in the browser' }).click();
+    await expect(heading(page, 'Go live')).toBeVisible();
+    await expect(captionsSwitch(page)).toBeChecked();
+  });
 
   await test.step('Streams preselects nobody, and offers the collection', async () => {
     const { page } = teacher;
@@ -121,6 +136,18 @@ async function answer({ page }, pupil, video) {
   await expect(questions.getByText('Answered')).toBeVisible();
   expect((await pupil.send('GET', `/videos/${video}/comments`)).items).toMatchObject([{ replies: [{ text: 'Better now?' }] }]);
   await expect(button(page, 'End live video')).toBeVisible();
+}
+
+/** The first live video turns them on. The device remembers that, so the second one begins with them. */
+async function switchCaptions(teacher, video, areOn) {
+  const { page } = teacher;
+  const status = () => teacher.send('GET', `/videos/${video}/live`);
+  expect(await status()).toMatchObject({ live_captions: !areOn });
+  await expect(captionsSwitch(page)).toBeChecked({ checked: !areOn });
+  await captionsSwitch(page).click();
+  await expect.poll(status).toMatchObject({ live_captions: areOn });
+  // The tests run without speech recognition.
+  await expect(page.getByRole('alert').getByText('Viewers get no live captions')).toBeVisible({ visible: areOn });
 }
 
 async function findAtHome(pupil, video) {

@@ -72,6 +72,34 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await guest.page.close();
   });
 
+  await test.step('live captions come and go, and load only while they are shown', async () => {
+    const { video } = await owner.send('GET', `/streams/${stream.id}`);
+    await owner.visit(`/v/${video}`);
+    await untilLoaded(page);
+    const requested = await answerCaptionSegments(page);
+    const captions = page.locator('media-controller').getByRole('button', { name: 'Captions' });
+    const shown = page.locator('media-controller .captions p');
+    await owner.send('PATCH', `/videos/${video}/live`, { live_captions: true });
+    await expect(captions).toHaveAttribute('aria-pressed', 'false');
+    expect(requested).toEqual([]);
+
+    await page.keyboard.press('c');
+    await expect.poll(() => page.evaluate(() => window.triton.player.seekRange().end)).toBeGreaterThan(6);
+    await pauseAt(page, 0.2);
+    await expect(shown).toHaveText('Words & more of segment 4');
+    await owner.picture('stream-captions');
+    await liveButton(page).click();
+    await expect(shown).toHaveText(/segment ([5-9]|\d\d+)$/);
+    expect(requested).toEqual([...new Set(requested)]);
+
+    await owner.send('PATCH', `/videos/${video}/live`, { live_captions: false });
+    await expect(captions).toHaveCount(0);
+    await expect(shown).toHaveCount(0);
+    await owner.send('PATCH', `/videos/${video}/live`, { live_captions: true });
+    await expect(shown, 'the viewer still wants captions').toBeVisible();
+    await owner.send('PATCH', `/videos/${video}/live`, { live_captions: false });
+  });
+
   await test.step('the list marks the broadcast, and hls.js plays it', async () => {
     const { video } = await owner.send('GET', `/streams/${stream.id}`);
     const { playback } = await owner.send('GET', `/videos/${video}`);
@@ -227,6 +255,18 @@ async function playableBroadcast(owner, stream) {
   const id = await current();
   await expect.poll(() => owner.send('GET', `/videos/${id}`)).toMatchObject({ playable: true });
   return id;
+}
+
+/** Replaces speech recognition. Returns the list to which it adds the numbers of the requested segments. */
+async function answerCaptionSegments(page) {
+  const requested = [];
+  const address = /(\d+)\.vtt/;
+  await page.route(address, (route) => {
+    const [, number] = address.exec(route.request().url());
+    requested.push(number);
+    return route.fulfill({ contentType: 'text/vtt', body: `WEBVTT\n\n00:00.000 --> 00:01.000\nWords &amp; more\nof segment ${number}\n` });
+  });
+  return requested;
 }
 
 async function endBroadcast(page) {

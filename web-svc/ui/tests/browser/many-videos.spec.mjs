@@ -96,6 +96,20 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
     await page.getByLabel('Find in my videos').fill('alp');
     await expect(titlesOf(page)).toHaveText(['Alps']);
   });
+
+  await test.step('a filter finds the videos without captions, and only they are selected', async () => {
+    const [alps] = await storedVideos(teacher);
+    await teacher.send('PUT', `/videos/${alps.id}/captions/en`, Buffer.from('WEBVTT\n\n00:00.000 --> 00:01.000\nHello\n'));
+    await teacher.visit('/studio?sort=title&captions=automatic');
+    await expect(page.getByLabel('Captions')).toHaveValue('automatic');
+    await expect(page.getByRole('link', { name: 'Show all' })).toBeVisible();
+    await page.getByLabel('Captions').selectOption('Without captions');
+    await expect(page).toHaveURL(/captions=none/);
+    await expect(titlesOf(page)).toHaveText(['Beach', 'Concert']);
+    await teacher.picture('studio-captions');
+    await page.getByRole('checkbox', { name: 'Select all' }).click();
+    await expect(selection).toHaveAccessibleName('2 selected');
+  });
 });
 
 test('one video is renamed, gets its dates, and is tried again after a failure', async ({ teacher }) => {

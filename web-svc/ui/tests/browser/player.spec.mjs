@@ -1,6 +1,9 @@
 /** The controls of the player. */
 
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
 import { test as base, expect } from './support/fixtures.mjs';
+import { prepared } from './support/installation.mjs';
 import {
   closeSetting,
   countOnlyRealClicks,
@@ -11,8 +14,10 @@ import {
   openSetting,
   pauseAt,
   pickQuality,
+  playFrom,
   playFromStart,
   playing,
+  setSpeed,
   untilLoaded,
 } from './support/playback.mjs';
 import { WIDTHS } from './support/session.mjs';
@@ -160,3 +165,83 @@ test('the keyboard controls the player', async ({ session }) => {
     await press('ArrowRight', 'only the arrow has had an effect', (now) => isAt(5)(now) && !now.muted);
   });
 });
+
+test('a viewer hears what the picture shows', async ({ installation, session }) => {
+  const { page } = session;
+  const button = page.getByRole('button', { name: 'Audio description' });
+  const region = page.locator('media-controller > [aria-live]');
+  const text = 'A girl jumps over a hurdle.';
+  const isHeld = (now) => now.paused && now.time_s >= 1.1 && now.time_s < 2;
+
+  await test.step('without a local voice, the text is shown', async () => {
+    await expect(page.getByRole('button', { name: 'Mute' })).toBeAttached();
+    await expect(button).toHaveCount(0);
+    const id = page.url().split('/').pop();
+    await session.send('PUT', `/videos/${id}/descriptions/en`, Buffer.from(`WEBVTT\n\n00:01.000 --> 00:01.100\n${text}\n`));
+    await page.addInitScript(fakeSpeech);
+    await page.reload();
+    await untilLoaded(page);
+    await page.keyboard.press('d');
+    await expect(button).toHaveAttribute('aria-pressed', 'true');
+    await expect(region).toBeAttached();
+    await setSpeed(page, 0.1);
+    await playFrom(page, 1);
+    await expect(region).toContainText('This device has no voice for English');
+    await expect(region.getByText(text)).not.toHaveClass(/visually-hidden/);
+    await session.picture('watch-description-text');
+    expect(await page.evaluate(() => window.speech.texts)).toEqual([]);
+  });
+
+  await test.step('the choice is remembered, and the video waits for a local voice', async () => {
+    await page.goto(`${page.url()}?t=0`);
+    await untilLoaded(page);
+    await page.evaluate(() => window.speech.voices.push({ lang: 'en-GB', localService: true }));
+    // The player then gives the voice a minute.
+    await setSpeed(page, 0.1);
+    await playFrom(page, 1);
+    await expectPlayer(page, 'a wait for the voice', isHeld);
+    await expect(region).toHaveText(text);
+    await page.evaluate(() => window.speech.end());
+    await expectPlayer(page, 'the video plays on', (now) => !now.paused);
+    expect(await page.evaluate(() => window.speech.texts)).toEqual([text]);
+  });
+
+  await test.step('a viewer can pause a video that waits for the voice', async () => {
+    await playFrom(page, 1);
+    await expectPlayer(page, 'a wait for the voice', isHeld);
+    await page.getByRole('button', { name: 'Pause' }).click();
+    await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
+    await page.evaluate(() => window.speech.end());
+    expect((await playing(page)).paused).toBe(true);
+  });
+
+  await test.step('a described audio track plays instead', async () => {
+    const film = path.join(installation.dir, 'described.mkv');
+    const tracks = ['-map', '0:v', '-map', '1', '-map', '1', '-c:v', 'copy', '-disposition:a:1', 'visual_impaired'];
+    execFileSync('ffmpeg', ['-v', 'error', '-i', prepared('short.mp4'), '-f', 'lavfi', '-i', 'sine=d=2', ...tracks, film]);
+    const id = await session.upload({ title: 'Described' }, film);
+    await session.ready(id);
+    await session.visit(`/v/${id}`);
+    await untilLoaded(page);
+    const roles = () => page.evaluate(() => window.triton.player.getAudioTracks().find(({ active }) => active).roles);
+    await expect.poll(roles).toContain('description');
+    await button.click();
+    await expect.poll(roles).not.toContain('description');
+    await openSetting(page, 'Audio');
+    await page.getByRole('menuitemradio', { name: 'Audio description' }).click();
+    await expect(button).toHaveAttribute('aria-pressed', 'true');
+    await expect.poll(roles).toContain('description');
+  });
+});
+
+/** Runs in the page. The synthesizer has only a voice of another host, and speaks until the test calls `end`. */
+function fakeSpeech() {
+  let current;
+  const speech = { voices: [{ lang: 'en-GB', localService: false }], texts: [], end: () => current.onend?.() };
+  const speak = (utterance) => speech.texts.push((current = utterance).text);
+  window.speech = speech;
+  window.SpeechSynthesisUtterance = function (text) {
+    this.text = text;
+  };
+  Object.defineProperty(window, 'speechSynthesis', { value: { getVoices: () => speech.voices, speak, cancel() {}, speaking: true } });
+}

@@ -1,8 +1,10 @@
-/** A lecture whose slides tesseract reads: finding them, jumping with them, and hiding them. */
+/** A lecture whose slides tesseract reads: finding them, jumping with them, describing them, and hiding them. */
 
 import { execFileSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { preventAutoplay } from './support/autoplay.mjs';
+import { button, holdUndo } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { ENCODING_MS } from './support/installation.mjs';
 import { expectPlayer, untilLoaded } from './support/playback.mjs';
@@ -67,6 +69,9 @@ test('the slides of a lecture are read, found and shown', async ({ installation,
     await session.audit('a video with slides');
   });
 
+  await test.step('an audio description is written, drafted, and merged with that of somebody else', () => describe(session, id));
+  await test.step('it is downloaded, deleted, brought back, and uploaded in another language', () => moveDescription(session, id));
+
   await test.step('the owner hides the slides, and shows them again', async () => {
     for (const isShown of [false, true]) {
       await session.visit(`/v/${id}/edit`);
@@ -97,6 +102,70 @@ test('the slides of a lecture are read, found and shown', async ({ installation,
     await session.picture('guest-slides');
   });
 });
+
+async function describe(session, id) {
+  const { page } = session;
+  const dialog = page.getByRole('dialog', { name: 'Edit the audio description: English' });
+  const texts = dialog.locator('textarea');
+  await session.send('PUT', `/videos/${id}/captions/en`, vtt('00:07.000 --> 00:10.000\nCold air makes a tiny droplet.'));
+  await session.visit(`/v/${id}/edit#captions`);
+  await button(page, 'Write').click();
+  await expect.poll(() => dialog.locator('video').evaluate((video) => video.readyState)).toBeGreaterThan(1);
+  await dialog.locator('video').evaluate((video) => (video.currentTime = 2.5));
+  await button(dialog, 'Add a text at 0:02').click();
+  await page.keyboard.type('A <b>sun</b>.');
+  await button(dialog, 'Draft from the slides').click();
+  await expect(texts).toHaveCount(3);
+  await expect(texts.nth(1)).toHaveValue('Condensation. They gather in clouds.');
+  await dialog.getByRole('button', { name: 'Remove the text at' }).last().click();
+
+  await dialog.getByLabel('Time').first().fill('9:00');
+  await button(dialog, 'Save').click();
+  await expect(dialog.getByRole('alert')).toContainText('Type a time within the video');
+  await session.picture('describe');
+  await session.audit('the editor of an audio description');
+  await dialog.getByLabel('Time').first().fill('0:09');
+  expect(await storedDescription(session, id), 'nothing is saved yet').toBeUndefined();
+
+  await session.send('PUT', `/videos/${id}/descriptions/en`, vtt('00:01.000 --> 00:02.000\nA white slide.'));
+  await button(dialog, 'Save').click();
+  await expect(dialog.getByRole('alert')).toContainText('Somebody else changed this audio description');
+  await button(dialog, 'Save').click();
+  await expect(dialog).toBeHidden();
+  const stored = await storedDescription(session, id);
+  expect(stored).toMatch(/A white slide.*Condensation.*00:09\.000 -->.*A &lt;b&gt;sun/s);
+  expect(stored).not.toContain('Precipitation');
+}
+
+async function moveDescription(session, id) {
+  const { page } = session;
+  const stored = await storedDescription(session, id);
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download the audio description: English').click()]);
+  const buffer = await readFile(await download.path());
+  expect(buffer.toString()).toBe(stored);
+  await session.picture('edit-descriptions');
+
+  await button(page, 'Delete the audio description: English').click();
+  const undo = await holdUndo(page);
+  expect(await storedDescription(session, id)).toBeUndefined();
+  await undo.click();
+  await expect.poll(() => storedDescription(session, id)).toBe(stored);
+
+  await button(page, 'Upload a file').click();
+  await page.getByRole('dialog').getByLabel(/^File/).setInputFiles({ name: 'water.de.vtt', mimeType: 'text/vtt', buffer });
+  await button(page, 'Add').click();
+  await expect(button(page, 'Edit the audio description: German')).toBeVisible();
+  expect((await session.send('GET', `/videos/${id}`)).captions).toMatchObject([{ language: 'en' }]);
+}
+
+async function storedDescription(session, id) {
+  const [description] = (await session.send('GET', `/videos/${id}`)).descriptions ?? [];
+  return description && (await fetch(session.base + description.url)).text();
+}
+
+function vtt(cue) {
+  return Buffer.from(`WEBVTT\n\n${cue}\n`);
+}
 
 function makeLecture(installation) {
   const file = path.join(installation.dir, 'lecture.mp4');

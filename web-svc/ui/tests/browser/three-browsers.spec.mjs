@@ -7,6 +7,7 @@ import { FIREFOX, openFirefox } from './drivers/firefox.mjs';
 import { openChromium } from './drivers/playwright.mjs';
 import { Visitor } from './drivers/visitor.mjs';
 import { openWebKit } from './drivers/webkit.mjs';
+import { readCaptions } from './support/caption-places.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { startWithHeldEncoder } from './support/held-encoder.mjs';
 import { ENCODING_MS, prepared } from './support/installation.mjs';
@@ -16,7 +17,12 @@ import { ADMIN } from './support/session.mjs';
 const BROWSERS = { Chromium: openChromium, Firefox: openFirefox, WebKit: openWebKit };
 const JOURNEY_MS = 600_000;
 const CLIP = { seconds: 20, heights: [144, 288] };
-const CAPTION = 'The sun warms the sea.';
+/** From the top of the picture to its bottom. */
+const CUES = [
+  { settings: 'line:0', text: 'The water cycle' },
+  { settings: 'line:95% align:start', text: 'שלום עולם!' },
+  { settings: '', text: 'The sun warms\nthe <i>sea</i>.' },
+];
 const PLAYER = '//media-controller';
 
 const test = base.extend({
@@ -34,6 +40,7 @@ for (const [name, open] of Object.entries(BROWSERS)) {
     test.setTimeout(JOURNEY_MS);
     // Ubuntu has no package of Firefox.
     if (name === 'Firefox' && !existsSync(FIREFOX)) await cannotTest(`the page in Firefox, because ${FIREFOX} is missing`);
+    site.browser = name;
     await startServer(site);
     const folder = await mkdtemp(path.join(site.installation.dir, 'browser-'));
     site.visitor = new Visitor(await open(folder));
@@ -56,7 +63,8 @@ async function upload(site) {
   await site.visitor.find('//li[@data-stage="received"]');
   const id = await site.visitor.driver.evaluate(() => document.querySelector('li[data-stage]').dataset.video);
   site.video = `videos/${id}`;
-  await send(site, 'PUT', `${site.video}/captions/en`, `WEBVTT\n\n00:00.000 --> 00:${CLIP.seconds}.000\n${CAPTION}\n`);
+  const cues = CUES.map(({ settings, text }) => `00:00.000 --> 00:${CLIP.seconds}.000 ${settings}\n${text}\n`);
+  await send(site, 'PUT', `${site.video}/captions/en`, ['WEBVTT\n', ...cues].join('\n'));
 }
 
 async function playWhileEncoded(site) {
@@ -102,10 +110,23 @@ async function pickQualities({ visitor }) {
   }
 }
 
-async function showCaptions({ visitor }) {
+async function showCaptions({ browser, visitor }) {
   await visitor.click(`${PLAYER}//button[@aria-label="Captions"]`);
-  await visitor.until('the caption', ({ caption }) => caption === CAPTION);
+  await visitor.find(`${PLAYER}//p//i[.="sea"]`);
   await visitor.playsOn();
+  // The controls stay while the video is paused.
+  await visitor.click(`${PLAYER}//button[@aria-label="Pause"]`);
+  await expectClearCaptions(visitor, { isFullScreen: false });
+  await visitor.screenshot(`captions-${browser}`);
+  await visitor.click(`${PLAYER}//button[@aria-label="Full screen"]`);
+  await expectClearCaptions(visitor, { isFullScreen: true });
+  await visitor.screenshot(`captions-${browser}-full-screen`);
+  await visitor.click(`${PLAYER}//button[@aria-label="Leave full screen"]`);
+}
+
+function expectClearCaptions({ driver }, { isFullScreen }) {
+  const cues = CUES.map(({ text }) => ({ text: text.replace(/<.*?>/g, ''), isClear: true }));
+  return expect.poll(() => driver.evaluate(readCaptions)).toMatchObject({ isFullScreen, hasControls: true, cues });
 }
 
 async function watchBroadcast(site) {

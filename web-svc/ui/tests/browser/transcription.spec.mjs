@@ -157,6 +157,25 @@ test('My videos creates captions for a selection, and the Edit page stops that',
   expect(await transcription()).toBeNull();
 });
 
+test('the Machines page offers Parakeet beside Whisper, and credits it when it runs', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const session = await openSession();
+  const { page } = session;
+  const offer = page.getByText('--speech-model parakeet');
+  const credit = page.getByText('Parakeet TDT 0.6B v3 by NVIDIA, licensed under CC BY 4.0, converted to 8 bits');
+  const health = await session.send('GET', '/admin/health');
+  for (const model of ['base', 'parakeet']) {
+    // The real models would have to be downloaded.
+    const speech = [{ state: 'ready', model, progress: 1, detail: null }];
+    await page.route('**/admin/health', (route) => route.fulfill({ json: { ...health, speech } }));
+    await session.visit('/machines');
+    await (model === 'base' ? offer : credit).scrollIntoViewIfNeeded();
+    await expect(model === 'base' ? credit : offer).toHaveCount(0);
+    await session.picture(`machines-${model}`);
+  }
+  await expect(credit.getByRole('link', { name: 'CC BY 4.0' })).toHaveAttribute('href', 'https://creativecommons.org/licenses/by/4.0/');
+});
+
 function recordTalk(installation) {
   const file = path.join(installation.dir, 'At the zoo.mp4');
   const inputs = [`flite=text='${FIRST}':voice=slt`, `flite=text='${SECOND}':voice=slt`, 'testsrc2=size=160x90:rate=10'];

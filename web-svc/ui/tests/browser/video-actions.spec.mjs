@@ -26,7 +26,7 @@ test('somebody changes the title and the picture of a video', async ({ owner: { 
     await pickAction(page, 'Edit');
     await page.getByLabel('Title').fill(title);
     await expect(search, 'unsent text of the search stays behind').toHaveValue('');
-    await page.getByLabel('Description').fill('First line\nSecond line');
+    await page.getByRole('textbox', { name: 'Description' }).fill('First line\nSecond line');
     await session.picture('watch-edit');
     await page.getByRole('button', { name: 'Save' }).click();
     await expect(page).toHaveURL(`${session.base}/v/${id}`);
@@ -80,12 +80,12 @@ test('the form saves on every way out, and the way back does not lead to it agai
     await session.visit('/videos');
     await card.getByRole('link').first().click();
     await pickAction(page, 'Edit');
-    await page.getByLabel('Description').fill('Typed and left');
+    await page.getByRole('textbox', { name: 'Description' }).fill('Typed and left');
     await page.goBack();
     await expect(saved).toBeVisible();
     await expect(page.getByText('Typed and left')).toBeVisible();
     await pickAction(page, 'Edit');
-    await page.getByLabel('Description').fill('Typed and saved');
+    await page.getByRole('textbox', { name: 'Description' }).fill('Typed and saved');
     await save.click();
     await expect(page).toHaveURL(`${session.base}/v/${id}`);
     await expect(page.getByText('Typed and saved')).toBeVisible();
@@ -104,7 +104,7 @@ test('the form saves on every way out, and the way back does not lead to it agai
 
   await test.step('somebody goes on while the form is being saved', async () => {
     await session.visit(`/v/${id}/edit`);
-    await page.getByLabel('Description').fill('Saved on the way');
+    await page.getByRole('textbox', { name: 'Description' }).fill('Saved on the way');
     const left = page.waitForURL(list);
     await page.route(`**/api/v1/videos/${id}`, (route) => left.then(() => route.continue()));
     await save.click();

@@ -30,7 +30,7 @@ beforeEach(async () => {
     const status = answers.shift() ?? 204;
     return status ? Promise.resolve(new Response(null, { status })) : Promise.reject(new TypeError('offline'));
   });
-  upload = new SliceUpload(events, undefined);
+  upload = new SliceUpload(events, {});
   await upload.create();
 });
 

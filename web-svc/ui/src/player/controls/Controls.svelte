@@ -1,10 +1,8 @@
 <script lang="ts">
   import {
     Airplay,
-    AudioLines,
     Captions,
     ChevronRight,
-    Gauge,
     Maximize,
     Minimize,
     Pause,
@@ -12,128 +10,43 @@
     Play,
     RectangleHorizontal,
     RotateCcw,
-    Sparkles,
+    Speech,
     Volume2,
     VolumeX,
   } from 'lucide';
-  import { captionName } from '../../api/caption-names';
-  import type { Caption } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { formatDuration, formatNumber } from '../../lib/format';
+  import { formatDuration } from '../../lib/format';
   import { m } from '../../paraglide/messages';
   import { chooseAirPlayDevice, followAirPlay } from '../airplay';
-  import type { CaptionChoice } from '../captions.svelte';
   import type { Chapter } from '../chapters';
-  import type { LiveEdge } from '../live/live-edge.svelte';
   import LiveButton from '../live/LiveButton.svelte';
-  import type { PlayerState } from '../player-state.svelte';
-  import { audioTrackName, type AudioTrack } from './audio-tracks';
   import BarButton from './BarButton.svelte';
   import CommentMarks from './CommentMarks.svelte';
-  import type { Quality } from './quality';
-  import type { Setting } from './settings';
+  import type { Adjustable } from './settings';
   import SettingsMenu from './SettingsMenu.svelte';
   import type { PlayerAction } from './shortcuts';
 
-  interface Props {
-    player: PlayerState;
+  interface Props extends Adjustable {
     /** The whole length, also while only the beginning can be played. */
     total_s: number;
-    /** Null unless the video is live. */
-    edge: LiveEdge | null;
     hasStoryboard: boolean;
     chapter: Chapter | undefined;
-    captions: Caption[];
-    captionChoice: CaptionChoice;
-    qualities: Quality[];
-    /** The picked track, or null for automatic. */
-    pickedQuality: number | null;
-    audioTracks: AudioTrack[];
+    /** Null if the video has no descriptions. */
+    isDescribing: boolean | null;
     /** Null where the page has no theatre mode. */
     inTheatre: boolean | null;
     onAction(action: PlayerAction): void;
-    onQuality(trackId: number | null): void;
-    onAudio(index: number): void;
     onChapters: (() => void) | null;
   }
-  const {
-    player,
-    total_s,
-    edge,
-    hasStoryboard,
-    chapter,
-    captions,
-    captionChoice,
-    qualities,
-    pickedQuality,
-    audioTracks,
-    inTheatre,
-    onAction,
-    onQuality,
-    onAudio,
-    onChapters,
-  }: Props = $props();
-
-  const AUTO = 'auto';
-  const OFF = 'off';
-  const RATES = [0.5, 0.75, 1, 1.25, 1.5, 1.75, 2];
-  const formatRate = (rate: number): string => (rate === 1 ? m.player_normal() : `${formatNumber(rate)}×`);
+  const { total_s, hasStoryboard, chapter, isDescribing, inTheatre, onAction, onChapters, ...adjustable }: Props = $props();
+  const { player, edge, captions, captionChoice } = $derived(adjustable);
 
   let menuOpen = $state(false);
   // iPhones do not have this property.
   let isFullScreen = $state(Boolean(document.fullscreenElement));
   let isPip = $state(false);
   let hasAirPlay = $state(false);
-  const playing = $derived(qualities.find((quality) => quality.active)?.label);
-
-  // A live player changes its rate to catch up, which is nobody's choice.
-  const rate = $derived(edge?.isFollowing ? 1 : player.rate);
-
-  const speed: Setting = $derived({
-    name: m.player_speed(),
-    icon: Gauge,
-    value: String(rate),
-    shown: formatRate(rate),
-    choices: RATES.map((rate) => ({ value: String(rate), label: formatRate(rate) })),
-    onChoose: (value) => {
-      // Browsers return to the default speed when a video is loaded again.
-      if (player.media) player.media.defaultPlaybackRate = player.media.playbackRate = Number(value);
-    },
-  });
-  const quality: Setting = $derived({
-    name: m.player_quality(),
-    icon: Sparkles,
-    value: pickedQuality === null ? AUTO : String(pickedQuality),
-    shown: pickedQuality === null && playing ? m.player_auto_now({ quality: playing }) : undefined,
-    choices: [
-      { value: AUTO, label: m.player_auto() },
-      ...qualities.map(({ trackId, label }) => ({ value: String(trackId), label })),
-    ],
-    onChoose: (value) => onQuality(value === AUTO ? null : Number(value)),
-  });
-  const subtitles: Setting = $derived({
-    name: m.player_captions(),
-    icon: Captions,
-    value: captionChoice.shown?.language ?? OFF,
-    choices: [
-      { value: OFF, label: m.player_off() },
-      ...captions.map((caption) => ({ value: caption.language, label: captionName(caption), detail: caption.kind === 'captions' ? 'CC' : undefined })),
-    ],
-    onChoose: (value) => captionChoice.choose(value === OFF ? null : value),
-  });
-  const audio: Setting = $derived({
-    name: m.player_audio(),
-    icon: AudioLines,
-    value: String(audioTracks.findIndex((track) => track.active)),
-    choices: audioTracks.map((track, index) => ({ value: String(index), label: audioTrackName(track, index) })),
-    onChoose: (value) => onAudio(Number(value)),
-  });
-  const settings = $derived([
-    speed,
-    ...(qualities.length > 0 ? [quality] : []),
-    ...(audioTracks.length > 1 ? [audio] : []),
-    ...(captions.length > 0 ? [subtitles] : []),
-  ]);
+  const isPaused = $derived(player.paused && !player.isHeld);
 
   $effect(() => (player.media ? followAirPlay(player.media, (isAvailable) => (hasAirPlay = isAvailable)) : undefined));
 
@@ -162,9 +75,9 @@
   <div class="buttons">
     <BarButton
       class={player.ended ? 'again' : 'play'}
-      label={player.paused ? m.player_play() : m.player_pause()}
+      label={isPaused ? m.player_play() : m.player_pause()}
       shortcut="k"
-      icon={player.ended ? RotateCcw : player.paused ? Play : Pause}
+      icon={player.ended ? RotateCcw : isPaused ? Play : Pause}
       onclick={() => onAction({ do: 'toggle-play' })}
     />
     <div class={['volume', { silent: player.muted }]}>
@@ -196,7 +109,17 @@
         onclick={() => onAction({ do: 'toggle-captions' })}
       />
     {/if}
-    <SettingsMenu {settings} bind:open={menuOpen} onHelp={() => onAction({ do: 'help' })} />
+    {#if isDescribing !== null}
+      <BarButton
+        class="describe"
+        label={m.player_audio_description()}
+        shortcut="d"
+        icon={Speech}
+        aria-pressed={isDescribing}
+        onclick={() => onAction({ do: 'toggle-descriptions' })}
+      />
+    {/if}
+    <SettingsMenu {adjustable} bind:open={menuOpen} onHelp={() => onAction({ do: 'help' })} />
     {#if inTheatre !== null}
       <BarButton
         class="wide"
@@ -389,13 +312,6 @@
     white-space: nowrap;
   }
 
-  /* Media Chrome shows the focus with a shadow, which contrast themes remove. */
-  @media (forced-colors: active) {
-    :is(media-time-range, media-volume-range):focus-within {
-      outline: 2px solid;
-    }
-  }
-
   @media (pointer: coarse) {
     media-time-range {
       height: 1.75rem;
@@ -420,8 +336,31 @@
   }
 
   @media (max-width: 29.99rem) {
-    media-volume-range {
+    media-volume-range,
+    .buttons:has(:global(.describe)) .time span {
       display: none;
+    }
+  }
+
+  /* Contrast themes remove gradients and shadows, and would paint the sliders in the colour of the bar. */
+  @media (forced-colors: active) {
+    .controls {
+      padding-top: 0;
+      background: Canvas;
+    }
+
+    media-time-range,
+    media-volume-range {
+      --media-range-bar-color: Highlight;
+      --media-range-thumb-background: CanvasText;
+      --media-range-track-background: GrayText;
+      --media-time-range-buffered-color: CanvasText;
+
+      forced-color-adjust: none;
+    }
+
+    :is(media-time-range, media-volume-range):focus-within {
+      outline: 2px solid CanvasText;
     }
   }
 </style>

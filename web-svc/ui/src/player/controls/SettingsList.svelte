@@ -1,27 +1,30 @@
 <script lang="ts">
-  import { DropdownMenu } from 'bits-ui';
-  import { Check, ChevronLeft, Keyboard } from 'lucide';
-  import { tick } from 'svelte';
+  import { DropdownMenu, Portal } from 'bits-ui';
+  import { ALargeSmall, Check, ChevronLeft, Keyboard } from 'lucide';
+  import { flushSync, tick } from 'svelte';
   import Icon from '../../components/Icon.svelte';
   import { focusFirstEntry } from '../../components/menu-focus';
   import { usesKeyboard } from '../../lib/keyboard/focus';
   import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
   import { m } from '../../paraglide/messages';
-  import type { Setting } from './settings';
+  import CaptionStyleDialog from '../captions/CaptionStyleDialog.svelte';
+  import { settingsOf, type Adjustable, type Setting } from './settings';
 
   interface Props {
     open: boolean;
     button: HTMLButtonElement;
-    settings: Setting[];
+    adjustable: Adjustable;
     onHelp(): void;
   }
-  let { open = $bindable(), button, settings, onHelp }: Props = $props();
+  let { open = $bindable(), button, adjustable, onHelp }: Props = $props();
 
   /** Phones have none, and browsers do not tell. Keyboards usually come with a mouse. */
   const hasKeyboard = matchMedia('(any-hover: hover)').matches || usesKeyboard();
   /** The setting whose choices are shown, by name. */
   let name: string | null = $state(null);
   let list: HTMLElement | null = $state(null);
+  let isStyling = $state(false);
+  const settings = $derived(settingsOf(adjustable));
   const chosen = $derived(settings.find((setting) => setting.name === name));
 
   $effect(() => {
@@ -41,6 +44,14 @@
     event.preventDefault();
     event.stopPropagation();
     void show(null);
+  }
+
+  function showStyle(): void {
+    // The dialog returns the focus to the element that had it. After a click, the button would take the Space that should pause.
+    open = false;
+    flushSync();
+    (usesKeyboard() ? button : adjustable.player.media)?.focus({ preventScroll: true });
+    isStyling = true;
   }
 
   function shownOf(setting: Setting): string {
@@ -91,6 +102,9 @@
             <Icon icon={setting.icon} />{setting.name}<span class="end">{shownOf(setting)}</span>
           </DropdownMenu.Item>
         {/each}
+        {#if adjustable.captions.length > 0}
+          <DropdownMenu.Item class="menu-item" onSelect={showStyle}><Icon icon={ALargeSmall} />{m.player_style()}</DropdownMenu.Item>
+        {/if}
         {#if hasKeyboard}
           <DropdownMenu.Item class="menu-item" onSelect={onHelp}>
             <Icon icon={Keyboard} />{m.player_keys()}{#if singleKeys.areOn}<span class="end">?</span>{/if}
@@ -100,3 +114,7 @@
     </DropdownMenu.Content>
   </DropdownMenu.Portal>
 </DropdownMenu.Root>
+{#if isStyling || adjustable.captions.length > 0}
+  <!-- Inside of the bar, the dialog would get its colours and pass its clicks to the player. -->
+  <Portal><CaptionStyleDialog bind:open={isStyling} /></Portal>
+{/if}

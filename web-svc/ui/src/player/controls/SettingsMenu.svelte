@@ -3,14 +3,14 @@
   import { loadOrExplain } from '../../lib/load-code';
   import { m } from '../../paraglide/messages';
   import BarButton from './BarButton.svelte';
-  import type { Setting } from './settings';
+  import type { Adjustable } from './settings';
 
   interface Props {
-    settings: Setting[];
+    adjustable: Adjustable;
     open: boolean;
     onHelp(): void;
   }
-  let { settings, open = $bindable(), onHelp }: Props = $props();
+  let { adjustable, open = $bindable(), onHelp }: Props = $props();
 
   let button: HTMLButtonElement | undefined = $state();
   // The menu's library would delay the first picture.
@@ -34,4 +34,4 @@
   onpointerenter={load}
   onclick={toggle}
 />
-{#if SettingsList && button}<SettingsList bind:open {button} {settings} {onHelp} />{/if}
+{#if SettingsList && button}<SettingsList bind:open {button} {adjustable} {onHelp} />{/if}

@@ -2,12 +2,28 @@
   import Dialog from '../../components/Dialog.svelte';
   import SingleKeysSwitch from '../../components/SingleKeysSwitch.svelte';
   import { m } from '../../paraglide/messages';
-  import { SHORTCUTS } from './shortcuts';
 
   interface Props {
     open: boolean;
   }
   let { open = $bindable() }: Props = $props();
+
+  const SHORTCUTS = [
+    { keys: [' ', 'k'], label: m.player_key_play },
+    { keys: ['j', 'l'], label: m.player_key_ten },
+    { keys: ['←', '→'], label: m.player_key_five },
+    { keys: ['[', ']'], label: m.player_key_chapter },
+    { keys: ['0', '…', '9'], label: m.player_key_share },
+    { keys: ['↑', '↓'], label: m.player_key_volume },
+    { keys: ['m'], label: m.player_mute },
+    { keys: ['c'], label: m.player_captions },
+    { keys: ['d'], label: m.player_audio_description },
+    { keys: ['t'], label: m.player_theatre },
+    { keys: ['f'], label: m.player_full_screen },
+    { keys: ['p'], label: m.player_pip },
+    { keys: ['/'], label: m.player_key_search },
+    { keys: ['?'], label: m.player_key_help },
+  ];
 </script>
 
 <Dialog title={m.player_keys()} bind:open>

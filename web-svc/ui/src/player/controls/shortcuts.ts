@@ -1,7 +1,5 @@
 /** Keyboard control of the player: which key does what. Pure. */
 
-import { m } from '../../paraglide/messages';
-
 export type PlayerAction =
   | { do: 'toggle-play' }
   | { do: 'seek-by'; seconds: number }
@@ -10,32 +8,11 @@ export type PlayerAction =
   | { do: 'volume-by'; share: number }
   | { do: 'toggle-mute' }
   | { do: 'toggle-captions' }
+  | { do: 'toggle-descriptions' }
   | { do: 'toggle-theatre' }
   | { do: 'toggle-pip' }
   | { do: 'toggle-fullscreen' }
   | { do: 'help' };
-
-export interface Shortcut {
-  keys: string[];
-  label(): string;
-}
-
-/** The contents of the help, in its order. */
-export const SHORTCUTS: Shortcut[] = [
-  { keys: [' ', 'k'], label: m.player_key_play },
-  { keys: ['j', 'l'], label: m.player_key_ten },
-  { keys: ['←', '→'], label: m.player_key_five },
-  { keys: ['[', ']'], label: m.player_key_chapter },
-  { keys: ['0', '…', '9'], label: m.player_key_share },
-  { keys: ['↑', '↓'], label: m.player_key_volume },
-  { keys: ['m'], label: m.player_mute },
-  { keys: ['c'], label: m.player_captions },
-  { keys: ['t'], label: m.player_theatre },
-  { keys: ['f'], label: m.player_full_screen },
-  { keys: ['p'], label: m.player_pip },
-  { keys: ['/'], label: m.player_key_search },
-  { keys: ['?'], label: m.player_key_help },
-];
 
 export interface KeyPress {
   key: string;
@@ -71,6 +48,8 @@ export function actionFor(press: KeyPress): PlayerAction | null {
       return { do: 'toggle-mute' };
     case 'c':
       return { do: 'toggle-captions' };
+    case 'd':
+      return { do: 'toggle-descriptions' };
     case 't':
       return { do: 'toggle-theatre' };
     case 'p':

@@ -22,6 +22,7 @@ export async function openChromium(folder) {
     click: ({ x, y }) => page.mouse.click(x, y),
     enter: (xpath, text) => page.locator(`xpath=${xpath}`).pressSequentially(text),
     chooseFile: (xpath, file) => page.locator(`xpath=${xpath}`).setInputFiles(file),
+    screenshot: () => page.screenshot(),
     close: () => context.close(),
   };
 }

@@ -1,5 +1,7 @@
 /** A person who uses the page with a mouse, in any browser. Elements are named by XPath, which can also match their text. */
 
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from '@playwright/test';
 
@@ -11,6 +13,7 @@ import { expect } from '@playwright/test';
  * @property {(position: { x: number, y: number }) => Promise<unknown>} click
  * @property {(xpath: string, text: string) => Promise<unknown>} enter
  * @property {(xpath: string, file: string) => Promise<unknown>} chooseFile
+ * @property {() => Promise<Buffer>} [screenshot]
  * @property {() => Promise<unknown>} close
  */
 
@@ -60,6 +63,12 @@ export class Visitor {
     await this.driver.chooseFile(xpath, file);
   }
 
+  /** Takes a screenshot, if screenshots are requested and the browser can. */
+  async screenshot(name) {
+    const folder = process.env.TRITON_SCREENSHOTS;
+    if (folder && this.driver.screenshot) await writeFile(path.join(folder, `${name}.png`), await this.driver.screenshot());
+  }
+
   /** Waits until the state of the video satisfies the condition, and returns that state. */
   until(what, condition) {
     const read = () => this.driver.evaluate(readVideo);
@@ -101,7 +110,6 @@ function locate(xpath) {
 function readVideo() {
   const video = window.triton?.video;
   if (!video) return null;
-  const captions = [...video.textTracks].find((track) => track.mode === 'showing');
   return {
     time_s: video.currentTime,
     isPlaying: !video.paused && !video.seeking && video.readyState >= video.HAVE_FUTURE_DATA,
@@ -110,7 +118,6 @@ function readVideo() {
     readyState: video.readyState,
     buffered_s: Array.from(video.buffered, (_, i) => [video.buffered.start(i), video.buffered.end(i)]),
     height: video.videoHeight,
-    caption: captions?.activeCues?.[0]?.text,
     error: video.error?.message,
   };
 }

@@ -47,6 +47,7 @@ function actionsOf(send) {
     enter,
     // WebDriver chooses a file by entering its path.
     chooseFile: enter,
+    screenshot: async () => Buffer.from(await send('TakeScreenshot', { full: false }), 'base64'),
   };
 }
 

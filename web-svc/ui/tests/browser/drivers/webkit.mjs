@@ -21,8 +21,8 @@ const PATHS = {
   ElementSendKeys: ({ id }) => `element/${id}/value`,
 };
 
-export function openWebKit(folder) {
-  return openSession(async (start) => {
+export async function openWebKit(folder) {
+  const driver = await openSession(async (start) => {
     const screen = await start('Xvfb', ['-displayfd', '1', '-nolisten', 'tcp', '-screen', '0', '1400x1000x24']);
     const [display] = await once(createInterface({ input: screen.stdout }), 'line', { signal: AbortSignal.timeout(STEP_MS) });
     const port = await freePort();
@@ -37,6 +37,8 @@ export function openWebKit(folder) {
     const { sessionId } = await post(`${server}/session`, { capabilities: {} });
     return (command, parameters) => post(`${server}/session/${sessionId}/${PATHS[command](parameters)}`, parameters);
   });
+  // WebKitWebDriver never answers the command for a screenshot here.
+  return { ...driver, screenshot: undefined };
 }
 
 async function post(url, body) {
