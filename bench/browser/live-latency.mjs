@@ -1,5 +1,5 @@
 /**
- * Sends a clip with numbered frames in real time, plays it in Chromium, and prints the delays of the picture as JSON.
+ * Sends a clip with numbered frames in real time, plays it in Chromium, and prints the delays of the picture and the captions as JSON.
  * The case `live` runs it with the clip, the RTMP address, the seconds to measure, and the address of a playlist for
  * hls.js or of one of our streams.
  */
@@ -27,11 +27,13 @@ try {
   await (address.endsWith('.m3u8') ? openHlsJs(page) : openOurPage(page));
   await page.waitForFunction(() => document.querySelector('video')?.readyState >= 2, null, { timeout: START_TIMEOUT_MS });
   await page.evaluate(() => void document.querySelector('video').play());
+  for (const button of await page.getByRole('button', { name: /^Captions/ }).all()) await button.dispatchEvent('click');
   await sleep(SETTLE_MS);
   const samples = await page.evaluate(readFrames, seconds * 1000);
   if (sender.process.exitCode !== null) throw new Error('the sender has ended too early');
   const delays_s = samples.map(({ frame, at_ms }) => (at_ms - sender.start_ms - frame * FRAME_MS) / 1000);
-  process.stdout.write(JSON.stringify({ delays_s, heights: [...new Set(samples.map(({ height }) => height))] }));
+  const captions = samples.map(({ frame, text }) => [(frame * FRAME_MS) / 1000, text]);
+  process.stdout.write(JSON.stringify({ delays_s, captions, heights: [...new Set(samples.map(({ height }) => height))] }));
 } finally {
   sender.process.kill('SIGKILL');
   await browser.close();
@@ -86,7 +88,9 @@ async function readFrames(duration_ms) {
     canvas.drawImage(video, 0, 0, video.videoWidth, video.videoHeight / 20, 0, 0, bits, 1);
     const reds = [...canvas.getImageData(0, 0, bits, 1).data].filter((_, index) => index % 4 === 0);
     if (reds.some((red) => red > 64 && red < 192)) throw new Error(`the picture has no number: ${reds}`);
-    samples.push({ at_ms, frame: reds.reduce((sum, red, bit) => sum + (red >> 7) * 2 ** bit, 0), height: video.videoHeight });
+    const tracks = [...video.textTracks].filter(({ kind }) => kind === 'captions' || kind === 'subtitles');
+    const text = tracks.flatMap((track) => [...(track.activeCues ?? [])].map((cue) => cue.text)).join(' ');
+    samples.push({ at_ms, text, frame: reds.reduce((sum, red, bit) => sum + (red >> 7) * 2 ** bit, 0), height: video.videoHeight });
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
   return samples;

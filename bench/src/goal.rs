@@ -52,6 +52,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     SLIDES,
     CUTS,
     SPEECH,
+    PARAKEET,
     SEARCH,
     QUESTIONS,
     LIBRARY,
@@ -233,6 +234,30 @@ const SPEECH: Topic = Topic {
         "The aim for processor time is 1.0, and the bound is the point at which it counts as a fault. Two thirds \
                 of the time are matrix products in whisper.cpp. Weights of four bits would be faster, but make more errors.",
     ],
+};
+
+const PARAKEET: Topic = Topic {
+    title: "Parakeet and live captions",
+    method: "The jobs are measured as those of `base`. Their processor time includes Whisper's detection of languages. For \
+             live captions, the 720p broadcast of the live streams gets the synthetic voice, and Chromium watches on the \
+             same two cores. A word's delay lasts from the picture at which it ends to the first caption that has it. \
+             Words count if they have four letters and do not recur within 30 s. A word that is misheard, skipped or more \
+             than 15 s late has not appeared.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("parakeet-cpu", "processor time of a job per second of audio", AtMost(0.6), "s"),
+        figure("parakeet-memory", "its peak resident memory, ten minutes of audio", AtMost(1300.0), "MiB"),
+        figure("parakeet-memory-long", "the same for 100 minutes", AtMost(1300.0), "MiB"),
+        figure("captions-p50", "time from a word to its live caption, median", Unbounded, "s"),
+        figure("captions-p95", "its 95th percentile", AtMost(5.0), "s"),
+        figure("captions-shown", "words that appear", AtLeast(95.0), "%"),
+        figure("captions-picture", "95th percentile of the picture's delay meanwhile", AtMost(4.0), "s"),
+        figure("captions-base-p50", "with `base`: the median", Unbounded, "s"),
+        figure("captions-base-p95", "with `base`: its 95th percentile", Unbounded, "s"),
+        figure("captions-base-shown", "with `base`: words that appear", Unbounded, "%"),
+        figure("captions-base-picture", "with `base`: 95th percentile of the picture's delay", AtMost(4.0), "s"),
+    ],
+    remarks: &[],
 };
 
 const BACKUP: Topic = Topic {

@@ -51,6 +51,8 @@ pub(crate) const REPORTED: &[&str] = &[
     "lecture",
     "slides",
     "speech",
+    "parakeet-jobs",
+    "parakeet-live",
     "search",
     "questions-1m",
     "library",
@@ -131,6 +133,8 @@ pub(crate) const CASES: &[Case] = &[
     Case { name: "followed", what: "a video of ten hours with 30 event streams", run: followed_video::ten_hours },
     Case { name: "scale", what: "a video with one and two workers, and simulated with up to 64", run: scale::workers },
     Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
+    Case { name: "parakeet-jobs", what: "automatic captions with Parakeet", run: speech::parakeet },
+    Case { name: "parakeet-live", what: "live captions in Chromium, with Parakeet and with base", run: live::captions },
     Case {
         name: "search",
         what: "searches in 10,000 videos with 1,000,000 spoken lines",

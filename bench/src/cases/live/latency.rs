@@ -31,7 +31,7 @@ pub(super) fn beside_other_servers(bench: &Bench) -> anyhow::Result<Figures> {
 }
 
 /// 720p30 with the settings of OBS. A bar at the top shows the number of each frame in 16 bits.
-fn numbered_clip(bench: &Bench) -> PathBuf {
+pub(super) fn numbered_clip(bench: &Bench) -> PathBuf {
     let arguments = format!(
         "-filter_complex color=s=16x2:r=30,format=gray,geq=lum='255*mod(floor(N/pow(2,X)),2)',\
          scale=1280:48:flags=neighbor[bar];testsrc2=s=1280x720:r=30[picture];[picture][bar]overlay;sine=r=48000 \
@@ -79,18 +79,28 @@ fn nginx(bench: &Bench, clip: &Path) -> anyhow::Result<[f64; 2]> {
 }
 
 #[derive(Deserialize)]
-struct Watched {
+pub(super) struct Watched {
     delays_s: Vec<f64>,
     heights: Vec<u32>,
+    /// The time in the clip and the captions of each sample.
+    pub(super) captions: Vec<(f64, String)>,
 }
 
-/// The median and the 95th percentile, in seconds.
 fn measure(bench: &Bench, clip: &Path, rtmp_url: &str, address: &str) -> anyhow::Result<[f64; 2]> {
+    picture_delays(&watch(bench, clip, rtmp_url, address)?, address)
+}
+
+pub(super) fn watch(bench: &Bench, clip: &Path, rtmp_url: &str, address: &str) -> anyhow::Result<Watched> {
     let mut node = Command::new("node");
     node.arg(SCRIPT).arg(clip).args([rtmp_url, &bench.live.live_seconds.to_string(), address]);
     let output = node.stderr(Stdio::inherit()).output().context("cannot run node")?;
     ensure!(output.status.success(), "the browser's script ended with {}", output.status);
-    let Watched { mut delays_s, heights } = serde_json::from_slice(&output.stdout)?;
+    Ok(serde_json::from_slice(&output.stdout)?)
+}
+
+/// The median and the 95th percentile, in seconds.
+pub(super) fn picture_delays(Watched { delays_s, heights, .. }: &Watched, address: &str) -> anyhow::Result<[f64; 2]> {
+    let mut delays_s = delays_s.clone();
     delays_s.sort_by(f64::total_cmp);
     ensure!(delays_s.first().is_some_and(|least| *least > 0.0), "impossible delays: {delays_s:?}");
     let [least, p50, p95, most] = [0, 50, 95, 100].map(|percent| delays_s[(delays_s.len() - 1) * percent / 100]);

@@ -1,5 +1,6 @@
 //! Measures live streams: the delay of the picture, and the costs of many viewers and of a long broadcast.
 
+mod captions;
 mod costs;
 mod latency;
 
@@ -27,6 +28,10 @@ pub(crate) struct LiveOptions {
 
 pub(super) fn latency(bench: &Bench) -> anyhow::Result<Outcome> {
     Ok(outcome(latency::beside_other_servers(bench)?))
+}
+
+pub(super) fn captions(bench: &Bench) -> anyhow::Result<Outcome> {
+    Ok(outcome(captions::with_both_models(bench)?))
 }
 
 pub(super) fn viewers(bench: &Bench) -> anyhow::Result<Outcome> {

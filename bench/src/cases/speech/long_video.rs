@@ -6,7 +6,10 @@ use std::{
 };
 
 use anyhow::ensure;
-use triton_api::rest::{transcription::NewTranscription, video::Video};
+use triton_api::{
+    VideoId,
+    rest::{transcription::NewTranscription, video::Video},
+};
 use triton_testkit::{WebService, clips};
 
 use super::{DEADLINE, POLL_INTERVAL, material::MODEL, watch};
@@ -37,9 +40,8 @@ pub(super) async fn measure(bench: &Bench, video: &Path) -> anyhow::Result<LongV
     let began = Instant::now();
     let first_peak = watch(&web, id, pid, |video| !video.captions.is_empty()).await?;
     let first_captions = began.elapsed();
-    let seconds = f32::from(u16::try_from(bench.speech.speech_minutes * super::LONG_FACTOR * 60)?);
-    let is_far = |video: &Video| video.transcription.as_ref().is_some_and(|t| t.progress * seconds >= WATCHED_SECONDS);
-    let peak_bytes = watch(&web, id, pid, is_far).await?.max(first_peak);
+    let minutes = bench.speech.speech_minutes * super::LONG_FACTOR;
+    let peak_bytes = watch_first_jobs(&web, id, minutes).await?.max(first_peak);
 
     let mut upload_ratios = Vec::new();
     for round in 0..bench.rounds {
@@ -55,6 +57,20 @@ pub(super) async fn measure(bench: &Bench, video: &Path) -> anyhow::Result<LongV
         upload_ratios.push(beside.as_secs_f64() / alone.as_secs_f64());
     }
     Ok(LongVideo { first_captions, peak_bytes, upload_ratios })
+}
+
+/// The peak memory of the first jobs of a video with this many minutes.
+pub(super) async fn peak_bytes(model: &str, video: &Path, minutes: u32) -> anyhow::Result<u64> {
+    let web = WebService::start(&["--speech-model", model]).await;
+    let id = web.upload(video).await.id;
+    web.ready(id, DEADLINE).await;
+    watch_first_jobs(&web, id, minutes).await
+}
+
+async fn watch_first_jobs(web: &WebService, id: VideoId, minutes: u32) -> anyhow::Result<u64> {
+    let seconds = f32::from(u16::try_from(minutes * 60)?);
+    let is_far = |video: &Video| video.transcription.as_ref().is_some_and(|t| t.progress * seconds >= WATCHED_SECONDS);
+    watch(web, id, web.process.pid(), is_far).await
 }
 
 async fn time_until_it_plays(web: &WebService, clip: &Path) -> anyhow::Result<Duration> {

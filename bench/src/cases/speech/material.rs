@@ -12,6 +12,8 @@ use crate::{cases::transcode::run, harness::Bench};
 
 /// `scripts/install.sh bench-speech` fills both folders.
 pub(super) const MODEL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.run/whisper-base");
+/// `scripts/install.sh parakeet` fills this one.
+pub(crate) const PARAKEET: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.run/parakeet");
 const PYTHON: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.run/faster-whisper/bin/python");
 const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/faster-whisper/reference.py");
 
@@ -38,13 +40,12 @@ pub(crate) struct SpeechOptions {
 }
 
 /// A recording from which videos of any length are made.
-pub(super) struct Material {
-    audio: PathBuf,
+pub(crate) struct Material {
+    pub(crate) audio: PathBuf,
 }
 
 impl Material {
-    pub(super) fn new(bench: &Bench) -> anyhow::Result<Self> {
-        ensure!(Path::new(PYTHON).exists(), "faster-whisper is missing: run `scripts/install.sh bench-speech`");
+    pub(crate) fn new(bench: &Bench) -> anyhow::Result<Self> {
         let audio = bench.scratch().join("speech.wav");
         let mut command = ffmpeg();
         match &bench.speech.speech_audio {
@@ -75,6 +76,7 @@ pub(super) struct Reference {
 
 /// Transcribes a video with faster-whisper.
 pub(super) fn reference(video: &Path) -> anyhow::Result<Reference> {
+    ensure!(Path::new(PYTHON).exists(), "faster-whisper is missing: run `scripts/install.sh bench-speech`");
     let mut command = Command::new(PYTHON);
     command.args([REFERENCE, "transcribe", MODEL]).arg(video).stderr(Stdio::inherit());
     // Otherwise the idle threads of NumPy would count as its work.

@@ -13,8 +13,8 @@ use triton_api::{
 };
 use triton_testkit::WebService;
 
-pub(crate) use self::material::SpeechOptions;
-use self::material::{Material, reference};
+use self::material::{MODEL, reference};
+pub(crate) use self::material::{Material, PARAKEET, SpeechOptions};
 use super::transcode::DEADLINE;
 use crate::{
     harness::Bench,
@@ -33,9 +33,9 @@ pub(super) fn captions(bench: &Bench) -> anyhow::Result<Outcome> {
     let material = Material::new(bench)?;
     let minutes = bench.speech.speech_minutes;
     let lecture = material.video(minutes, minutes)?;
-    let one = bench.runtime.block_on(workers::transcribe(1, &lecture))?;
+    let one = bench.runtime.block_on(workers::transcribe(MODEL, 1, &lecture))?;
     let theirs = reference(&lecture)?;
-    let two = bench.runtime.block_on(workers::transcribe(2, &lecture))?;
+    let two = bench.runtime.block_on(workers::transcribe(MODEL, 2, &lecture))?;
     println!(
         "processor time: {:.1} s for {} words, faster-whisper {:.1} s for {} words",
         one.cpu_time.as_secs_f64(),
@@ -57,6 +57,22 @@ pub(super) fn captions(bench: &Bench) -> anyhow::Result<Outcome> {
         finding("speech-first", long.first_captions.as_secs_f64()),
         Finding { goal: "speech-upload", value: Spread::of(long.upload_ratios) },
     ];
+    Ok(Outcome { findings, ..Outcome::default() })
+}
+
+pub(super) fn parakeet(bench: &Bench) -> anyhow::Result<Outcome> {
+    let material = Material::new(bench)?;
+    let minutes = bench.speech.speech_minutes;
+    let usual = bench.runtime.block_on(workers::transcribe(PARAKEET, 1, &material.video(minutes, minutes)?))?;
+    ensure!(usual.words > 100 * minutes as usize, "the captions have only {} words", usual.words);
+    let long = material.video(minutes, minutes * LONG_FACTOR)?;
+    let long = bench.runtime.block_on(long_video::peak_bytes(PARAKEET, &long, minutes * LONG_FACTOR))?;
+    let figures = [
+        ("parakeet-cpu", usual.cpu_time.as_secs_f64() / f64::from(minutes * 60)),
+        ("parakeet-memory", mebibytes(usual.peak_bytes)?),
+        ("parakeet-memory-long", mebibytes(long)?),
+    ];
+    let findings = figures.map(|(goal, value)| Finding { goal, value: Spread::of([value]) }).into();
     Ok(Outcome { findings, ..Outcome::default() })
 }
 

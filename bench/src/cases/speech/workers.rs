@@ -8,7 +8,7 @@ use std::{
 use anyhow::Context as _;
 use triton_testkit::{Etcd, StorageNode, WebService};
 
-use super::{DEADLINE, is_done, material::MODEL, watch};
+use super::{DEADLINE, is_done, watch};
 use crate::process_usage;
 
 /// The figures count from the moment when the video is ready. Processor time and memory are those of the first worker.
@@ -19,16 +19,16 @@ pub(super) struct Transcribed {
     pub(super) words: usize,
 }
 
-pub(super) async fn transcribe(workers: usize, video: &Path) -> anyhow::Result<Transcribed> {
+pub(super) async fn transcribe(model: &str, workers: usize, video: &Path) -> anyhow::Result<Transcribed> {
     let etcd = Etcd::start(1).await;
     let node = StorageNode::start(None).await;
     let metadata = etcd.url();
-    let args = ["--metadata", metadata.as_str(), "--transcode-slots", "0", "--speech-model", MODEL];
+    let args = ["--metadata", metadata.as_str(), "--transcode-slots", "0", "--speech-model", model];
     let web = WebService::start_on(std::slice::from_ref(&node.url), &args).await;
     let mut running = Vec::with_capacity(workers);
     for core in 0..workers {
         let pin = ["-c".to_owned(), core.to_string()];
-        let args = ["--transcode-slots", "1", "--speech-model", MODEL];
+        let args = ["--transcode-slots", "1", "--speech-model", model];
         running.push(WebService::worker_with(&metadata, &args, |program| program.under("taskset", pin)).await);
     }
     let pid = running[0].process.pid();
