@@ -1,5 +1,6 @@
 <script lang="ts">
   import { Lock } from 'lucide';
+  import { untrack } from 'svelte';
   import { addComment, type Discussion } from '../api/comments';
   import type { Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
@@ -20,10 +21,12 @@
 
   let text = $state('');
   let namesMoment = $state(true);
-  let wantsPrivacy = $state(false);
+  /** It begins on for feedback, so that a draft stays private when the hand-in is shown to the others. */
+  let wantsPrivacy = $state(untrack(() => discussion.only_private || (discussion.can_manage && Boolean(video.hand_in))));
   let moment_ms = $state(0);
 
   const isFeedback = $derived(discussion.can_manage && Boolean(video.hand_in));
+  const isPrivate = $derived(wantsPrivacy || discussion.only_private);
   const readers = $derived.by(() => {
     if (!discussion.can_manage) return m.comments_private_hint();
     return isFeedback && video.hand_in?.was_signed_in ? m.comments_feedback_hint() : m.comments_managers_hint();
@@ -36,14 +39,14 @@
 
   async function send(text: string): Promise<void> {
     const at_ms = namesMoment && moment_ms > 0 ? moment_ms : undefined;
-    await addComment(video.id, { ...open.choice, text, at_ms, private: wantsPrivacy || discussion.only_private });
+    await addComment(video.id, { ...open.choice, text, at_ms, private: isPrivate });
     await open.refresh();
     tell(m.comments_told_sent());
   }
 </script>
 
 <CommentForm
-  label={isFeedback && discussion.only_private ? m.comments_write_feedback() : m.comments_write()}
+  label={isFeedback && isPrivate ? m.comments_write_feedback() : m.comments_write()}
   action={m.comments_send()}
   bind:text
   onSend={send}
@@ -57,7 +60,7 @@
     <label class="check-row"><input class="check" type="checkbox" bind:checked={wantsPrivacy} />{m.comments_private()}</label>
   {/if}
 </CommentForm>
-{#if wantsPrivacy || discussion.only_private}<p class="muted"><Icon icon={Lock} small />{readers}</p>{/if}
+{#if isPrivate}<p class="muted"><Icon icon={Lock} small />{readers}</p>{/if}
 
 <style>
   p {
