@@ -1,7 +1,7 @@
 <script lang="ts">
   import { ChevronDown, Lock, RotateCw, VideoOff } from 'lucide';
   import { onMount, untrack, type Snippet } from 'svelte';
-  import { isPlayable } from '../api/video';
+  import { isPlayable, isWaitingHandIn } from '../api/video';
   import EmptyState from '../components/EmptyState.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
@@ -66,9 +66,10 @@
 
   let inTheatre = $state(readChoice(THEATRE) === 'on');
   let tab = $state(untrack(() => (q ? 'transcript' : (readChoice(TAB) as Tab | null))));
-  const isHandIn = $derived(Boolean(video?.hand_in));
-  /** People open a hand-in for its feedback. If the comments have no tab, the panel keeps the other one. */
-  let wantsComments = $derived(Boolean(comment) || (isHandIn && !q));
+  /** A hand-in that was shown to the others earlier plays like a lesson, perhaps on a projector. */
+  let isForFeedback = $state(false);
+  /** People open a waiting hand-in for its feedback. If the comments have no tab, the panel keeps the other one. */
+  let wantsComments = $derived(Boolean(comment) || (isForFeedback && !q));
   let discussion: HTMLElement | undefined = $state();
   let hasComments = $state(false);
   let side: HTMLElement | undefined = $state();
@@ -82,6 +83,11 @@
       watched.close();
       void prepared?.player.then((unused) => unused?.player.destroy());
     };
+  });
+
+  // It stays after a release, so that the field does not move.
+  $effect(() => {
+    if (video && isWaitingHandIn(video)) isForFeedback = true;
   });
 
   // A link to another time of the same video changes only the address. If the back button leads to one without a time, the video
@@ -220,6 +226,7 @@
               {start_s}
               wanted={wantsComments ? ['comments', tab] : [tab]}
               comments={hasComments ? discussion : undefined}
+              {isForFeedback}
               onTab={choose}
               onChange={(changed) => watched.replace(changed)}
             />

@@ -169,6 +169,28 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
   });
 });
 
+test('feedback stays private when its hand-in is shown to the class', async ({ course: { teacher, page, id }, request }) => {
+  await teacher.send('PATCH', `/collections/${id}`, { allow_comments: true });
+  const link = await teacher.send('POST', `/collections/${id}/hand-in-links`, { name: 'Poem' });
+  const video = await handIn(request, link, 'Autumn');
+  await teacher.ready(video);
+
+  await test.step('a draft is sent after the release', async () => {
+    await teacher.visit(`/v/${video}`);
+    await page.getByRole('textbox', { name: /feedback/i }).fill('Speak up');
+    await button(page, 'Show it to the others').click();
+    await expect(page.getByRole('checkbox', { name: 'Private' })).toBeChecked();
+    await button(page, 'Send').click();
+    await expect.poll(() => teacher.send('GET', `/videos/${video}/comments`)).toMatchObject({ items: [{ private: true }] });
+  });
+
+  await test.step('a projector does not show it beside the video', async () => {
+    await page.reload();
+    await expect(page.getByText('Speak up')).toBeAttached();
+    await expect(page.getByText('Speak up')).not.toBeInViewport();
+  });
+});
+
 test('a collection has its own questions, and says what its deletion takes along', async ({ course, ada }) => {
   const { teacher, page, id, lessons } = course;
   const other = await teacher.send('POST', '/collections', { title: 'Chemistry', shared_with: { groups: ['7b'] } });

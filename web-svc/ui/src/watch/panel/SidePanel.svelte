@@ -23,15 +23,16 @@
     wanted: (Tab | null)[];
     /** The discussion, if the video has one. It moves into a tab while the panel is below the description, and for feedback on a hand-in. */
     comments: HTMLElement | undefined;
+    isForFeedback: boolean;
     onTab(tab: Tab): void;
     /** Gets the video after its captions have changed. */
     onChange(video: Video): void;
   }
-  const { video, player, collection, q, start_s, wanted, comments, onTab, onChange }: Props = $props();
+  const { video, player, collection, q, start_s, wanted, comments, isForFeedback, onTab, onChange }: Props = $props();
 
   /** Zero while the panel is beside the player. */
   let widthBelow_px = $state(0);
-  const tabbed = $derived(widthBelow_px > 0 || video.hand_in ? comments : undefined);
+  const tabbed = $derived(widthBelow_px > 0 || isForFeedback ? comments : undefined);
 
   const tabs = $derived([
     { value: 'next', name: m.watch_next() },
