@@ -4,7 +4,7 @@ import { getCollection, listCollectionVideos } from '../api/collections';
 import { openCollectionLink, type SharedCollection } from '../api/share-urls';
 import { isPlayable, type Video } from '../api/video';
 import { appendPage } from '../cards/video-pages';
-import { isWithheld } from '../sharing/reach';
+import { isWithheldHere } from '../sharing/reach';
 import { GuestLink } from './guest-link.svelte';
 
 /** A guest link, or a collection that everybody can open. */
@@ -93,7 +93,7 @@ export class Playlist extends GuestLink<SharedCollection> {
   /** A teacher who is signed in also gets hand-ins and other withheld videos, which must not play in front of the class. */
   async #loadPage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {
     const page = await this.#loadWholePage(password, cursor, signal);
-    return { ...page, items: page.items.filter((video) => !isWithheld(video)) };
+    return { ...page, items: page.items.filter((video) => !isWithheldHere(video)) };
   }
 
   async #loadWholePage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {

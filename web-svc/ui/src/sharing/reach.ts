@@ -1,6 +1,6 @@
 /** Reads the server's answer to who can watch. Only the people who manage a video or a collection get that answer. */
 
-import type { Video, Visibility } from '../api/video';
+import { isAhead, type Video, type Visibility } from '../api/video';
 
 /** A video or a collection. */
 export type Shared = Pick<Video, 'visibility'> &
@@ -17,6 +17,11 @@ export function widestVisibility({ audience, visibility, home }: Shared): Visibi
 /** Returns true if only the owner, the editors and administrators can watch the video for now. */
 export function isWithheld({ audience }: Shared): boolean {
   return Boolean(audience?.withheld);
+}
+
+/** Also covers a video that starts later in the collection that lists it than in its home. */
+export function isWithheldHere(video: Video): boolean {
+  return isWithheld(video) || isAhead(video.loan?.available_from);
 }
 
 export function awaitsRelease(shared: Shared): boolean {

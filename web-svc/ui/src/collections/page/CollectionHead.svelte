@@ -32,7 +32,7 @@
   import { toaster } from '../../lib/toast.svelte';
   import CourseMembers from '../../lti/platforms/CourseMembers.svelte';
   import { m } from '../../paraglide/messages';
-  import { isWithheld } from '../../sharing/reach';
+  import { isWithheldHere } from '../../sharing/reach';
   import Description from '../../watch/Description.svelte';
   import { saveAutoplay } from '../../watch/panel/autoplay';
   import CollectionAudience from '../CollectionAudience.svelte';
@@ -61,7 +61,7 @@
   let ShareCollection: (typeof import('../share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
 
   const { id, is_saved, can_manage } = $derived(collection);
-  const first = $derived(page.videos?.items.find((video) => isPlayable(video) && !isWithheld(video)));
+  const first = $derived(page.videos?.items.find((video) => isPlayable(video) && !isWithheldHere(video)));
 
   const facts = $derived.by(() => {
     const { video_count, duration_ms, owner } = collection;

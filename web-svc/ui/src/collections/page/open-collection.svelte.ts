@@ -11,7 +11,7 @@ import type { CardList } from '../../cards/video-actions';
 import { openQuestions } from '../../comments/open-questions';
 import { VideoList } from '../../home/video-list.svelte';
 import { session } from '../../lib/session.svelte';
-import { isWithheld } from '../../sharing/reach';
+import { isWithheldHere } from '../../sharing/reach';
 import { isFinished } from '../../watch/resume';
 import { pins } from '../pins.svelte';
 
@@ -148,9 +148,9 @@ export class OpenCollection implements CardList {
     if (!last_watched) return null;
     const known = this.videos?.items.find((video) => video.id === last_watched);
     const last = known ?? (await getVideo(last_watched, signal, id)).video;
-    if (isWithheld(last)) return null;
+    if (isWithheldHere(last)) return null;
     if (!isFinished(last)) return last;
     const following = await listCollectionVideos(id, { after: last.id, unreleased: false, limit: FOLLOWING_MAX }, signal);
-    return following.items.find((video) => isPlayable(video) && !isWithheld(video)) ?? null;
+    return following.items.find((video) => isPlayable(video) && !isWithheldHere(video)) ?? null;
   }
 }

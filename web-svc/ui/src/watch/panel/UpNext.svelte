@@ -2,6 +2,7 @@
   import { untrack } from 'svelte';
   import { authorOf, isWaitingHandIn, type Video } from '../../api/video';
   import CardAudience from '../../cards/CardAudience.svelte';
+  import CardNotes from '../../cards/CardNotes.svelte';
   import { originOf } from '../../cards/origin';
   import Thumbnail from '../../cards/Thumbnail.svelte';
   import { formatVideoDate } from '../../lib/format';
@@ -11,7 +12,7 @@
   import { session } from '../../lib/session.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../player/player-state.svelte';
-  import { isWithheld } from '../../sharing/reach';
+  import { isWithheld, isWithheldHere } from '../../sharing/reach';
   import { readAutoplay, saveAutoplay } from './autoplay';
   import { nextVideos, playsNext, type NextVideos } from './next-videos';
 
@@ -86,7 +87,11 @@
           <span>
             <span class="title">{next.title || m.shell_untitled()}</span>
             <span class="muted">{#if person}{person} ·{' '}{/if}{formatVideoDate(next)}</span>
-            {#if isWithheld(next)}<span class="card-meta"><CardAudience shared={next} /></span>{/if}
+            {#if isWithheld(next)}
+              <span class="card-meta"><CardAudience shared={next} /></span>
+            {:else if isWithheldHere(next)}
+              <CardNotes video={next} showsLoan />
+            {/if}
           </span>
         </a>
       </li>

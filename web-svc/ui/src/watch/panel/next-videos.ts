@@ -5,7 +5,7 @@ import { getCollection, listCollectionVideos, type Collection } from '../../api/
 import { RequestFailed } from '../../api/problem';
 import { isPlayable, isWaitingHandIn, type Video } from '../../api/video';
 import { session } from '../../lib/session.svelte';
-import { isWithheld } from '../../sharing/reach';
+import { isWithheldHere } from '../../sharing/reach';
 
 const SHOWN_MAX = 20;
 
@@ -30,7 +30,7 @@ export async function nextVideos(current: CurrentVideo, collection: string | nul
 
 /** The first video that may play by itself. The screen may be a projector, so it is never one that the audience cannot watch. */
 export function playsNext(videos: Video[]): Video | undefined {
-  return videos.find((video) => !isWithheld(video));
+  return videos.find((video) => !isWithheldHere(video));
 }
 
 /** Returns null if the person cannot open the collection, as after a link that somebody has passed on. */
