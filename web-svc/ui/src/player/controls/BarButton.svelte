@@ -48,6 +48,16 @@
     color: var(--media-accent);
   }
 
+  /* Not everybody can tell the two colours apart. */
+  button[aria-pressed='true']::after {
+    position: absolute;
+    inset: auto 25% 4px;
+    height: 2px;
+    border-radius: 1px;
+    background: var(--media-accent);
+    content: '';
+  }
+
   .tooltip {
     position: absolute;
     bottom: calc(100% + 0.375rem);
