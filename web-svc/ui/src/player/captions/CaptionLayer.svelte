@@ -61,6 +61,10 @@
   }
 
   .rows {
+    --chosen-size: max(5cqmin * var(--caption-scale, 1), var(--caption-size-min, 1rem));
+    /* Large letters turn two lines into four. With their margins, these need 5.5em between the controls of a small player. */
+    --fitting-size: max(1rem, (100cqh - var(--title-height, 0px) - var(--bar-height, 0px)) / 5.5);
+
     position: absolute;
     inset: 2cqmin;
     top: max(2cqmin, var(--title-height, 0px));
@@ -69,7 +73,7 @@
     flex-direction: column;
     /* If the text is too long for the picture, it must not grow into the controls. */
     justify-content: flex-end;
-    font-size: max(5cqmin * var(--caption-scale, 1), var(--caption-size-min, 1rem));
+    font-size: min(var(--chosen-size), var(--fitting-size));
     transition: inset var(--bar-transition);
   }
 
