@@ -5,7 +5,12 @@
   import type { Caption } from '../api/video';
   import { loadTrackCues } from './caption-cues';
 
-  const { caption }: { caption: Caption } = $props();
+  interface Props {
+    caption: Caption;
+    /** Asks for new media addresses. */
+    onMissing(): Promise<boolean>;
+  }
+  const { caption, onMissing }: Props = $props();
 
   const url = $derived(caption.url);
   let element: HTMLTrackElement | undefined = $state();
@@ -36,4 +41,14 @@
   }
 </script>
 
-{#key src}<track bind:this={element} kind={caption.kind} {src} srclang={caption.language} label={captionName(caption)} />{/key}
+<!-- A track loads when somebody turns it on. Its address may have expired by then. -->
+{#key src}
+  <track
+    bind:this={element}
+    kind={caption.kind}
+    {src}
+    srclang={caption.language}
+    label={captionName(caption)}
+    onerror={() => void onMissing()}
+  />
+{/key}

@@ -229,7 +229,7 @@
       {#key video.duration_ms}<track kind="metadata" label="thumbnails" src={playback.storyboard} default />{/key}
     {/if}
     {#if loader.hasOwnTracks}
-      {#each video.captions as caption (caption.language)}<CaptionTrack {caption} />{/each}
+      {#each video.captions as caption (caption.language)}<CaptionTrack {caption} {onMissing} />{/each}
     {/if}
   </video>
   {#if playback.poster && !player.hasPicture}
@@ -257,6 +257,7 @@
       showsCaptions={captionChoice.shown !== undefined}
       liveCaptions={captionChoice.shown?.language === LIVE_LANGUAGE ? playback.live_captions : undefined}
       descriptions={descriptionChoice.isOn && !isAudioDescribed ? (video.descriptions ?? []) : []}
+      {onMissing}
     />
   {/if}
   <Controls
@@ -415,6 +416,13 @@
     left: var(--space-3);
     background: var(--media-text);
     color: #000;
+  }
+
+  /* In a small player, it would cover the texts. The bar has the same button. */
+  @media (max-width: 39.99rem), (max-height: 30rem) {
+    media-controller:global(:has(> .captions, > .descriptions)) .unmute {
+      display: none;
+    }
   }
 
   /* Below the loading indicator. */

@@ -14,8 +14,10 @@
     liveCaptions: Playback['live_captions'];
     /** The written descriptions, if they are to be spoken. */
     descriptions: Caption[];
+    /** Asks for new media addresses. */
+    onMissing(): Promise<boolean>;
   }
-  const { media, stage, player, hasOwnTracks, showsCaptions, liveCaptions, descriptions }: Props = $props();
+  const { media, stage, player, hasOwnTracks, showsCaptions, liveCaptions, descriptions, onMissing }: Props = $props();
 </script>
 
 {#if showsCaptions}
@@ -30,6 +32,6 @@
 {/if}
 {#if descriptions.length > 0}
   {#await loadOrExplain(() => import('./descriptions/Descriptions.svelte')) then loaded}
-    {#if loaded}<loaded.default {descriptions} {media} {stage} {player} />{/if}
+    {#if loaded}<loaded.default {descriptions} {media} {stage} {player} {onMissing} />{/if}
   {/await}
 {/if}

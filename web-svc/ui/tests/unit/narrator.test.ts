@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { audioToChoose } from '../../src/player/descriptions/description-choice.svelte';
 import { LocalSpeaker } from '../../src/player/descriptions/local-speaker';
-import { Narrator, type Description } from '../../src/player/descriptions/narrator';
+import { joinSimultaneous, Narrator, type Description } from '../../src/player/descriptions/narrator';
 
 const STEP_MS = 250;
 const DOOR = { start_s: 1, end_s: 3, text: 'A door opens.' };
@@ -228,4 +228,11 @@ it('the described audio track in the same language is chosen', () => {
   const tracks = [track('en', ['description']), track('de', ['main'], true), track('de', ['description'])];
   expect(audioToChoose(tracks, true)).toBe(2);
   expect(audioToChoose(tracks, false)).toBeNull();
+});
+
+it('descriptions that begin together become one', () => {
+  const title = { start_s: 0, end_s: 2, text: 'Evaporation.' };
+  const photo = { start_s: 0, end_s: 1, text: 'The sun over the sea.' };
+  const later = { start_s: 1, end_s: 2, text: 'A cloud.' };
+  expect(joinSimultaneous([title, photo, later])).toEqual([{ ...title, text: 'Evaporation.\nThe sun over the sea.' }, later]);
 });

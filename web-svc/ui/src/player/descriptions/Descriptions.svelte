@@ -1,6 +1,6 @@
 <!-- Speaks the written descriptions of a video. It exists only while they are on. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import { languageName, preferred } from '../../api/caption-names';
   import type { Caption } from '../../api/video';
   import { translation } from '../../lib/translation.svelte';
@@ -9,7 +9,7 @@
   import type { PlayerState } from '../player-state.svelte';
   import { unlockSpeech } from './description-choice.svelte';
   import { LocalSpeaker } from './local-speaker';
-  import { Narrator, type Description } from './narrator';
+  import { joinSimultaneous, Narrator, type Description } from './narrator';
 
   interface Props {
     descriptions: Caption[];
@@ -17,8 +17,10 @@
     /** The element around the player's controls. */
     stage: HTMLElement;
     player: PlayerState;
+    /** Asks for new media addresses. */
+    onMissing(): Promise<boolean>;
   }
-  const { descriptions, media, stage, player }: Props = $props();
+  const { descriptions, media, stage, player, onMissing }: Props = $props();
 
   const NOTICE_MS = 8_000;
 
@@ -50,11 +52,14 @@
     const cues = await loadTrackCues(address, media.crossOrigin).catch(() => null);
     if (signal.aborted) return;
     if (!cues) {
-      notice = m.player_descriptions_failed();
+      // The address may have expired. A new one ends this attempt, and starts the next.
+      await onMissing();
+      await tick();
+      if (!signal.aborted) notice = m.player_descriptions_failed();
       return;
     }
     const written = cues.map(descriptionOf).filter((description) => description.text !== '');
-    const narrator = new Narrator(media, written, speaker, {
+    const narrator = new Narrator(media, joinSimultaneous(written), speaker, {
       onHold: (isHeld) => (state.isHeld = isHeld),
       onText: (latest, isLatestSpoken) => {
         text = latest;
@@ -111,6 +116,7 @@
     font-size: clamp(var(--text-s), 1.5vw, var(--text-2xl));
     line-height: 1.35;
     text-align: center;
+    white-space: pre-line;
     overflow-wrap: anywhere;
   }
 

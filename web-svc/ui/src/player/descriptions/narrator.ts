@@ -158,3 +158,14 @@ export class Narrator {
     this.#media.play().catch(() => undefined);
   }
 }
+
+/** Joins descriptions that begin together. Without a voice, the second one would replace the first before anybody has read it. */
+export function joinSimultaneous(descriptions: Description[]): Description[] {
+  const byStart = new Map<number, Description>();
+  for (const description of descriptions) {
+    const { start_s, end_s, text } = description;
+    const first = byStart.get(start_s);
+    byStart.set(start_s, first ? { start_s, end_s: Math.max(first.end_s, end_s), text: `${first.text}\n${text}` } : description);
+  }
+  return [...byStart.values()];
+}
