@@ -68,7 +68,7 @@ pub(crate) async fn run(session: &Session, command: CaptionsCommand) -> Result<(
             } else {
                 session.client.captions(id).await?
             };
-            session.output.show(&page, |page| render(session, page))
+            session.output.show(&page, |page| render(session, page, descriptions))
         }
         CaptionsCommand::Add { id, language, file, label, hard_of_hearing, descriptions } => {
             let content = read(&file, CAPTION_BYTES_MAX).await?;
@@ -108,13 +108,13 @@ pub(crate) async fn read(file: &Path, bytes_max: usize) -> Result<Vec<u8>, Failu
     tokio::fs::read(file).await.map_err(cannot)
 }
 
-fn render(session: &Session, page: &Page<Caption>) -> String {
+fn render(session: &Session, page: &Page<Caption>, are_descriptions: bool) -> String {
     let mut rows = table::with_headings(&["LANGUAGE", "LABEL", "KIND", "ORIGIN", "ADDRESS"]);
     for caption in &page.items {
         let label = caption.label.clone().unwrap_or_default();
-        let kind = enum_name(&caption.kind);
+        let kind = if are_descriptions { "descriptions".to_owned() } else { enum_name(&caption.kind) };
         let origin = if caption.automatic { "automatic".to_owned() } else { enum_name(&caption.origin) };
         table::add(&mut rows, [caption.language.to_string(), label, kind, origin, session.link(&caption.url)]);
     }
-    table::render(&rows, "No captions.")
+    table::render(&rows, if are_descriptions { "No audio descriptions." } else { "No captions." })
 }
