@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { audioToChoose } from '../../src/player/descriptions/description-choice.svelte';
 import { LocalSpeaker } from '../../src/player/descriptions/local-speaker';
-import { joinSimultaneous, Narrator, type Description } from '../../src/player/descriptions/narrator';
+import { joinRepeated, joinSimultaneous, Narrator, type Description } from '../../src/player/descriptions/narrator';
 
 const STEP_MS = 250;
 const DOOR = { start_s: 1, end_s: 3, text: 'A door opens.' };
@@ -235,4 +235,9 @@ it('descriptions that begin together become one', () => {
   const photo = { start_s: 0, end_s: 1, text: 'The sun over the sea.' };
   const later = { start_s: 1, end_s: 2, text: 'A cloud.' };
   expect(joinSimultaneous([title, photo, later])).toEqual([{ ...title, text: 'Evaporation.\nThe sun over the sea.' }, later]);
+});
+
+it('joins the parts of a description that spans a cut, but not a later repetition', () => {
+  const later = { ...DOOR, start_s: 9, end_s: 10 };
+  expect(joinRepeated([DOOR, { ...DOOR, start_s: 3, end_s: 4 }, later])).toEqual([{ ...DOOR, end_s: 4 }, later]);
 });

@@ -9,7 +9,7 @@
   import type { PlayerState } from '../player-state.svelte';
   import { unlockSpeech } from './description-choice.svelte';
   import { LocalSpeaker } from './local-speaker';
-  import { joinSimultaneous, Narrator, type Description } from './narrator';
+  import { joinRepeated, joinSimultaneous, Narrator, type Description } from './narrator';
 
   interface Props {
     descriptions: Caption[];
@@ -59,7 +59,7 @@
       return;
     }
     const written = cues.map(descriptionOf).filter((description) => description.text !== '');
-    const narrator = new Narrator(media, joinSimultaneous(written), speaker, {
+    const narrator = new Narrator(media, joinRepeated(joinSimultaneous(written)), speaker, {
       onHold: (isHeld) => (state.isHeld = isHeld),
       onText: (latest, isLatestSpoken) => {
         text = latest;

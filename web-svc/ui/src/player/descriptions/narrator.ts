@@ -169,3 +169,14 @@ export function joinSimultaneous(descriptions: Description[]): Description[] {
   }
   return [...byStart.values()];
 }
+
+/** The server repeats a cue on each side of a cut. Joins these parts, so that the text is spoken once. */
+export function joinRepeated(descriptions: Description[]): Description[] {
+  const joined: Description[] = [];
+  for (const description of descriptions) {
+    const last = joined.at(-1);
+    if (last?.text === description.text && last.end_s === description.start_s) last.end_s = description.end_s;
+    else joined.push({ ...description });
+  }
+  return joined;
+}
