@@ -26,13 +26,16 @@
     if (onCancel) field?.focus();
   });
 
-  async function send(event: Event): Promise<void> {
-    event.preventDefault();
+  /** Returns true if the text was sent. */
+  export async function send(event?: Event): Promise<boolean> {
+    event?.preventDefault();
     const sent = text;
-    if (attempt.busy || !sent.trim()) return;
+    if (attempt.busy || !sent.trim()) return false;
     // The button stays disabled until the field has text again.
     if (usesKeyboard()) field?.focus();
-    if ((await attempt.run(() => onSend(sent))) && text === sent) text = '';
+    const isSent = await attempt.run(() => onSend(sent));
+    if (isSent && text === sent) text = '';
+    return isSent;
   }
 
   function sendWithKeys(event: KeyboardEvent): void {

@@ -19,6 +19,7 @@
   }
   const { video, player, open, discussion }: Props = $props();
 
+  let form: { send(): Promise<boolean> };
   let text = $state('');
   let namesMoment = $state(true);
   /** It begins on for feedback, so that a draft stays private when the hand-in is shown to the others. */
@@ -49,6 +50,7 @@
   label={isFeedback && isPrivate ? m.comments_write_feedback() : m.comments_write()}
   action={m.comments_send()}
   bind:text
+  bind:this={form}
   onSend={send}
 >
   {#if moment_ms > 0}
@@ -61,6 +63,18 @@
   {/if}
 </CommentForm>
 {#if isPrivate}<p class="muted"><Icon icon={Lock} small />{readers}</p>{/if}
+{#if isFeedback}
+  <!-- Other viewers need not load it. -->
+  {#await import('../components/LeaveQuestion.svelte') then { default: LeaveQuestion }}
+    <LeaveQuestion
+      title={m.comments_leave()}
+      hint={m.comments_leave_hint()}
+      action={m.comments_send()}
+      isUnsaved={text.trim() !== ''}
+      onSave={() => form.send()}
+    />
+  {/await}
+{/if}
 
 <style>
   p {

@@ -5,6 +5,7 @@
   import { saveCuts, undoCuts } from '../api/editing';
   import type { Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
+  import LeaveQuestion from '../components/LeaveQuestion.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
   import { formatDuration } from '../lib/format';
@@ -13,7 +14,6 @@
   import { m } from '../paraglide/messages';
   import PendingEdit from '../watch/PendingEdit.svelte';
   import type { WatchedVideo } from '../watch/watched-video.svelte';
-  import LeaveQuestion from './LeaveQuestion.svelte';
   import type { Editing } from './model/editing.svelte';
   import { areSame, keptIn } from './model/parts';
 
@@ -82,7 +82,7 @@
     {@render undoButton()}
   </div>
 {/if}
-<LeaveQuestion {isUnsaved} onSave={save} />
+<LeaveQuestion title={m.cut_leave()} hint={m.cut_leave_hint()} action={m.edit_save()} {isUnsaved} onSave={save} />
 
 <style>
   .head {

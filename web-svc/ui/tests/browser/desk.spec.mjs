@@ -148,7 +148,13 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
     await page.getByRole('link', { name: 'Next', exact: true }).click();
     await expect(page.getByText('Hand-in 2 of 2')).toBeVisible();
     await expect(page.getByRole('textbox', { name: /feedback/i }), 'the field is beside the video').toBeInViewport();
+  });
+
+  await test.step('unsent feedback is not lost on the way back', async () => {
+    await page.getByRole('textbox', { name: /feedback/i }).fill('Well done');
     await page.getByRole('link', { name: 'All hand-ins' }).click();
+    await button(page.getByRole('dialog', { name: 'Send your feedback?' }), 'Send').click();
+    await expect.poll(async () => (await teacher.send('GET', `/videos/${handIns[1]}/comments`)).items[0]?.text).toBe('Well done');
   });
 
   await test.step('the hand-ins outlast their assignment', async () => {

@@ -1,16 +1,20 @@
-<!-- Asks before somebody leaves the editor with unsaved cuts. -->
+<!-- Asks before somebody leaves a page with unsaved work. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import Dialog from '../components/Dialog.svelte';
   import { navigation } from '../lib/navigation.svelte';
   import { m } from '../paraglide/messages';
+  import Dialog from './Dialog.svelte';
 
   interface Props {
+    title: string;
+    hint: string;
+    /** The text of the button that saves. */
+    action: string;
     isUnsaved: boolean;
-    /** Returns true if the cuts are saved. */
+    /** Returns true if the work is saved. */
     onSave: () => Promise<boolean>;
   }
-  const { isUnsaved, onSave }: Props = $props();
+  const { title, hint, action, isUnsaved, onSave }: Props = $props();
 
   let answer: ((leaves: boolean | Promise<boolean>) => void) | null = $state(null);
 
@@ -37,11 +41,11 @@
 
 <svelte:window onbeforeunload={warn} />
 
-<Dialog title={m.cut_leave()} bind:open={() => answer !== null, () => close(false)}>
-  <p>{m.cut_leave_hint()}</p>
+<Dialog {title} bind:open={() => answer !== null, () => close(false)}>
+  <p>{hint}</p>
   {#snippet footer()}
     <button class="button quiet" type="button" data-focus onclick={() => close(false)}>{m.cut_leave_stay()}</button>
     <button class="button" type="button" onclick={() => close(true)}>{m.cut_leave_discard()}</button>
-    <button class="button primary" type="button" onclick={() => close(onSave())}>{m.edit_save()}</button>
+    <button class="button primary" type="button" onclick={() => close(onSave())}>{action}</button>
   {/snippet}
 </Dialog>
