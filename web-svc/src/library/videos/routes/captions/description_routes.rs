@@ -11,6 +11,10 @@ use triton_http::{
     request::extract::{Json, Path, Query},
 };
 use triton_metadata::records::CaptionRecord;
+use utoipa::{
+    PartialSchema, ToSchema,
+    openapi::{RefOr, Schema},
+};
 
 use super::CaptionPath;
 use crate::{
@@ -22,6 +26,9 @@ use crate::{
     },
 };
 
+/// The stored tag also has an ending that marks descriptions.
+const LANGUAGE_CHARS_MAX: usize = 24;
+
 /// Upload audio descriptions.
 ///
 /// Each cue says what the video shows at its time. The page speaks the cues for people who cannot see the video. The formats
@@ -31,7 +38,7 @@ use crate::{
     put, path = route::DESCRIPTIONS, tag = "videos", operation_id = "putDescriptions",
     params(
         ("id" = VideoId, Path, description = "The id of the video."),
-        ("language" = Language, Path, description = "A BCP 47 tag of at most 24 characters, such as `en` or `pt-BR`."),
+        ("language" = inline(ShortLanguage), Path, description = "A BCP 47 tag, such as `en` or `pt-BR`."),
         ("if-match" = Option<String>, Header, description = "The `etag` of the descriptions that you want to change. A list of ETags and `*` are allowed, too."),
     ),
     request_body(content((String = "text/vtt"), (String = "application/x-subrip"))),
@@ -53,7 +60,12 @@ pub(crate) async fn put(
     precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
-    let too_long = || ApiError::new(ProblemType::Unprocessable, "The language tag has more than 24 characters.");
+    let too_long = || {
+        ApiError::new(
+            ProblemType::Unprocessable,
+            format!("The language tag has more than {LANGUAGE_CHARS_MAX} characters."),
+        )
+    };
     let path = Path(CaptionPath { language: CaptionRecord::descriptions_tag(&language).ok_or_else(too_long)? });
     let query = Query(CaptionQuery::default());
     let (status, Json(stored)) = super::put(app, authorized, path, query, precondition, request).await?;
@@ -86,4 +98,19 @@ pub(crate) async fn delete(
         tag.ok_or_else(|| ApiError::not_found(format!("The video has no descriptions in the language {language}.")))?;
     captions::delete(&app, &permit, &tag, |etag| precondition.check_captions(etag)).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// The schema of [`Language`], with the lower limit of descriptions.
+struct ShortLanguage;
+
+impl ToSchema for ShortLanguage {}
+
+impl PartialSchema for ShortLanguage {
+    fn schema() -> RefOr<Schema> {
+        let mut schema = Language::schema();
+        if let RefOr::T(Schema::Object(text)) = &mut schema {
+            text.max_length = Some(LANGUAGE_CHARS_MAX);
+        }
+        schema
+    }
 }
