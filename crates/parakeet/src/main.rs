@@ -18,6 +18,9 @@ use triton_speech_core::{
     words::Word,
 };
 
+/// The model's times are about this much too early. A short word after a cut would otherwise seem to lie before it.
+const EARLY_MS: i64 = 60;
+
 /// Speech recognition for TritonTube, with the model Parakeet. web-svc runs this program.
 #[derive(Parser)]
 #[command(version, after_help = "The exit code is 3 if the model is damaged.")]
@@ -47,7 +50,9 @@ fn run(command: Command) -> Result<()> {
         Command::Transcribe { input, model } => {
             let audio = input.read()?;
             let mut session = load(&model, input.threads)?;
-            let words = triton_parakeet::transcribe(&audio, |samples| listen(&mut session, samples))?;
+            let words = triton_parakeet::transcribe(&audio, |samples, framing| {
+                framing.listen(samples, |framed| listen(&mut session, framed))
+            })?;
             print(&json!({ "words": words }))
         }
         Command::Convert { folder, out } => {
@@ -72,7 +77,7 @@ fn load(path: &Path, threads: u8) -> Result<Session> {
 fn listen(session: &mut Session, samples: &[f32]) -> Result<Vec<Word>> {
     let options = RunOptions { timestamps: TimestampKind::Token, ..RunOptions::default() };
     let transcript = session.run(samples, &options).map_err(Error::recognition)?;
-    let frame = |ms: i64| usize::try_from(ms).unwrap_or(0) / FRAME_MS;
+    let frame = |ms: i64| usize::try_from(ms + EARLY_MS).unwrap_or(0) / FRAME_MS;
     let fragment = |Token { text, t0_ms, t1_ms, .. }| Word { text, frames: frame(t0_ms)..frame(t1_ms) };
     Ok(transcript.tokens.into_iter().map(fragment).collect())
 }

@@ -9,36 +9,40 @@ use triton_speech_core::{
     words::{Word, assemble},
 };
 
+use crate::Framing;
+
 /// The model also hears this much on both sides of a window. Otherwise it would end a sentence at each cut.
 const CONTEXT: usize = 3 * SECOND / 2;
 /// Less sound than this between two words is a breath or a laugh.
-const MISSED_SOUND_MIN: usize = 2 * SECOND;
+const MISSED_SOUND_MIN: usize = 13 * SECOND / 10;
 /// The model invents a few words for a short piece of music. Skipped speech has more.
 const SOUND_PER_WORD_MAX: usize = 6 * SECOND / 5;
 
 /// `listen` returns the tokens of some samples. Their frames count from the first sample.
-pub fn transcribe(audio: &Audio, mut listen: impl FnMut(&[f32]) -> Result<Vec<Word>>) -> Result<Vec<TimedWord>> {
-    let mut hear = |range: Range<usize>| {
+pub fn transcribe(
+    audio: &Audio,
+    mut listen: impl FnMut(&[f32], Framing) -> Result<Vec<Word>>,
+) -> Result<Vec<TimedWord>> {
+    let mut hear = |range: Range<usize>, framing: Framing| {
         if audio.sound_in(range.clone()) < MIN_SOUND {
             return Ok(Vec::new());
         }
         let mut samples = audio.samples(range.clone());
         // The model says nothing about very short audio.
         samples.resize(samples.len().max(SECOND * FRAME_SAMPLES), 0.0);
-        Ok(place(assemble(listen(&samples)?), &range))
+        Ok(place(assemble(listen(&samples, framing)?), &range))
     };
     let mut words = Vec::new();
     for window in audio.windows(0..audio.len()) {
         let around = window.start.saturating_sub(CONTEXT)..audio.len().min(window.end + CONTEXT);
-        let heard = within(hear(around)?, &window);
+        let heard = within(hear(around, Framing::Pauses)?, &window);
         let would_repeat = heard.is_empty() && audio.parts(window.clone()).len() == 1;
+        let framing = if would_repeat { Framing::Bare } else { Framing::Pauses };
         let hear_again = |part: Range<usize>| {
-            let found = hear(part.clone())?;
+            let found = hear(part.clone(), framing)?;
             Ok(if found.len() * SOUND_PER_WORD_MAX >= audio.sound_in(part) { found } else { Vec::new() })
         };
-        if !would_repeat {
-            words.extend(fill_gaps(audio, heard, &window, MISSED_SOUND_MIN, hear_again)?);
-        }
+        words.extend(fill_gaps(audio, heard, &window, MISSED_SOUND_MIN, hear_again)?);
     }
     Ok(in_original_time(audio, words))
 }
@@ -79,21 +83,21 @@ mod tests {
 
     #[test]
     fn cut_between_windows_doubles_no_word_and_ends_no_sentence() {
-        let words = transcribe(&counting(70), |samples| Ok(scripted(samples))).unwrap();
+        let words = transcribe(&counting(70), |samples, _| Ok(scripted(samples))).unwrap();
         let numbers: Vec<String> = (0..70).map(|number| number.to_string()).collect();
         assert_eq!(text(&words), format!(" {}.", numbers.join(" ")));
     }
 
     #[test]
     fn late_punctuation_does_not_lengthen_a_word() {
-        let words = transcribe(&counting(2), |samples| Ok(scripted(samples))).unwrap();
+        let words = transcribe(&counting(2), |samples, _| Ok(scripted(samples))).unwrap();
         assert_eq!((words[1].text.as_str(), words[1].start_ms, words[1].end_ms), (" 1.", 1000, 1200));
     }
 
     #[test]
     fn skipped_speech_is_heard_again() {
         let mut is_first = true;
-        let forgetful = |samples: &[f32]| {
+        let forgetful = |samples: &[f32], _| {
             let mut tokens = scripted(samples);
             if std::mem::take(&mut is_first) {
                 tokens.drain(2..6);
@@ -104,15 +108,23 @@ mod tests {
     }
 
     #[test]
+    fn short_window_without_words_is_heard_in_another_form() {
+        let model =
+            |samples: &[f32], framing| Ok(if framing == Framing::Bare { scripted(samples) } else { Vec::new() });
+        assert_eq!(text(&transcribe(&counting(3), model).unwrap()), " 0 1 2.");
+    }
+
+    #[test]
     fn few_words_in_a_long_gap_are_invented() {
         let token = |text: &str| vec![Word { text: text.into(), frames: 0..10 }];
         let mut answers = [token(" Listen."), token(" Yeah.")].into_iter();
-        assert_eq!(text(&transcribe(&counting(10), |_| Ok(answers.next().unwrap())).unwrap()), " Listen.");
+        assert_eq!(text(&transcribe(&counting(10), |_, _| Ok(answers.next().unwrap())).unwrap()), " Listen.");
     }
 
     #[test]
     fn silence_costs_nothing() {
-        let words = transcribe(&Audio::new(vec![0.0; 60 * SECOND * FRAME_SAMPLES]), |_| panic!("the model was asked"));
+        let words =
+            transcribe(&Audio::new(vec![0.0; 60 * SECOND * FRAME_SAMPLES]), |_, _| panic!("the model was asked"));
         assert!(words.unwrap().is_empty());
     }
 }
