@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use crate::captions::Word;
 
-/// The audio before the first new word.
-const CONTEXT_MS: u64 = 1000;
+/// The audio before the first new word. Every window pays for it with processor time.
+const CONTEXT_MS: u64 = 600;
 /// A word is final if this much audio follows it.
 const SETTLED_MS: u64 = 400;
 /// A word that is not final has its middle at most this long before that audio.
@@ -15,7 +15,7 @@ const WORD_MS_MAX: u64 = 700;
 /// If this much more audio waits than one step has, it is skipped. Later captions would help nobody.
 const BACKLOG_MS_MAX: u64 = 6000;
 /// The times of a word differ by less than this between two windows.
-const JITTER_MS: u64 = 300;
+const JITTER_MS: u64 = 700;
 
 /// The progress of the captions of one broadcast.
 #[derive(Debug)]
@@ -52,15 +52,15 @@ impl LiveWindows {
     }
 
     /// Takes the words of a window, in its own time. Returns those that are new and final.
-    pub fn settle(&mut self, window: &LiveWindow, words: Vec<Word>) -> Vec<String> {
+    pub fn settle(&mut self, window: &LiveWindow, mut words: Vec<Word>) -> Vec<String> {
         let Range { start: start_ms, end: edge_ms } = window.range_ms;
         let settled_ms = edge_ms.saturating_sub(SETTLED_MS);
+        for word in &mut words {
+            word.start_ms += start_ms;
+            word.end_ms += start_ms;
+        }
         let mut texts = Vec::new();
-        for word in words {
-            let word = Word { start_ms: start_ms + word.start_ms, end_ms: start_ms + word.end_ms, ..word };
-            if self.is_known(&word, texts.is_empty()) {
-                continue;
-            }
+        for word in words.split_off(self.known_count(&words)) {
             if word.end_ms > settled_ms {
                 break;
             }
@@ -73,12 +73,16 @@ impl LiveWindows {
         texts
     }
 
-    fn is_known(&self, word: &Word, is_first: bool) -> bool {
-        let is_last_again = self
-            .last
-            .as_ref()
-            .is_some_and(|(text, end_ms)| is_first && *text == letters(&word.text) && word.end_ms < end_ms + JITTER_MS);
-        word.middle_ms() < self.done_ms || is_last_again
+    /// The number of words that earlier windows have dealt with. Times vary, so the last final word is the better mark.
+    fn known_count(&self, words: &[Word]) -> usize {
+        let last_again = self.last.as_ref().and_then(|(text, end_ms)| {
+            let equal = words.iter().enumerate().filter(|(_, word)| letters(&word.text) == *text);
+            equal.map(|(index, word)| (word.end_ms.abs_diff(*end_ms), index)).min()
+        });
+        match last_again {
+            Some((distance_ms, index)) if distance_ms < JITTER_MS => index + 1,
+            _ => words.iter().take_while(|word| word.middle_ms() < self.done_ms).count(),
+        }
     }
 }
 
@@ -127,12 +131,23 @@ mod tests {
     }
 
     #[test]
+    fn words_continue_after_the_last_final_one_although_all_times_have_moved() {
+        for shift_ms in [200, 800] {
+            let mut windows = LiveWindows::starting_at(0);
+            let first = windows.next(3000, 2000).unwrap();
+            assert_eq!(windows.settle(&first, heard(&first, 400)).last().unwrap(), " 4");
+            let second = windows.next(5000, 2000).unwrap();
+            assert_eq!(windows.settle(&second, heard(&second, shift_ms))[0], " 5");
+        }
+    }
+
+    #[test]
     fn slow_engine_gets_longer_windows_and_then_skips_ahead() {
         let mut windows = LiveWindows::starting_at(10_000);
         assert_eq!(windows.next(11_000, 2000), None);
         let window = windows.next(17_000, 2000).unwrap();
-        assert_eq!(window, LiveWindow { range_ms: 9000..17_000, has_skipped: false });
+        assert_eq!(window, LiveWindow { range_ms: 9400..17_000, has_skipped: false });
         windows.settle(&window, Vec::new());
-        assert_eq!(windows.next(40_000, 2000), Some(LiveWindow { range_ms: 37_000..40_000, has_skipped: true }));
+        assert_eq!(windows.next(40_000, 2000), Some(LiveWindow { range_ms: 37_400..40_000, has_skipped: true }));
     }
 }
