@@ -16,7 +16,7 @@ use triton_api::Language;
 use super::{
     AUDIO_MS_MAX, Audio, BYTES_PER_MS, EXIT_DAMAGED_MODEL, EXIT_UNSUPPORTED_PROCESSOR, Engine, Engines,
     audio::AUDIO_FILE,
-    spans::{Part, next_language, parakeet_knows, spans},
+    spans::{Part, joined, next_language, parakeet_knows, spans},
 };
 use crate::{
     Pipeline, PipelineError,
@@ -136,21 +136,23 @@ impl Recognizer {
             return self.transcribe(audio, piece_ms, Some(main)).await;
         }
         let mut words = Vec::new();
+        let mut spoken = Vec::new();
         for span in spans(&self.parts(audio).await?, main, audio.len_ms) {
-            // Only Whisper tells music from speech.
-            let heard = if span.is_clear {
-                self.transcribe(audio, span.range_ms.clone(), Some(&span.language)).await?
-            } else {
-                self.transcribe_with_whisper(audio, span.range_ms.clone(), &span.language).await?
-            };
-            let in_piece = |ms: u64| (span.range_ms.start + ms).saturating_sub(piece_ms.start);
-            let own = heard.into_iter().filter(|word| piece_ms.contains(&(span.range_ms.start + word.middle_ms())));
-            words.extend(own.map(|word| Word {
-                start_ms: in_piece(word.start_ms),
-                end_ms: in_piece(word.end_ms),
-                ..word
-            }));
+            if !span.is_clear {
+                // Only Whisper tells music from speech.
+                let heard = self.transcribe_with_whisper(audio, span.range_ms.clone(), &span.language).await?;
+                if !span.is_filled_by(heard.len()) {
+                    words.extend(within_piece(heard, span.range_ms.start, &piece_ms));
+                    continue;
+                }
+            }
+            spoken.push(span);
         }
+        for span in joined(spoken) {
+            let heard = self.transcribe(audio, span.range_ms.clone(), Some(&span.language)).await?;
+            words.extend(within_piece(heard, span.range_ms.start, &piece_ms));
+        }
+        words.sort_by_key(|word| word.start_ms);
         Ok(words)
     }
 
@@ -233,6 +235,13 @@ impl Recognizer {
             Err(error) => Err(error.for_operation(RECOGNITION)),
         }
     }
+}
+
+/// Keeps those words of a span that have their middle in the piece, and moves them to its time.
+fn within_piece(words: Vec<Word>, span_start_ms: u64, piece_ms: &Range<u64>) -> Vec<Word> {
+    let in_piece = |ms: u64| (span_start_ms + ms).saturating_sub(piece_ms.start);
+    let own = words.into_iter().filter(|word| piece_ms.contains(&(span_start_ms + word.middle_ms())));
+    own.map(|word| Word { start_ms: in_piece(word.start_ms), end_ms: in_piece(word.end_ms), ..word }).collect()
 }
 
 async fn write_span(audio: &Audio, span_ms: Range<u64>) -> Result<(), PipelineError> {

@@ -30,6 +30,9 @@ const CERTAINTY_MIN: f32 = 0.65;
 /// For other languages, less certainty still proves that somebody speaks.
 const SPEECH_CERTAINTY_MIN: f32 = 0.4;
 
+/// Whisper finds fewer words than one in this time if a span is mostly music.
+const SPEECH_MS_PER_WORD_MAX: u64 = 700;
+
 /// Whisper's likeliest language from this time on.
 #[derive(Debug, Clone, Deserialize)]
 pub(super) struct Part {
@@ -44,6 +47,13 @@ pub(super) struct Span {
     pub(super) language: Language,
     /// False if it may be music, or another language.
     pub(super) is_clear: bool,
+}
+
+impl Span {
+    /// Returns true if this many words prove that somebody speaks throughout.
+    pub(super) fn is_filled_by(&self, words: usize) -> bool {
+        words as u64 * SPEECH_MS_PER_WORD_MAX >= self.range_ms.end - self.range_ms.start
+    }
 }
 
 impl Part {
@@ -89,6 +99,18 @@ pub(super) fn spans(parts: &[Part], main: &Language, len_ms: u64) -> Vec<Span> {
     spans
 }
 
+/// Joins neighbours of one language, because each cut can lose a word or end a sentence.
+pub(super) fn joined(mut spans: Vec<Span>) -> Vec<Span> {
+    spans.dedup_by(|next, last| {
+        let continues = last.language == next.language && last.range_ms.end == next.range_ms.start;
+        if continues {
+            last.range_ms.end = next.range_ms.end;
+        }
+        continues
+    });
+    spans
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -112,6 +134,17 @@ mod tests {
     fn language_after_a_greeting_gets_its_own_span() {
         let parts = [("en", 0.99), ("tr", 0.5), ("tr", 0.95), ("tr", 0.9)];
         assert_eq!(divided(&parts), ["en 0..10300", "tr 10300..40000"]);
+    }
+
+    #[test]
+    fn only_neighbours_of_one_language_are_joined() {
+        let spans = [(0..10, "en"), (10..20, "en"), (30..40, "en"), (40..50, "tr")].map(|(range_ms, tag)| Span {
+            range_ms,
+            language: tag.parse().unwrap(),
+            is_clear: true,
+        });
+        let ranges: Vec<_> = joined(spans.into()).into_iter().map(|span| span.range_ms).collect();
+        assert_eq!(ranges, [0..20, 30..40, 40..50]);
     }
 
     #[test]
