@@ -16,7 +16,7 @@ use triton_testkit::{clips, eventually};
 
 use super::{Figures, Room, latency};
 use crate::{
-    cases::speech::{Material, PARAKEET},
+    cases::speech::{LECTURE, Material, PARAKEET},
     harness::Bench,
 };
 
@@ -55,7 +55,11 @@ fn spoken_clip(bench: &Bench) -> anyhow::Result<PathBuf> {
 /// The median and the 95th percentile of the words' delays, the percentage of words that appear, and the picture's 95th percentile.
 fn measure(bench: &Bench, clip: &Path, model: &str) -> anyhow::Result<[f64; 4]> {
     let room = bench.runtime.block_on(open_room(model))?;
-    let words = spoken_words(&room, clip)?;
+    let mut words = spoken_words(&room, clip)?;
+    if bench.speech.speech_audio.is_none() {
+        // Correct captions do not have the words that Whisper has misheard.
+        words.retain(|(_, word)| LECTURE.split_whitespace().any(|said| letters(said) == *word));
+    }
     let watched = latency::watch(bench, clip, &room.rtmp_url, &room.stream_url)?;
     let [_, picture_p95] = latency::picture_delays(&watched, model)?;
     let (first, last) = watched.captions.first().zip(watched.captions.last()).context("there are no samples")?;

@@ -18,7 +18,7 @@ const PYTHON: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.run/faster-whispe
 const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/faster-whisper/reference.py");
 
 /// About a minute of speech, so that no window of 30 s hears a sentence twice.
-const LECTURE: &str = "Good morning, and welcome back. Today we follow a river from the mountains to the sea. \
+pub(crate) const LECTURE: &str = "Good morning, and welcome back. Today we follow a river from the mountains to the sea. \
     Most rivers begin as rain or melting snow. The water gathers in small streams, and these join to form larger ones. \
     Near its source, a river is steep and fast, so it can carry stones and cut a narrow valley. \
     Further down, the land becomes flat. The current slows, and the river drops the sand that it has carried. \
@@ -36,7 +36,7 @@ pub(crate) struct SpeechOptions {
     pub(super) speech_minutes: u32,
     /// A recording that the case `speech` repeats, instead of ffmpeg's synthetic voice
     #[arg(long, value_name = "FILE")]
-    speech_audio: Option<PathBuf>,
+    pub(crate) speech_audio: Option<PathBuf>,
 }
 
 /// A recording from which videos of any length are made.

@@ -13,8 +13,8 @@ use triton_api::{
 };
 use triton_testkit::WebService;
 
+pub(crate) use self::material::{LECTURE, Material, PARAKEET, SpeechOptions};
 use self::material::{MODEL, reference};
-pub(crate) use self::material::{Material, PARAKEET, SpeechOptions};
 use super::transcode::DEADLINE;
 use crate::{
     harness::Bench,
