@@ -1,4 +1,4 @@
-//! Writes the front of a file in GGUF 3 (<https://github.com/ggml-org/ggml/blob/master/docs/gguf.md>).
+//! Writes the front of a file in GGUF 3, a format that the project ggml specifies.
 
 use triton_speech_core::encoding::Encoding;
 
