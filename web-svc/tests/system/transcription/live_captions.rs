@@ -66,12 +66,10 @@ async fn broadcast_has_captions_until_a_cut_removes_its_live_generation() {
     room.end(&path).await;
     room.ready(&path).await;
     room.wait(&path, |video| video["captions"][0]["automatic"] == true).await;
-    let stored = || {
-        walk(&web.data_dir())
-            .iter()
-            .filter(|file| file.to_str().unwrap().contains("captions") && file.to_str().unwrap().contains("run-"))
-            .count()
-    };
+    // The tombstones of deleted blobs have the same names, in another folder.
+    let is_caption =
+        |file: &PathBuf| ["/blobs/", "captions", "run-"].iter().all(|part| file.to_str().unwrap().contains(part));
+    let stored = || walk(&web.data_dir()).into_iter().filter(is_caption).count();
     assert!(stored() > 0);
     owner.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 0, "end_ms": 2000}]}), 202).await;
     room.ready(&path).await;
