@@ -102,6 +102,13 @@ describe('a live player', () => {
     expect([edge.isFollowing, media.playbackRate]).toEqual([false, 1]);
   });
 
+  it('stays behind if a segment is listed before the browser reports the jump back', () => {
+    media.time_s = 0;
+    edge.update(edge.listed_s + SEGMENT_S);
+    media.emit('seeking');
+    expect([edge.isFollowing, media.currentTime]).toEqual([false, 0]);
+  });
+
   it('keeps the speed that the person chose until the edge is reached', () => {
     media.currentTime = 80;
     media.playbackRate = media.defaultPlaybackRate = 2;

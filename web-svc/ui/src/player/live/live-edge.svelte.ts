@@ -80,6 +80,8 @@ export class LiveEdge {
   #keepUp(media: HTMLVideoElement): void {
     // The default rate is the person's choice.
     if (media.defaultPlaybackRate < 1) return this.#leave(media);
+    // The event of a seek can arrive after the next manifest.
+    if (this.#hasGoneBack(media)) return this.#leave(media);
     if (!this.isFollowing && !this.#isNear(media)) return;
     this.isFollowing = true;
     const correction = this.#delay.correct(this.listed_s - media.currentTime);
@@ -97,9 +99,7 @@ export class LiveEdge {
     this.#stalled_ms = null;
     const joinAt_s = this.#delay.joinAt_s(this.listed_s);
     const isBeyond = media.currentTime > Math.max(joinAt_s, this.listed_s - TOO_CLOSE_S);
-    // The player itself skips small gaps, and only forwards.
-    const hasGoneBack = media.currentTime < this.#position_s && !this.#isNear(media);
-    if (hasGoneBack) this.#leave(media);
+    if (this.#hasGoneBack(media)) this.#leave(media);
     else if (isBeyond && this.listed_s > 0) media.currentTime = joinAt_s;
     this.#position_s = media.currentTime;
   }
@@ -107,6 +107,11 @@ export class LiveEdge {
   #leave(media: HTMLVideoElement): void {
     if (this.isFollowing) media.playbackRate = media.defaultPlaybackRate;
     this.isFollowing = false;
+  }
+
+  /** The player itself skips small gaps, and only forwards. */
+  #hasGoneBack(media: HTMLVideoElement): boolean {
+    return media.currentTime < this.#position_s && !this.#isNear(media);
   }
 
   #isNear(media: HTMLVideoElement): boolean {
