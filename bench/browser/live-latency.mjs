@@ -27,7 +27,11 @@ try {
   await (address.endsWith('.m3u8') ? openHlsJs(page) : openOurPage(page));
   await page.waitForFunction(() => document.querySelector('video')?.readyState >= 2, null, { timeout: START_TIMEOUT_MS });
   await page.evaluate(() => void document.querySelector('video').play());
-  for (const button of await page.getByRole('button', { name: /^Captions/ }).all()) await button.dispatchEvent('click');
+  for (const button of await page.getByRole('button', { name: /^Captions/ }).all()) {
+    await button.dispatchEvent('click');
+    // Without a graphics card, painting would take processor time from speech recognition. Real viewers have their own machines.
+    await page.evaluate(() => void (document.body.style.opacity = '0'));
+  }
   await sleep(SETTLE_MS);
   const samples = await page.evaluate(readFrames, seconds * 1000);
   if (sender.process.exitCode !== null) throw new Error('the sender has ended too early');

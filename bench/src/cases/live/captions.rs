@@ -42,8 +42,13 @@ pub(super) fn with_both_models(bench: &Bench) -> anyhow::Result<Figures> {
     Ok(figures)
 }
 
+/// The words of the last seconds do not count, so captions need a longer measurement than the picture.
+fn watched_seconds(bench: &Bench) -> u32 {
+    2 * bench.live.live_seconds
+}
+
 fn spoken_clip(bench: &Bench) -> anyhow::Result<PathBuf> {
-    let numbered = latency::numbered_clip(bench);
+    let numbered = latency::numbered_clip(bench, watched_seconds(bench));
     let speech = Material::new(bench)?.audio;
     let clip = numbered.with_file_name("spoken.flv");
     let inputs = ["-i", name(&numbered)?, "-stream_loop", "-1", "-i", name(&speech)?];
@@ -60,7 +65,7 @@ fn measure(bench: &Bench, clip: &Path, model: &str) -> anyhow::Result<[f64; 4]> 
         // Correct captions do not have the words that Whisper has misheard.
         words.retain(|(_, word)| LECTURE.split_whitespace().any(|said| letters(said) == *word));
     }
-    let watched = latency::watch(bench, clip, &room.rtmp_url, &room.stream_url)?;
+    let watched = latency::watch(watched_seconds(bench), clip, &room.rtmp_url, &room.stream_url)?;
     let [_, picture_p95] = latency::picture_delays(&watched, model)?;
     let (first, last) = watched.captions.first().zip(watched.captions.last()).context("there are no samples")?;
     let is_clear = |(end_s, word): &&(f64, String)| {

@@ -20,7 +20,7 @@ const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/browser/live-latency.
 const LEAD_SECONDS: u32 = 60;
 
 pub(super) fn beside_other_servers(bench: &Bench) -> anyhow::Result<Figures> {
-    let clip = numbered_clip(bench);
+    let clip = numbered_clip(bench, bench.live.live_seconds);
     let sides = [
         (["live-p50", "live-p95"], ours(bench, &clip, None).context("TritonTube")?),
         (["live-busy-p50", "live-busy-p95"], ours(bench, &clip, Some(&long_upload(&clip)?)).context("the upload")?),
@@ -31,13 +31,13 @@ pub(super) fn beside_other_servers(bench: &Bench) -> anyhow::Result<Figures> {
 }
 
 /// 720p30 with the settings of OBS. A bar at the top shows the number of each frame in 16 bits.
-pub(super) fn numbered_clip(bench: &Bench) -> PathBuf {
+pub(super) fn numbered_clip(bench: &Bench, watched_seconds: u32) -> PathBuf {
     let arguments = format!(
         "-filter_complex color=s=16x2:r=30,format=gray,geq=lum='255*mod(floor(N/pow(2,X)),2)',\
          scale=1280:48:flags=neighbor[bar];testsrc2=s=1280x720:r=30[picture];[picture][bar]overlay;sine=r=48000 \
          -t {} -c:v libx264 -preset veryfast -pix_fmt yuv420p -g 60 -sc_threshold 0 -bf 0 -b:v 2500k -maxrate 2500k \
          -bufsize 2500k -c:a aac -ac 2",
-        bench.live.live_seconds + LEAD_SECONDS
+        watched_seconds + LEAD_SECONDS
     );
     let clip = bench.scratch().join("numbered.flv");
     clips::generate(&clip, &arguments.split(' ').collect::<Vec<_>>());
@@ -87,12 +87,12 @@ pub(super) struct Watched {
 }
 
 fn measure(bench: &Bench, clip: &Path, rtmp_url: &str, address: &str) -> anyhow::Result<[f64; 2]> {
-    picture_delays(&watch(bench, clip, rtmp_url, address)?, address)
+    picture_delays(&watch(bench.live.live_seconds, clip, rtmp_url, address)?, address)
 }
 
-pub(super) fn watch(bench: &Bench, clip: &Path, rtmp_url: &str, address: &str) -> anyhow::Result<Watched> {
+pub(super) fn watch(seconds: u32, clip: &Path, rtmp_url: &str, address: &str) -> anyhow::Result<Watched> {
     let mut node = Command::new("node");
-    node.arg(SCRIPT).arg(clip).args([rtmp_url, &bench.live.live_seconds.to_string(), address]);
+    node.arg(SCRIPT).arg(clip).args([rtmp_url, &seconds.to_string(), address]);
     let output = node.stderr(Stdio::inherit()).output().context("cannot run node")?;
     ensure!(output.status.success(), "the browser's script ended with {}", output.status);
     Ok(serde_json::from_slice(&output.stdout)?)
