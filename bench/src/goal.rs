@@ -48,6 +48,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     WORKERS,
     PLAYER,
     LIVE,
+    LIVE_COSTS,
     LECTURES,
     SLIDES,
     CUTS,
@@ -142,10 +143,7 @@ const LIVE: Topic = Topic {
     title: "Live streams",
     method: "ffmpeg sends numbered frames in real time: 720p30 at 2.5 Mb/s, with a keyframe every 2 s. Chromium runs on \
              the same machine, and its picture is read five times a second for 30 s. It shows our watch page, or hls.js \
-             with its defaults for the other servers. They do not encode or record, and MediaMTX serves Low-Latency HLS. \
-             The other figures use a tiny picture and small caches. Viewers load HLS delta updates and new segments, \
-             and send no reports for the statistics. *Late* is after two hours of a broadcast, and *early* after a \
-             tenth of that. Processor time includes ffmpeg.",
+             with its defaults for the other servers. They do not encode or record, and MediaMTX serves Low-Latency HLS.",
     bound_heading: "Goal",
     goals: &[
         figure("live-p50", "time from the sender to the picture, median", Unbounded, "s"),
@@ -156,6 +154,17 @@ const LIVE: Topic = Topic {
         figure("live-mediamtx-p95", "its 95th percentile", Unbounded, "s"),
         figure("live-nginx-p50", "the median of nginx-rtmp", Unbounded, "s"),
         figure("live-nginx-p95", "its 95th percentile", Unbounded, "s"),
+    ],
+    remarks: &[],
+};
+
+const LIVE_COSTS: Topic = Topic {
+    title: "The costs of a broadcast",
+    method: "The broadcast has a tiny picture, and the service has small caches. Viewers load HLS delta updates and new \
+             segments, and send no reports for the statistics. *Late* is after two hours of a broadcast, and *early* \
+             after a tenth of that. Processor time includes ffmpeg.",
+    bound_heading: "Goal",
+    goals: &[
         figure("live-commits", "commits in 30 s of a broadcast without viewers", Unbounded, "commits"),
         figure("live-commits-added", "further commits with 500 viewers", AtMost(1.0), "commits"),
         ratio("live-segment", "processor time per segment with one viewer: late / early", AtMost(1.2)),
@@ -239,10 +248,10 @@ const SPEECH: Topic = Topic {
 const PARAKEET: Topic = Topic {
     title: "Parakeet and live captions",
     method: "The jobs are measured as those of `base`. Their processor time includes Whisper's detection of languages. For \
-             live captions, the 720p broadcast of the live streams gets the synthetic voice, and Chromium watches on the \
-             same two cores. A word's delay lasts from the picture at which it ends to the first caption that has it. \
-             Words count if they have four letters and do not recur within 30 s. A word that is misheard, skipped or more \
-             than 15 s late has not appeared.",
+             live captions, the 720p broadcast of the live streams gets the synthetic voice, and Chromium plays it for a \
+             minute on the same cores, without painting the page. A word's delay lasts from the picture at which it \
+             ends to the first caption that has it. Words count if they have at least four letters and do not recur \
+             within 30 s. A word that is misheard, skipped or more than 15 s late has not appeared.",
     bound_heading: "Goal",
     goals: &[
         figure("parakeet-cpu", "processor time of a job per second of audio", AtMost(0.6), "s"),
@@ -257,7 +266,10 @@ const PARAKEET: Topic = Topic {
         figure("captions-base-shown", "with `base`: words that appear", Unbounded, "%"),
         figure("captions-base-picture", "with `base`: 95th percentile of the picture's delay", AtMost(4.0), "s"),
     ],
-    remarks: &[],
+    remarks: &[
+        "Live windows overlap, so Parakeet needs about a whole core. If the encoder and the viewer leave less, \
+                the windows grow, and the words come later.",
+    ],
 };
 
 const BACKUP: Topic = Topic {

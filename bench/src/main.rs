@@ -90,9 +90,9 @@ fn main() -> anyhow::Result<()> {
         println!("\n== {}: {}", case.name, case.what);
         let more = (case.run)(&bench).with_context(|| format!("the case {}", case.name))?;
         println!("{}", result_tables::comparisons(&more.comparisons));
+        println!("{}", result_tables::topics(&more.findings));
         outcome.extend(more);
     }
-    println!("{}", result_tables::topics(&outcome.findings));
     if cli.only.is_none() {
         result_tables::write(&cli.out, &bench, &outcome)?;
     }

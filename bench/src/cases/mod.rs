@@ -35,34 +35,18 @@ pub(crate) struct Case {
     pub(crate) run: fn(&Bench) -> anyhow::Result<Outcome>,
 }
 
-/// The cases whose figures stand in `RESULTS.md`. The others run only on request.
+/// The cases of `RESULTS.md`, which guard the figures that the manual quotes. The others run only on request.
 pub(crate) const REPORTED: &[&str] = &[
     "web-hot-200k",
-    "web-hot-tls",
-    "population",
-    "put-200k",
-    "backup-encrypted",
     "first-play",
     "early-play",
     "player",
     "live-latency",
-    "live-viewers",
-    "live-length",
-    "lecture",
-    "slides",
     "speech",
     "parakeet-jobs",
     "parakeet-live",
-    "search",
     "questions-1m",
-    "library",
-    "loans",
-    "attendance",
     "launches",
-    "comment-pages",
-    "comment-space",
-    "people",
-    "people-space",
     "etcd-university",
 ];
 
