@@ -1,6 +1,6 @@
 # `make` lists the targets. Most of them run a script in scripts/.
 .DEFAULT_GOAL := help
-.PHONY: help run test test-system test-release test-all test-changed test-ffmpeg7 fault check check-deps fmt bench package image cluster stop compose-up compose-down compose-test openapi clean
+.PHONY: help run test test-system test-release test-all test-changed test-ffmpeg7 fault check check-deps fmt bench package image cluster stop compose-up compose-down compose-test openapi pictures clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -67,6 +67,9 @@ compose-test: ## Build the images, start the cluster, play a video through it, a
 openapi: ## Regenerate openapi/*.json from the code, and lint them
 	cargo xtask openapi
 	@scripts/lint-openapi.sh
+
+pictures: ## Make the pictures of the manual from the real product, with generated lessons
+	@scripts/pictures.sh
 
 clean: stop ## Remove all build output, and keep data/
 	cargo clean
