@@ -75,6 +75,7 @@ WORKDIR /src/web-svc/ui
 COPY web-svc/ui/package.json web-svc/ui/package-lock.json ./
 RUN npm ci
 COPY web-svc/ui/ ./
+COPY docs/ /src/docs/
 RUN npm run build
 
 # Debian updates `rustc-web` for its browsers. Its `rustc` is too old for this workspace.

@@ -10,7 +10,8 @@ if [ package-lock.json -nt node_modules/.package-lock.json ]; then
   say "Fetching the page's packages"
   npm ci
 fi
-sources=(src public messages project.inlang index.html package-lock.json vite.config.ts compression.ts head-start.ts translations.ts)
+sources=(src public messages project.inlang index.html package-lock.json vite.config.ts compression.ts head-start.ts translations.ts
+  manual.ts ../../docs)
 generated=(-path src/paraglide -o -name schema.d.ts)
 if [ ! -e dist/index.html ] || [ -n "$(find "${sources[@]}" \( "${generated[@]}" \) -prune -o -newer dist/index.html -print)" ]; then
   say "Building the page"

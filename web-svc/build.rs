@@ -53,14 +53,17 @@ fn version_of(program: &str) -> Result<String, String> {
 
 /// Builds in a copy of the source, so that the packages of npm do not stay in cargo's checkout.
 fn build_page() -> Result<(), String> {
-    let copy = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?).join("ui");
-    remove_folder(&copy)?;
+    let source = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?).join("source");
+    let copy = source.join("web-svc/ui");
+    remove_folder(&source)?;
+    copy_folder(Path::new("../docs"), &source.join("docs"))
+        .map_err(|error| format!("cannot copy the manual: {error}"))?;
     copy_folder(Path::new("ui"), &copy).map_err(|error| format!("cannot copy its source: {error}"))?;
     // With `NODE_ENV=production`, npm would leave out Vite.
     npm(&copy, &["ci", "--include=dev", "--no-audit", "--no-fund"])?;
     npm(&copy, &["run", "build"])?;
     publish(&copy.join("dist")).map_err(|error| format!("cannot write {PAGE}: {error}"))?;
-    remove_folder(&copy)
+    remove_folder(&source)
 }
 
 fn npm(folder: &Path, arguments: &[&str]) -> Result<(), String> {

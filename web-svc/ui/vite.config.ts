@@ -3,6 +3,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 import { compression } from './compression.ts';
 import { headStart } from './head-start.ts';
+import { MANUAL, manual } from './manual.ts';
 import { translations } from './translations.ts';
 
 /** `npm run dev` uses this web-svc. In production, web-svc serves the page itself. */
@@ -12,6 +13,7 @@ export default defineConfig({
   plugins: [
     paraglideVitePlugin({ project: './project.inlang', outdir: './src/paraglide', emitReadme: false }),
     translations(),
+    manual(),
     svelte(),
     headStart(),
     compression(),
@@ -42,6 +44,7 @@ export default defineConfig({
     },
   },
   server: {
+    fs: { allow: ['.', MANUAL] },
     proxy: { '/api': server, '/media': server, '/g': server, '/manifest.webmanifest': server, '/app-icon.svg': server },
   },
 });

@@ -51,5 +51,6 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   'embed-collection': () => import('./embed/EmbedCollection.svelte'),
   'embed-collection-link': () => import('./embed/EmbedCollection.svelte'),
   'hand-in': () => import('./hand-in/HandIn.svelte'),
+  help: () => import('./help/Help.svelte'),
   unknown: () => import('./shell/Unknown.svelte'),
 };

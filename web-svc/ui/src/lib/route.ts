@@ -45,6 +45,7 @@ export type Route =
   | { page: 'platforms' }
   | { page: 'join' }
   | { page: 'account' }
+  | { page: 'help'; name?: string; anchor?: string }
   | { page: 'unknown' };
 
 const DESK_TABS = ['assignments', 'questions', 'people'] as const;
@@ -120,6 +121,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const path = withoutCourse(pathname.length > 1 ? pathname.replace(/\/+$/, '') : pathname);
   const query = new URLSearchParams(search);
   const q = query.get('q')?.trim() ?? '';
+  const help = /^\/help(?:\/(.+))?$/.exec(path);
+  if (help) return { page: 'help', name: help[1], anchor: hash.slice(1) || undefined };
   switch (path) {
     case '/':
     case '':

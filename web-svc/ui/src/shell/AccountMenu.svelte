@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
+  import { CircleQuestionMark, LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
   import { MediaQuery } from 'svelte/reactivity';
   import { explain } from '../api/problem';
   import Avatar from '../components/Avatar.svelte';
@@ -56,12 +56,13 @@
     const withoutTab = isPhone.current ? places().main.filter((place) => !place.isInBar) : [];
     const links: MenuEntry[] = withoutTab.map(({ name, icon, path }) => ({ label: name, icon, href: path }));
     if (session.open) links.push({ label: m.shell_protect(), icon: ShieldCheck, href: '/setup' });
+    links.push({ label: m.shell_help(), icon: CircleQuestionMark, href: '/help' });
     if (site.current.legal_url) links.push({ label: m.shell_legal(), icon: Scale, href: site.current.legal_url });
     if (user) {
       links.push({ label: m.shell_your_account(), icon: Settings, href: '/account' });
       links.push({ label: m.shell_sign_out(), icon: LogOut, onSelect: () => void signOut() });
     }
-    return links.length > 0 ? ['line', ...links] : [];
+    return ['line', ...links];
   }
 
   async function signOut(): Promise<void> {
