@@ -151,6 +151,8 @@ install_packages() {
 node_is_new_enough() {
   local version
   version=$(node --version 2>/dev/null) || return 1
+  # Vite does not support the versions from 21.0 to 22.11 either.
+  [[ ! "$version" =~ ^v(21|22\.([0-9]|1[01]))\. ]] || return 1
   [ "$(printf '%s\n' "$NODE_OLDEST" "${version#v}" | sort -V | head -n1)" = "$NODE_OLDEST" ]
 }
 
