@@ -1,6 +1,7 @@
 """Prints the slowest tests, the time of each stage, and the causes of failures, from the reports of test.sh."""
 
 import html
+import re
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -81,7 +82,10 @@ def read_test(case: ElementTree.Element) -> Test:
 def cause_of(failure: ElementTree.Element) -> str:
     # Node.js escapes the message twice.
     message = html.unescape(failure.get("message") or failure.text or "")
-    return " ".join(message.split())[:CAUSE_LETTERS_MAX]
+    cause = " ".join(message.split())[:CAUSE_LETTERS_MAX]
+    # Playwright's message does not say which assertion has failed.
+    place = re.search(r"^\s+at .*/([\w-]+\.spec\.mjs:\d+)", failure.text or "", re.MULTILINE)
+    return f"{cause} ({place[1]})" if place else cause
 
 
 def budget_of(stages: list[Stage]) -> int:
