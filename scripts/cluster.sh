@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a cluster on this machine. `cluster.sh start` starts one web-svc and four storage-svc, `cluster.sh stop` stops them. Data is
-# in data/cluster, process ids and logs are in .run.
+# in data/cluster, process ids and logs are in .run. PROGRAMS=FOLDER uses built programs.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 WEB_PORT="${WEB_PORT:-8080}"
@@ -40,13 +40,17 @@ await() {
   fail "$1 is not ready on port $2; its log is $PIDS/$1.log"
 }
 
-start() {
-  local profile="${PROFILE:-release}" urls=() port
-  BIN="$TARGET/$([ "$profile" = release ] && echo release || echo debug)"
+build() {
   scripts/install.sh run
   scripts/ui.sh
-  say "Building ($profile)"
-  cargo build --locked --profile "$profile" --package web-svc --package storage-svc --package admin-cli
+  say "Building ($1)"
+  cargo build --locked --profile "$1" --package web-svc --package storage-svc --package admin-cli
+}
+
+start() {
+  local profile="${PROFILE:-release}" urls=() port
+  BIN="${PROGRAMS:-$TARGET/$([ "$profile" = release ] && echo release || echo debug)}"
+  [ -n "${PROGRAMS:-}" ] || build "$profile"
   mkdir -p "$CLUSTER_DIR" "$PIDS"
   for port in "${NODE_PORTS[@]}"; do
     launch "storage-svc-$port" storage-svc --listen "127.0.0.1:$port" "$CLUSTER_DIR/node-$port"
@@ -60,7 +64,7 @@ start() {
   printf 'web-svc      http://127.0.0.1:%s\n' "$WEB_PORT"
   printf 'storage-svc  %s\n' "${urls[@]}"
   printf 'logs         %s/*.log\n' "$PIDS"
-  [ "${TRITON_SPEECH_MODEL:-}" = off ] || build_speech "$profile"
+  [ "${TRITON_SPEECH_MODEL:-}" = off ] || [ -n "${PROGRAMS:-}" ] || build_speech "$profile"
 }
 
 # build_speech PROFILE: the build continues after this script, and ends with web-svc.

@@ -79,9 +79,10 @@ path_changed() {
     docs/run/etcd.md) rust_tests 'test(etcd_operation::)' ;;
     # A test runs the compose file of this guide.
     docs/run/install.md) stages+=(build package) ;;
-    README.md | docs/*.md) stages+=(build commands) ;;
+    README.md | scripts/cluster.sh | scripts/readme-cluster.sh) stages+=(check build cluster-commands) ;;
+    docs/*.md) stages+=(build commands) ;;
     *.md | docs/* | bench/*.svg | LICENSE-*) ;;
-    web-svc/ui/tests/unit/*) stages+=(check) ;;
+    web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | scripts/pictures.sh) stages+=(check) ;;
     web-svc/ui/tests/browser/*) stages+=(check build journey browser checkers) ;;
     web-svc/ui/*) stages+=(check build journey browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
@@ -90,7 +91,7 @@ path_changed() {
     compose.yaml | scripts/compose.sh) stages+=(check build containers) ;;
     deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(check build containers package) ;;
     scripts/check.sh | scripts/lint.sh | scripts/linters/*) stages+=(check) ;;
-    scripts/bench.sh | scripts/cluster.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh | scripts/speech.sh) stages+=(check) ;;
+    scripts/bench.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh | scripts/speech.sh) stages+=(check) ;;
     openapi/*)
       rust_tests 'package(xtask)'
       stages+=(openapi promises checkers)

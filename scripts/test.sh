@@ -18,6 +18,7 @@ readonly STAGES=(
   'test-system install-system 180 beside'
   'test-system build-system 210'
   'test-system promises 150'
+  'test-system cluster-commands 45'
   'test-system integration 930'
   'test-system ffmpeg7-cuts 60'
   'test-system short-faults 120'
@@ -67,6 +68,8 @@ stage_build_system() {
 }
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
+
+stage_cluster_commands() { with_quick_ffmpeg scripts/readme-cluster.sh; }
 
 stage_integration() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
 
