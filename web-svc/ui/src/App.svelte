@@ -34,7 +34,7 @@
   const PLAYS_ON: Route['page'][] = ['watch', 'guest-collection'];
 
   /** Pages that need no account. Those of embedded players do not either. */
-  const WITHOUT_ACCOUNT: Route['page'][] = ['login', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in'];
+  const WITHOUT_ACCOUNT: Route['page'][] = ['login', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in', 'help'];
 
   /** The page in the document. It stays until the code of the next one has arrived. */
   let shown: { route: Route; path: string; Page: Component<Route> } | null = $state.raw(null);
