@@ -33,8 +33,9 @@ bash -euxc "$(head -n 1 <<<"$commands")"
 clip 512x288 "$SCRATCH/clip.mp4"
 tritonctl video upload "$SCRATCH/clip.mp4"
 id=$(curl --fail --silent "$TRITON_SERVER/api/v1/videos" | jq -r '.items[0].id')
-plays -re &
+until [ -e "$SCRATCH/done" ]; do plays -readrate 4; done &
 viewer=$!
 while read -r command; do bash -euxc "$command" </dev/null; done < <(tail -n +2 <<<"$commands")
+touch "$SCRATCH/done"
 wait "$viewer"
 plays

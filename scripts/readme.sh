@@ -22,6 +22,17 @@ blocks() {
        END { if (mark) fail_at_mark() }' "${DOCUMENTS[@]}"
 }
 
+# Most other blocks need more machines or an outside service. Our programs must at least know their commands and flags.
+check_flags() {
+  local words
+  # shellcheck disable=SC2016 # the backticks are Markdown
+  sed -n '/^ *```sh$/,/^ *```$/p' docs/*/*.md | sed -e :more -e '/\\$/ { N; s/\\\n//; b more }' |
+    sed -nE 's/^ *([A-Z_]+=\S+ )*((tritonctl|web-svc|storage-svc) [^#|<>&;]*).*/\2 --help/p' |
+    while read -r words; do
+      if [[ "$(xargs env <<<"$words" 2>&1)" =~ error:\ (unexpected|unrecognized) ]]; then fail "the manual is wrong: ${words% --help}"; fi
+    done
+}
+
 commands=$(blocks)
 [ -n "$commands" ] || fail "no document has a block marked <!-- run -->"
 if [ "${1:-}" = --print ]; then
@@ -33,6 +44,7 @@ source scripts/server.sh
 start_server
 # Prepare what a reader has: the programs, a clip and a server at the documented address.
 export PATH="$TARGET/debug:$PATH" TRITON_SERVER="http://$ADDRESS"
+check_flags
 cd "$SCRATCH" || exit
 printf '%s\n' "${commands//127.0.0.1:8080/$ADDRESS}" >commands.sh
 bash -euxo pipefail commands.sh

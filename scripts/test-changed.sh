@@ -80,8 +80,8 @@ path_changed() {
     # A test runs the compose file of this guide.
     docs/run/install.md) stages+=(build package) ;;
     README.md | scripts/cluster.sh | scripts/readme-cluster.sh) stages+=(check build cluster-commands) ;;
-    docs/*.md) stages+=(build commands) ;;
-    *.md | docs/* | bench/*.svg | LICENSE-*) ;;
+    docs/*) stages+=(build commands) ;;
+    *.md | bench/*.svg | LICENSE-*) ;;
     web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | scripts/pictures.sh) stages+=(check) ;;
     web-svc/ui/tests/browser/*) stages+=(check build journey browser checkers) ;;
     web-svc/ui/*) stages+=(check build journey browser) ;;
