@@ -35,7 +35,7 @@ pub(crate) struct Case {
     pub(crate) run: fn(&Bench) -> anyhow::Result<Outcome>,
 }
 
-/// The cases of `RESULTS.md`, which guard the figures that the manual quotes. The others run only on request.
+/// The cases of `RESULTS.md`, which guard the README's figures and the captions. The others run only on request.
 pub(crate) const REPORTED: &[&str] = &[
     "web-hot-200k",
     "first-play",
