@@ -26,6 +26,7 @@
 
     :is(h2, h3) {
       margin-top: var(--space-8);
+      scroll-margin-top: calc(var(--topbar) + var(--space-4));
     }
 
     h3 {

@@ -16,6 +16,7 @@
     {#if session.mayUpload}
       <p>{m.home_empty_upload()}</p>
       <a class="button primary" href="/upload"><Icon icon={Upload} />{m.home_upload_first()}</a>
+      <a class="button" href="/help">{m.shell_help()}</a>
     {:else if session.signedOut}
       <p>{m.home_empty_signed_out()}</p>
       <a class="button primary" href={loginPath()}>{m.shell_sign_in()}</a>

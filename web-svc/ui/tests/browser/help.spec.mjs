@@ -22,6 +22,8 @@ test('Help leads to the guides and their pictures, also before signing in', asyn
     await admin.context.clearCookies();
     await admin.visit('/help/reference/flags#tritonctl');
     await expect(article.locator('#tritonctl')).toBeInViewport();
+    const bar = await page.getByRole('banner').boundingBox();
+    expect((await article.locator('#tritonctl').boundingBox()).y, 'the top bar does not hide it').toBeGreaterThan(bar.height);
     await admin.picture('help-reference');
   });
 
