@@ -27,7 +27,7 @@ check_flags() {
   local words
   # shellcheck disable=SC2016 # the backticks are Markdown
   sed -n '/^ *```sh$/,/^ *```$/p' docs/*/*.md | sed -e :more -e '/\\$/ { N; s/\\\n//; b more }' |
-    sed -nE 's/^ *([A-Z_]+=\S+ )*((tritonctl|web-svc|storage-svc) [^#|<>&;]*).*/\2 --help/p' |
+    sed -nE 's/ \.\.\.//; s/^ *([A-Z_]+=\S+ )*((tritonctl|web-svc|storage-svc) [^#|<>&;]*).*/\2 --help/p' |
     while read -r words; do
       if [[ "$(xargs env <<<"$words" 2>&1)" =~ error:\ (unexpected|unrecognized) ]]; then fail "the manual is wrong: ${words% --help}"; fi
     done
