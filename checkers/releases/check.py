@@ -23,11 +23,14 @@ INSTALLATIONS_AT_ONCE = 4
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bin_dir", type=Path, help="the folder with the programs, built from this checkout")
-    bin_dir = parser.parse_args().bin_dir.resolve()
+    parser.add_argument("--release", default="*", metavar="COMMIT", help="check only this archive")
+    parser.add_argument("--only", default="*", metavar="PATTERN", help="run only these checks, such as 'school*'")
+    args = parser.parse_args()
+    bin_dir = args.bin_dir.resolve()
     # Also stop the services if the check is told to end.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("promises: FAILED, stopped before the end"))
 
-    archives = sorted(HERE.glob("frozen/*.tar.gz"), key=lambda archive: -archive.stat().st_size)
+    archives = sorted(HERE.glob(f"frozen/{args.release}.tar.gz"), key=lambda archive: -archive.stat().st_size)
     if not archives:
         sys.exit("promises: FAILED, there is no frozen release")
     with tempfile.TemporaryDirectory(prefix="tritontube-frozen-") as work:
@@ -37,12 +40,16 @@ def main():
                 pool.submit(check_copy, shared, archive, name, check)
                 for archive in archives
                 for name, check in checks_of(read_member(shared, archive, "expected.json"))
+                if fnmatch.fnmatch(name, args.only)
             ]
-            results = [check_cli(shared, archive) for archive in archives] + [task.result() for task in running]
+            results = [check_cli(shared, archive) for archive in archives if fnmatch.fnmatch("commands", args.only)]
+            results += [task.result() for task in running]
         finally:
             STOPPING.set()
             pool.shutdown(cancel_futures=True)
-    return report(results, len(archives))
+    if not results:
+        sys.exit(f"promises: FAILED, no check matches {args.only}")
+    return report(results, len(archives), is_complete=args.release == args.only == "*")
 
 
 def check_copy(shared, archive, name, check):
@@ -66,7 +73,7 @@ def read_member(programs, archive, name):
     return json.loads(programs.tool("tar", "--extract", "--to-stdout", "--file", archive, name))
 
 
-def report(results, releases):
+def report(results, releases, is_complete):
     found = [line for result in results for line in result.lines]
     count = sum(result.count for result in results)
     lines = (HERE / "known-breaks.txt").read_text(encoding="utf-8").splitlines()
@@ -74,7 +81,8 @@ def report(results, releases):
     matches = {pattern: fnmatch.filter(found, pattern) for pattern in patterns}
     known = set().union(*matches.values())
     problems = [f"BROKEN {line}" for line in found if line not in known]
-    problems += [f"UNUSED in known-breaks.txt: {pattern}" for pattern in patterns if not matches[pattern]]
+    if is_complete:
+        problems += [f"UNUSED in known-breaks.txt: {pattern}" for pattern in patterns if not matches[pattern]]
     for problem in problems:
         print(problem)
     print(
