@@ -56,7 +56,9 @@ def check_copy(shared, archive, name, check):
     findings = Findings(archive.name.removesuffix(".tar.gz"))
     with findings.step(name), tempfile.TemporaryDirectory(dir=shared.folder) as folder:
         programs = Programs(shared.bin_dir, folder)
-        programs.tool("tar", "--extract", "--no-same-owner", "--file", archive)
+        # The nodes of the cluster have thousands of folders, which take a second to extract.
+        excluded = [] if name == "cluster" else ["--anchored", "--exclude=cluster"]
+        programs.tool("tar", "--extract", "--no-same-owner", *excluded, "--file", archive)
         check(findings, programs, read_json(programs.folder / "expected.json"))
     return findings
 

@@ -41,12 +41,14 @@ SAMPLES = {
     "--rtmp-host": "live.example.com live.example.com:1935",
     "--acme-directory": "https://acme.example.com/directory",
     "--smtp-url": "smtp://mail.example.com smtps://videos@mail.example.com",
+    "--smtp-oauth-url": "https://login.example.com/token",
     "--mail-from": "videos@example.com",
     "--webhook-allow": "10.0.0.0/8",
     "TIME": "2026-07-12",
     "DAY": "2126-07-12",
     "--slides": "on off",
-    "--speech-model": "auto tiny base small off",
+    "--live-captions": "on off",
+    "--speech-model": "auto tiny base small parakeet off",
     **dict.fromkeys(["--video", "--collection", "--reply-to", "VIDEO", "FILE_ID"], UNKNOWN_ID),
 }
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from command_line import describe_cli, describe_tritonctl
 from freezing.descriptions import describe_people, describe_video
 from freezing.lasting import lasting, make_lasting
+from freezing.sample_cluster import freeze_cluster
 from freezing.sample_installation import (
     PART_BYTES,
     Videos,
@@ -24,6 +25,7 @@ from freezing.sample_installation import (
 )
 from freezing.sample_library import store_library
 from freezing.sample_school import freeze_school
+from freezing.sample_studio import freeze_studio
 from metric_names import current_metrics
 from programs import Programs, output_of, send_upload
 from stored.video_files import sha256
@@ -74,6 +76,8 @@ def freeze(programs, commit, work):
         describe_interface("storage-svc", "storage", node)
     expected["videos"] = list(videos.values())
     expected["school"] = freeze_school(programs.bin_dir, out / "school", work)
+    expected["studio"] = freeze_studio(programs.bin_dir, out / "studio", work)
+    expected["cluster"] = freeze_cluster(programs.bin_dir, out / "cluster", videos.clips)
     bucket, cli = freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), describe_cli(programs)
     for name, value in {"expected": expected, "metrics": metrics, "cli": cli, "bucket": bucket}.items():
         (out / f"{name}.json").write_text(json.dumps(value, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")

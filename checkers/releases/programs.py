@@ -92,7 +92,7 @@ class Programs:
                     process.wait()
 
     @contextlib.contextmanager
-    def serve(self, program, *args, env=None, crashes=False):
+    def serve(self, program, *args, env=None, crashes=False, listen=ANY_PORT):
         client = Client(None)
 
         def is_ready(output):
@@ -101,7 +101,7 @@ class Programs:
             return client.address and client.status("/readyz") == 200
 
         env = {"TRITON_SPEECH_MODEL": "off", "TRITON_SLIDES": "off", **(env or {})}
-        with self.running(self.bin_dir / program, ["--listen", ANY_PORT, *args], is_ready, env, crashes):
+        with self.running(self.bin_dir / program, ["--listen", listen, *args], is_ready, env, crashes):
             yield client
 
     def web(self, data_dir, *args, **options):
@@ -191,12 +191,12 @@ def wait_until_packed(admin):
     wait_for("the packing", lambda: not re.search(rb'"key":"(track|position)/', admin.get(path)))
 
 
-def free_address():
+def free_address(host="127.0.0.1"):
     while UNUSED_PORTS:
         port = UNUSED_PORTS.pop()
         with socket.socket() as probe, contextlib.suppress(OSError):
-            probe.bind(("127.0.0.1", port))
-            return f"127.0.0.1:{port}"
+            probe.bind((host, port))
+            return f"{host}:{port}"
     raise Failure("there is no free port")
 
 

@@ -20,7 +20,7 @@ def lasting(key, value):
         "invitation": ("expires_at", FAR_FUTURE),
         "outbox": ("expires_at", FAR_FUTURE),
         "grade": ("expires_at", FAR_FUTURE),
-        "video": ("replaced_at|deleted_at", FAR_FUTURE),
+        "video": ("replaced_at|deleted_at|early_superseded_at", FAR_FUTURE),
         "cluster": ("destination", "/mnt/backup"),
     }.get(key.partition("/")[0], (None, None))
     return re.sub(rf'"({field})":"[^"]*"', rf'"\1":"{text}"', value) if field else value

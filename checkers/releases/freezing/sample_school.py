@@ -8,10 +8,10 @@ import shutil
 from freezing.descriptions import describe_person, describe_video
 from freezing.interrupted_work import describe_interrupted_work, interrupt_work, queue_messages
 from freezing.lasting import FAR_FUTURE, make_lasting
-from freezing.sample_installation import Videos, make_clip, token_of, wait_until_ready
+from freezing.sample_installation import SUBRIP, Videos, make_clip, token_of, wait_until_ready
 from peers.authenticator import current_code
 from peers.surroundings import encoder_arguments, surroundings
-from programs import Programs, output_of, wait_for, wait_until_packed
+from programs import Client, Programs, output_of, send_upload, wait_for, wait_until_packed
 from stored.school_contents import grades_of
 from stored.video_files import sha256
 
@@ -32,6 +32,9 @@ def freeze_school(bin_dir, folder, work):
             paths = store_lessons(anonymous, videos, school)
             paths["tina"] += store_stream(peers, anonymous, videos, school)
             store_course(peers, anonymous, videos, school)
+            store_descriptions(anonymous, videos, school)
+            for name, more in store_assignment(anonymous, videos, school).items():
+                paths[name] += more
             wait_until_packed(anonymous.signed_in(school["people"][0]))
         make_lasting(folder / "data/catalog.db")
         with peers.web("data", "--transcode-slots", "1", crashes=True) as anonymous:
@@ -141,6 +144,41 @@ def store_lessons(anonymous, videos, school):
         ],
         "paul": [comments, f"{path}/slides"],
         "rosa": [comments, f"/api/v1/collections/{borrower}/videos"],
+    }
+
+
+def store_descriptions(anonymous: Client, videos: Videos, school: dict) -> None:
+    """Adds audio descriptions, and captions in the same language, which must stay apart from them."""
+    tina = anonymous.signed_in(school["people"][1])
+    for kind, text in {"descriptions": "A leaf turns to the sun.", "captions": "Look at this."}.items():
+        path = f"/api/v1/videos/{videos['slides']['id']}/{kind}/en"
+        tina.succeed("PUT", path, SUBRIP.format(text).encode(), {"Content-Type": "application/x-subrip"})
+
+
+def store_assignment(anonymous: Client, videos: Videos, school: dict) -> dict[str, list[str]]:
+    """Paul hands in and gets feedback, and Rosa is missing. Returns the paths that show this."""
+    tina, paul = (anonymous.signed_in(person) for person in school["people"][1:3])
+    new = {"title": "Project week", "visibility": "private", "shared_with": {"groups": [CLASS, "8b"]}}
+    collection = tina.json("/api/v1/collections", "POST", new)["id"]
+    path = f"/api/v1/collections/{collection}"
+    links = f"{path}/hand-in-links"
+    link = tina.json(links, "POST", {"name": "Explain a cell", "listed": True, "expires_at": FAR_FUTURE})
+    token = token_of(link)
+    clip = videos.clips["broadcast"]
+    video = send_upload(paul, clip, len(clip), "My cell", {"Hand-In-Token": token})
+    video_path = videos.note(tina, "handed in", "broadcast", video)
+    wait_for("the slides", lambda: tina.json(f"{video_path}/slides")["state"] != "reading")
+
+    comments = f"{video_path}/comments"
+    feedback = tina.json(comments, "POST", {"collection": collection, "text": "Name the nucleus.", "private": True})
+    paul.json(comments, "POST", {"collection": collection, "text": "I will.", "reply_to": feedback["id"]})
+    missing = f"{links}/{link['id']}/missing"
+    assert len(tina.json(missing)["missing"]) == 1
+    school["assignment"] = {"token": token, "missing": missing, "video": video}
+    return {
+        "tina": [path, links, missing, comments],
+        "paul": [path, f"/api/v1/hand-in-links/{token}", comments],
+        "rosa": [path],
     }
 
 

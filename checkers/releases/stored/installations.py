@@ -6,8 +6,10 @@ from api_documents import check_document
 from command_line import check_tritonctl
 from metric_names import check_metrics
 from programs import output_of, read_json, wait_until_packed
+from stored.cluster import check_cluster
 from stored.contents import as_administrator, check_first_accounts, check_installation, check_plays, check_upload
 from stored.school_installations import check_school_backup, check_school_data, check_school_export
+from stored.studio import check_studio_backup, check_studio_data, check_studio_export
 
 
 def checks_of(expected):
@@ -16,6 +18,12 @@ def checks_of(expected):
         yield "school", check_school_data
         yield "school's encrypted backup", check_school_backup
         yield "school's export", check_school_export
+    if "cluster" in expected:
+        yield "cluster", check_cluster
+    if "studio" in expected:
+        yield "studio", check_studio_data
+        yield "studio's backup", check_studio_backup
+        yield "studio's export", check_studio_export
     for number in expected.get("backups", []):
         yield f"backup {number}", functools.partial(check_backup, number=number)
     if expected.get("has_etcd_and_s3"):

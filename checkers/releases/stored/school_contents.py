@@ -6,10 +6,10 @@ import socket
 import ssl
 import zipfile
 
-from findings import without
+from findings import Findings, without
 from peers.authenticator import current_code
 from peers.surroundings import HOST, encoder_arguments
-from programs import DEADLINE_SECONDS, wait_for
+from programs import DEADLINE_SECONDS, Client, send_upload, wait_for
 from stored.contents import as_administrator, check_addresses, check_people, check_videos
 from stored.video_files import sha256
 
@@ -33,6 +33,21 @@ def check_school(findings, peers, anonymous, school, where):
         check_course(findings, peers.platform, anonymous, admin, school["course"], what)
     with findings.step(what := f"{where}: stream"):
         check_stream(findings, peers.programs, anonymous, admin, school["stream"], what)
+    if "assignment" in school:
+        with findings.step(what := f"{where}: assignment"):
+            check_assignment(findings, anonymous, admin, school, what)
+
+
+def check_assignment(findings: Findings, anonymous: Client, admin: Client, school: dict, what: str) -> None:
+    """The missing pupil cannot read the other one's feedback, and can still hand in."""
+    assignment = school["assignment"]
+    rosa = anonymous.signed_in(school["people"][3])
+    path = f"/api/v1/videos/{assignment['video']}"
+    status = rosa.status(f"{path}/comments")
+    findings.expect(status == 404, f"{what}: the feedback returns {status} to another pupil")
+    clip = admin.get(f"{path}/download")
+    send_upload(rosa, clip, len(clip), "Late", {"Hand-In-Token": assignment["token"]})
+    findings.expect_kept([], admin.json(assignment["missing"])["missing"], f"{what}: missing pupils")
 
 
 def check_second_factor(findings, anonymous, frozen, what):

@@ -11,10 +11,11 @@ def files_of(client, video):
     """The addresses of a video's files, by the place that names them."""
     playback = video["playback"]
     pictures = {playback["poster"], playback["storyboard"], urljoin(playback["storyboard"], "storyboard.jpg")}
+    texts = video["captions"] + video.get("descriptions", [])
     return {
         "hls": hls_files(client, playback["hls"]),
         "dash": dash_files(client, playback["dash"]),
-        "record": pictures | {caption["url"] for caption in video["captions"]},
+        "record": pictures | {text["url"] for text in texts},
     }
 
 

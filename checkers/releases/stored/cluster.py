@@ -1,0 +1,61 @@
+"""Opens the cluster of a release. It has several nodes on each IP address, and no zones."""
+
+import contextlib
+import socket
+from collections.abc import Iterator
+
+from findings import Findings
+from programs import Client, Programs, wait_for
+from stored.contents import check_video
+
+
+def check_cluster(findings: Findings, programs: Programs, expected: dict) -> None:
+    cluster = expected["cluster"]
+    programs = Programs(programs.bin_dir, programs.folder / "cluster")
+    with running_cluster(programs, cluster["addresses"]) as (web, nodes):
+        check_video(findings, web, cluster["video"], "cluster: video", is_encoded_again=False)
+        wait_until_settled(web, nodes)
+        for node in nodes:
+            findings.expect_kept(cluster["layout"], layout_of(node), f"cluster: layout of {node.address}")
+
+
+@contextlib.contextmanager
+def running_cluster(programs: Programs, addresses: dict[str, str]) -> Iterator[tuple[Client, list[Client]]]:
+    """`addresses` has the address for each node's folder. They never change, because the layout contains them."""
+    env = {"TRITON_TEST_LOOPBACK_MACHINES": "1"}
+    with socket.socket(socket.AF_UNIX) as lock, contextlib.ExitStack() as stack:
+        wait_for("the end of another check of a cluster", lambda: try_lock(lock))
+        nodes = []
+        for folder, address in addresses.items():
+            nodes.append(stack.enter_context(programs.serve("storage-svc", folder, listen=address, env=env)))
+        urls = ",".join(f"http://{node.address}" for node in nodes)
+        web = stack.enter_context(programs.web("data", "--storage", urls, env=env))
+        wait_until_settled(web, nodes)
+        yield web, nodes
+
+
+def try_lock(lock: socket.socket) -> bool:
+    """Two runs on one machine need the same ports. Like a port, this name is free again when its process ends."""
+    with contextlib.suppress(OSError):
+        lock.bind("\0tritontube-frozen-cluster")
+        return True
+    return False
+
+
+def wait_until_settled(web: Client, nodes: list[Client]) -> None:
+    """Waits until no rebalance runs, and all nodes serve with the layout of the web service."""
+
+    def is_settled() -> bool:
+        status = web.json("/api/v1/admin/cluster")
+        if status["phase"] != "stable" or status["partitions_degraded"] != 0:
+            return False
+        states = (node.json("/v1/node") for node in nodes)
+        return all(state["epoch"] == status["epoch"] and not state["reconciling"] for state in states)
+
+    wait_for("a settled cluster", is_settled)
+
+
+def layout_of(node: Client) -> dict:
+    """The table becomes text, so that a change is one finding and not a thousand."""
+    layout = node.json("/v1/layout")["current"]
+    return {**layout, "table": str(layout["table"])}
