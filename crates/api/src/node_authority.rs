@@ -2,6 +2,9 @@
 //!
 //! A certificate proves only that its node knows the secret. It has no host name, because a node behind a proxy or in
 //! a container does not know its own. It is valid at all times, so neither age nor a wrong clock can break it.
+//!
+//! While the secret is changed, clients trust two authorities with the same name. OpenSSL tries only one of them, so a
+//! certificate names the key of its authority.
 
 use openssl::{
     asn1::Asn1Time,
@@ -9,7 +12,10 @@ use openssl::{
     error::ErrorStack,
     hash::MessageDigest,
     pkey::{Id, PKey, Private},
-    x509::{X509, X509Name, extension::BasicConstraints},
+    x509::{
+        X509, X509Name, X509Ref,
+        extension::{AuthorityKeyIdentifier, BasicConstraints, SubjectKeyIdentifier},
+    },
 };
 
 use crate::secret::ClusterSecret;
@@ -32,15 +38,16 @@ impl NodeAuthority {
         PKey::private_key_from_raw_bytes(&secret.authority_seed(), Id::ED25519).map(Self)
     }
 
-    /// The only certificate that clients of nodes trust.
+    /// The certificate that clients of nodes trust.
     pub fn certificate(&self) -> Result<X509, ErrorStack> {
-        self.sign(1, AUTHORITY_NAME, &self.0, BasicConstraints::new().critical().ca())
+        self.sign(1, AUTHORITY_NAME, &self.0, BasicConstraints::new().critical().ca(), None)
     }
 
     /// Creates a new key for a node, and its certificate.
     pub fn issue(&self) -> Result<(X509, PKey<Private>), ErrorStack> {
         let key = PKey::generate_ed25519()?;
-        Ok((self.sign(2, NODE_NAME, &key, BasicConstraints::new().critical())?, key))
+        let issuer = self.certificate()?;
+        Ok((self.sign(2, NODE_NAME, &key, BasicConstraints::new().critical(), Some(&issuer))?, key))
     }
 
     fn sign(
@@ -49,6 +56,7 @@ impl NodeAuthority {
         subject: &str,
         key: &PKey<Private>,
         constraints: &BasicConstraints,
+        issuer: Option<&X509Ref>,
     ) -> Result<X509, ErrorStack> {
         let mut certificate = X509::builder()?;
         certificate.set_version(VERSION_3)?;
@@ -59,6 +67,12 @@ impl NodeAuthority {
         certificate.set_not_after(&*Asn1Time::from_str_x509(NEVER)?)?;
         certificate.set_pubkey(key)?;
         certificate.append_extension(constraints.build()?)?;
+        let context = certificate.x509v3_context(issuer, None);
+        let authority_key = match issuer {
+            Some(_) => AuthorityKeyIdentifier::new().keyid(true).build(&context)?,
+            None => SubjectKeyIdentifier::new().build(&context)?,
+        };
+        certificate.append_extension(authority_key)?;
         // Ed25519 has its own hash function.
         certificate.sign(&self.0, MessageDigest::null())?;
         Ok(certificate.build())

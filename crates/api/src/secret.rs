@@ -6,8 +6,11 @@
 //! Since version 2, the nonce also names the receiver and the hash of the content: `v2-receiver-content-random`. For
 //! services of version 1, it is a nonce like any other, so both versions can talk to each other. Nobody can turn a
 //! signature into one of version 1, because the MAC covers the nonce.
+//!
+//! While the secret is changed, services also accept a second one. Only signatures and the certificates of nodes derive
+//! from the secret. Never derive a key for stored data from it, because a change would lose that data.
 
-use std::{fmt, str::FromStr};
+use std::{fmt, iter, str::FromStr};
 
 use jiff::Timestamp;
 use thiserror::Error;
@@ -36,7 +39,11 @@ pub const SECRET_CHARS_MIN: usize = 16;
 
 /// The key that all services of a cluster share.
 #[derive(Clone, PartialEq, Eq)]
-pub struct ClusterSecret([u8; 32]);
+pub struct ClusterSecret {
+    key: [u8; 32],
+    /// Accepted from others, but never used for signing.
+    second_key: Option<[u8; 32]>,
+}
 
 /// The secret is too short.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
@@ -51,7 +58,8 @@ impl FromStr for ClusterSecret {
         if text.chars().count() < SECRET_CHARS_MIN {
             return Err(WeakSecretError);
         }
-        Ok(Self(blake3::derive_key("tritontube 2026-11 cluster request signature", text.as_bytes())))
+        let key = blake3::derive_key("tritontube 2026-11 cluster request signature", text.as_bytes());
+        Ok(Self { key, second_key: None })
     }
 }
 
@@ -113,6 +121,8 @@ pub struct Signature {
 }
 
 /// The reason for refusing a request's signature.
+///
+/// Clients of other releases recognise `Missing` and `Wrong` by their texts, so these never change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum SignatureError {
     /// The header is missing, or it does not have the form `seconds.nonce.mac`.
@@ -139,6 +149,17 @@ pub enum SignatureError {
 }
 
 impl ClusterSecret {
+    /// The same secret, which also accepts the signatures and certificates of `second`.
+    #[must_use]
+    pub fn also_accepting(self, second: &Self) -> Self {
+        Self { second_key: Some(second.key), ..self }
+    }
+
+    /// Each accepted secret on its own, beginning with the one that signs.
+    pub(crate) fn accepted(&self) -> impl Iterator<Item = Self> {
+        iter::once(self.key).chain(self.second_key).map(|key| Self { key, second_key: None })
+    }
+
     /// The value of [`SIGNATURE_HEADER`] for a request. `target` is the path with its query.
     pub fn sign(&self, method: &str, target: &str, scope: &SignedScope, now: Timestamp) -> String {
         let (seconds, nonce) = (now.as_second(), format!("{scope}-{}", Uuid::new_v4().simple()));
@@ -162,7 +183,7 @@ impl ClusterSecret {
         };
         let seconds: i64 = seconds.parse().map_err(|_| SignatureError::Missing)?;
         let mac = blake3::Hash::from_hex(mac).map_err(|_| SignatureError::Missing)?;
-        if self.mac(method, target, seconds, nonce) != mac {
+        if !self.accepted().any(|secret| secret.mac(method, target, seconds, nonce) == mac) {
             return Err(SignatureError::Wrong);
         }
         if (now.as_second() - seconds).abs() > CLOCK_SKEW_SECONDS_MAX {
@@ -174,11 +195,11 @@ impl ClusterSecret {
 
     /// The private key of the [`NodeAuthority`](crate::node_authority::NodeAuthority).
     pub(crate) fn authority_seed(&self) -> [u8; 32] {
-        blake3::derive_key("tritontube 2026-12 storage node certificate authority", &self.0)
+        blake3::derive_key("tritontube 2026-12 storage node certificate authority", &self.key)
     }
 
     fn mac(&self, method: &str, target: &str, seconds: i64, nonce: &str) -> blake3::Hash {
-        let mut hasher = blake3::Hasher::new_keyed(&self.0);
+        let mut hasher = blake3::Hasher::new_keyed(&self.key);
         for part in [method, target, &seconds.to_string(), nonce] {
             hasher.update(&(part.len() as u64).to_le_bytes());
             hasher.update(part.as_bytes());
@@ -197,7 +218,7 @@ mod tests {
 
     /// The signature of a request as version 1 creates it. Version 1 accepts every signature that has this MAC.
     fn version_1(secret: &ClusterSecret, method: &str, target: &str, seconds: i64, nonce: &str) -> String {
-        let mut hasher = blake3::Hasher::new_keyed(&secret.0);
+        let mut hasher = blake3::Hasher::new_keyed(&secret.key);
         for part in [method, target, &seconds.to_string(), nonce] {
             hasher.update(&(part.len() as u64).to_le_bytes());
             hasher.update(part.as_bytes());

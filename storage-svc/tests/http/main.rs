@@ -3,6 +3,7 @@
 
 mod blob_requests;
 mod cached_reads;
+mod different_secrets;
 mod node_state;
 mod pulls;
 mod refused_requests;

@@ -21,6 +21,7 @@ mod storage_client;
 mod stream_client;
 mod upload_client;
 mod web_client;
+mod wrong_secret;
 
 use std::{pin::pin, time::Duration};
 

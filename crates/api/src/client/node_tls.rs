@@ -1,4 +1,4 @@
-//! TLS connections to storage nodes. They trust only the authority of the cluster secret.
+//! TLS connections to storage nodes. They trust only the authorities of the accepted cluster secrets.
 
 use std::{
     error::Error,
@@ -14,6 +14,8 @@ const NO_SECRET: &str = "TLS needs a cluster secret: set TRITON_CLUSTER_SECRET_F
 const OTHER_SECRET: &str =
     "its TLS certificate belongs to another cluster secret: give every service the same TRITON_CLUSTER_SECRET_FILE";
 const NO_TLS: &str = "it does not answer with TLS: update it, and start it with the cluster secret";
+/// The words of different versions of OpenSSL for a plain HTTP response to a handshake.
+const PLAIN_RESPONSE: [&str; 2] = ["wrong version number", "packet length too long"];
 
 /// The connection pool, or the reason why there is none. Clones share it.
 ///
@@ -43,10 +45,20 @@ impl NodeTls {
     }
 }
 
+/// Returns true if a connection failed because the secrets differ, or because one side has none.
+pub(super) fn is_caused_by_secret(reason: &str) -> bool {
+    // A handshake that just ends does not count: a proxy in front of a dead node causes that.
+    let is_plain_node = reason.starts_with(NO_TLS) && PLAIN_RESPONSE.iter().any(|words| reason.contains(words));
+    is_plain_node || reason == OTHER_SECRET || reason == NO_SECRET
+}
+
 fn client(secret: &ClusterSecret) -> Result<Client, Box<dyn Error>> {
-    let authority = Certificate::from_der(&NodeAuthority::of(secret)?.certificate()?.to_der()?)?;
+    let mut authorities = Vec::new();
+    for accepted in secret.accepted() {
+        authorities.push(Certificate::from_der(&NodeAuthority::of(&accepted)?.certificate()?.to_der()?)?);
+    }
     // The certificates of nodes have no host names. With HTTP/2, a large blob would delay all other requests.
-    Ok(client_builder().tls_certs_only([authority]).tls_danger_accept_invalid_hostnames(true).http1_only().build()?)
+    Ok(client_builder().tls_certs_only(authorities).tls_danger_accept_invalid_hostnames(true).http1_only().build()?)
 }
 
 fn use_https(url: &mut url::Url) -> Result<(), ()> {

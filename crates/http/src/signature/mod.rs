@@ -47,6 +47,16 @@ pub struct SecretArgs {
         value_parser = OsStringValueParser::new().map(PathBuf::from)
     )]
     cluster_secret_file: Option<PathBuf>,
+    /// A file with a second secret, which is also accepted while you change the cluster secret
+    #[arg(
+        long,
+        global = true,
+        env = "TRITON_SECOND_SECRET_FILE",
+        value_name = "FILE",
+        value_parser = OsStringValueParser::new().map(PathBuf::from),
+        hide_short_help = true
+    )]
+    second_secret_file: Option<PathBuf>,
 }
 
 impl std::fmt::Debug for SecretArgs {
@@ -73,6 +83,16 @@ pub enum SecretError {
     /// The secret is too short.
     #[error("TRITON_CLUSTER_SECRET or the file of TRITON_CLUSTER_SECRET_FILE: {0}")]
     Weak(#[from] WeakSecretError),
+    /// The second secret cannot be read, or it is too short.
+    #[error("--second-secret-file (TRITON_SECOND_SECRET_FILE): cannot use {}: {source}", path.display())]
+    Second {
+        /// The file's path.
+        path: PathBuf,
+        source: std::io::Error,
+    },
+    /// There is a second secret, but none to sign with.
+    #[error("--second-secret-file (TRITON_SECOND_SECRET_FILE) needs a cluster secret: set TRITON_CLUSTER_SECRET_FILE")]
+    OnlySecond,
     /// The node's own secret cannot be created.
     #[error("cannot create {}, the secret of the embedded storage node: {source}", path.display())]
     Generate {
@@ -96,6 +116,18 @@ pub enum SecretError {
 impl SecretArgs {
     /// The secret, if one is set. An empty text counts as not set.
     pub fn load(&self) -> Result<Option<ClusterSecret>, SecretError> {
+        let Some(path) = self.second_secret_file.as_deref().filter(|path| *path != Path::new("")) else {
+            return self.load_first();
+        };
+        let unusable = |source| SecretError::Second { path: path.into(), source };
+        let text = read_secret(path).map_err(unusable)?;
+        let second = text.parse::<ClusterSecret>().map_err(std::io::Error::other).map_err(unusable)?;
+        let first = self.load_first()?.ok_or(SecretError::OnlySecond)?;
+        tracing::warn!("a second cluster secret is accepted: unset TRITON_SECOND_SECRET_FILE at the end of the change");
+        Ok(Some(first.also_accepting(&second)))
+    }
+
+    fn load_first(&self) -> Result<Option<ClusterSecret>, SecretError> {
         let text = self.cluster_secret.as_deref().filter(|text| !text.is_empty());
         let file = self.cluster_secret_file.as_deref().filter(|path| *path != Path::new(""));
         match (text, file) {

@@ -43,6 +43,29 @@ fn secret_is_set_by_flag_or_file_but_not_both() {
 }
 
 #[test]
+fn empty_setting_means_no_second_secret() {
+    let loaded = load(&["--cluster-secret", "correct horse battery", "--second-secret-file", ""]).unwrap();
+    assert_eq!(loaded, "correct horse battery".parse().ok());
+}
+
+#[test]
+fn unusable_second_secret_stops_the_start() {
+    let directory = tempfile::tempdir().unwrap();
+    fs::write(directory.path().join("short"), "short").unwrap();
+    fs::write(directory.path().join("good"), "another secret, as long").unwrap();
+    for (first, name, cause) in [
+        ("correct horse battery", "absent", "No such file"),
+        ("correct horse battery", "short", "at least 16 characters"),
+        ("", "good", "needs a cluster secret"),
+    ] {
+        let file = directory.path().join(name);
+        let args = ["--cluster-secret", first, "--second-secret-file", file.to_str().unwrap()];
+        let error = load(&args).unwrap_err().to_string();
+        assert!(error.starts_with("--second-secret-file") && error.contains(cause), "{error}");
+    }
+}
+
+#[test]
 fn listening_on_other_addresses_than_loopback_requires_a_secret() {
     let secret: ClusterSecret = "correct horse battery".parse().unwrap();
     let check = |address: &str, secret| signature::check_listen("--node-listen", address.parse().unwrap(), secret);

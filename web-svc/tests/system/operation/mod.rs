@@ -7,6 +7,7 @@ mod encrypted_nodes;
 mod host_names;
 mod node_replacement;
 mod restored_catalog;
+mod secret_change;
 mod two_nodes;
 mod unwritable_catalog;
 mod versions;
