@@ -14,6 +14,7 @@
 
 mod blocking;
 mod http;
+mod machine;
 mod maintenance;
 mod memory_cache;
 mod node;
@@ -23,6 +24,7 @@ mod serve;
 mod store;
 
 pub use http::openapi;
+pub use machine::parse_machine;
 pub use node_config::{Args, Config};
 pub use serve::{Running, StartError, serve};
 pub use store::{OpenError, StoreError, blob_file};

@@ -45,6 +45,8 @@ pub(crate) struct Inner {
     pub(crate) foreground: Arc<Foreground>,
     /// The commit from which the program was built.
     pub(crate) commit: Option<&'static str>,
+    /// The name that the operator has given to this machine.
+    pub(crate) machine: Option<String>,
 }
 
 impl Deref for Node {
@@ -63,6 +65,7 @@ impl Node {
         pull_rate_limit: RateLimit,
         background: BackgroundRuntime,
         commit: Option<&'static str>,
+        machine: Option<String>,
     ) -> Self {
         Self(Arc::new(Inner {
             presence: Presence::new(store.clone()),
@@ -76,6 +79,7 @@ impl Node {
             background,
             foreground: Arc::new(Foreground::new()),
             commit,
+            machine: machine.filter(|name| !name.is_empty()),
         }))
     }
 

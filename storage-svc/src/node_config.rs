@@ -25,6 +25,8 @@ pub struct Config {
     pub own_secret_file: Option<PathBuf>,
     /// True if the node refuses requests without TLS. With a cluster secret, it always accepts TLS.
     pub requires_tls: bool,
+    /// The name of this machine. By default, the node finds one itself.
+    pub machine: Option<String>,
     /// The disk space to keep free, in bytes. The default is 1% of the disk, at most 1 GiB.
     pub reserve_bytes: Option<u64>,
     /// The rate limit for pulling blobs from other nodes, in bytes per second. There is none by default.
@@ -50,6 +52,7 @@ impl Config {
             secret: None,
             own_secret_file: None,
             requires_tls: false,
+            machine: None,
             reserve_bytes: None,
             pull_bytes_per_second: None,
             scrub_bytes_per_second: None,
@@ -72,6 +75,10 @@ pub struct Args {
     /// Refuse requests without TLS, except health checks and metrics; needs the cluster secret
     #[arg(long, env = "TRITON_REQUIRE_TLS", value_parser = BoolishValueParser::new())]
     require_tls: bool,
+    /// The name of this machine, equal for all of its nodes; needed in containers [default: the host name and a
+    /// fingerprint]
+    #[arg(long, env = "TRITON_MACHINE", value_name = "NAME", value_parser = crate::parse_machine)]
+    machine: Option<String>,
     /// Bytes of the disk to keep free [default: 1% of the disk, at most 1 GiB]
     #[arg(long, env = "TRITON_RESERVE_BYTES", value_name = "BYTES")]
     reserve_bytes: Option<u64>,
@@ -95,6 +102,7 @@ impl Args {
         Ok(Config {
             secret: self.secret.load()?,
             requires_tls: self.require_tls,
+            machine: self.machine.clone(),
             reserve_bytes: self.reserve_bytes,
             pull_bytes_per_second: self.pull_bytes_per_second,
             scrub_bytes_per_second: self.scrub_bytes_per_second,

@@ -107,7 +107,7 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let cache = Cache::new(store.clone(), cache_bytes).map(Arc::new);
     let background = BackgroundRuntime::start().map_err(StartError::Threads)?;
     let pull_rate_limit = RateLimit::new(config.pull_bytes_per_second);
-    let node = Node::new(store.clone(), cache, caller, pull_rate_limit, background, config.commit);
+    let node = Node::new(store.clone(), cache, caller, pull_rate_limit, background, config.commit, config.machine);
     let mut service = http::service(node.clone(), guard, address);
     if let Some(secret) = &config.secret {
         service = http::encryption::with_tls(service, secret, config.requires_tls)?;

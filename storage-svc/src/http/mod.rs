@@ -148,7 +148,7 @@ mod tests {
         let store = Store::open(dir.path(), Some(0)).unwrap();
         let cache = Cache::new(store.clone(), cache_bytes).map(Arc::new);
         let caller = Caller::new(None, |_| ()).unwrap();
-        Node::new(store, cache, caller, RateLimit::new(None), BackgroundRuntime::start().unwrap(), None)
+        Node::new(store, cache, caller, RateLimit::new(None), BackgroundRuntime::start().unwrap(), None, None)
     }
 
     #[tokio::test]

@@ -8,7 +8,7 @@ use triton_api::rest::{
 };
 use triton_http::{ApiError, MigrationStep, request::extract::Json, server::health_routes::Readiness};
 
-use crate::{blocking, node::Node};
+use crate::{blocking, machine, node::Node};
 
 /// Get the node's identity, free space, content and disk state.
 #[utoipa::path(
@@ -17,8 +17,9 @@ use crate::{blocking, node::Node};
 )]
 pub(super) async fn get_node(State(node): State<Node>) -> Result<Json<NodeInfo>, ApiError> {
     let (store, reconciling) = (node.store.clone(), node.presence.may_be_outdated());
-    let info = blocking::run(move || store.info()).await?;
-    Ok(Json(NodeInfo { commit: node.commit.map(str::to_owned), reconciling, ..info }))
+    let chosen = node.machine.clone();
+    let (info, machine) = blocking::run(move || (store.info(), chosen.unwrap_or_else(machine::detect))).await;
+    Ok(Json(NodeInfo { commit: node.commit.map(str::to_owned), machine: Some(machine), reconciling, ..info? }))
 }
 
 /// Get the layout that this node knows.

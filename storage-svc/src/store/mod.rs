@@ -153,6 +153,8 @@ impl Store {
             id: self.id(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             commit: None,
+            machine: None,
+            device: self.disk.device(),
             epoch: self.layout().map(|record| record.write_epoch()),
             capacity_bytes: space.capacity_bytes,
             free_bytes: space.free_bytes,

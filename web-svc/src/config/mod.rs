@@ -127,6 +127,10 @@ pub struct Config {
     /// secret
     #[arg(long, global = true, env = "TRITON_NODE_REQUIRE_TLS", value_parser = BoolishValueParser::new())]
     pub node_require_tls: bool,
+    /// The name of the machine with the embedded storage node; needed in containers [default: the host name and a
+    /// fingerprint]
+    #[arg(long, global = true, env = "TRITON_MACHINE", value_name = "NAME", value_parser = storage_svc::parse_machine)]
+    pub machine: Option<String>,
     /// The maximum memory of the embedded storage node for frequently requested blobs, in bytes; 0 for none
     #[arg(long, env = "TRITON_NODE_CACHE_BYTES", default_value_t = 64 * 1024 * 1024, value_name = "BYTES")]
     pub node_cache_bytes: u64,
@@ -352,6 +356,7 @@ impl Config {
         storage_svc::Config {
             listen_flag: "--node-listen",
             requires_tls: self.node_require_tls,
+            machine: self.machine.clone(),
             secret,
             own_secret_file: Some(self.data_dir.join(NODE_SECRET_FILE)),
             reserve_bytes: self.reserve_bytes,

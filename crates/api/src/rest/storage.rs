@@ -56,6 +56,9 @@ pub const BLOB_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// Nodes remember deletes for this time. A node that was away for longer may bring back deleted content.
 pub const TOMBSTONE_TTL: SignedDuration = SignedDuration::from_hours(7 * 24);
 
+/// Precedes the fingerprint in a machine's name. The names that operators choose never contain it.
+pub const MACHINE_FINGERPRINT_MARK: char = '+';
+
 /// Maximum number of keys in a request about orphans.
 pub const ORPHANS_MAX: usize = 1000;
 
@@ -118,6 +121,13 @@ pub struct NodeInfo {
     pub commit: Option<String>,
     /// The epoch of the newest layout that the node knows.
     pub epoch: Option<Epoch>,
+    /// The machine on which the node runs: the name from `--machine`, or else the host name, `+` and a fingerprint.
+    /// Absent for versions before 0.5.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub machine: Option<String>,
+    /// The device number of the file system with the data directory. Absent for versions before 0.5.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub device: Option<u64>,
     /// Size of the file system with the data directory, in bytes.
     pub capacity_bytes: u64,
     /// Free bytes on that file system.
@@ -305,6 +315,8 @@ mod tests {
     #[test]
     fn node_is_empty_only_if_that_is_certain() {
         let empty = NodeInfo {
+            machine: None,
+            device: None,
             id: NodeId::generate(),
             version: String::new(),
             commit: None,

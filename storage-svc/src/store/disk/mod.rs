@@ -125,6 +125,11 @@ impl Disk {
         self.files.space(&self.root).map_err(|source| self.error("measure", Path::new(""), source))
     }
 
+    /// The number that tells this file system from the others on the machine.
+    pub(crate) fn device(&self) -> Option<u64> {
+        self.root.metadata().ok().as_ref().map(std::os::unix::fs::MetadataExt::dev)
+    }
+
     /// Tells if the disk accepts writes.
     pub(crate) fn state(&self) -> Result<DiskState, DiskError> {
         if self.read_only.load(Ordering::Acquire) {
