@@ -280,6 +280,15 @@ impl NodeUrl {
         &self.0
     }
 
+    /// The name or the IP address, without the port.
+    pub fn host(&self) -> &str {
+        let authority = self.0.trim_start_matches("http://");
+        match authority.rsplit_once(':') {
+            Some((host, port)) if !port.ends_with(']') => host,
+            _ => authority,
+        }
+    }
+
     /// Returns true if this address works only on the node's own machine.
     pub fn is_local(&self) -> bool {
         let host = url::Url::parse(&self.0);

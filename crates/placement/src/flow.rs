@@ -33,9 +33,8 @@ impl Network {
     }
 
     /// Adds an arc. Among equally cheap paths, those with earlier arcs are used first.
-    pub(crate) fn add_arc(&mut self, tail: Vertex, head: Vertex, capacity: usize, cost: u32) -> ArcIndex {
+    pub(crate) fn add_arc(&mut self, tail: Vertex, head: Vertex, capacity: usize, cost: i64) -> ArcIndex {
         let arc = self.arcs.len();
-        let cost = i64::from(cost);
         self.arcs.push(Arc { head, residual: capacity, cost });
         self.arcs.push(Arc { head: tail, residual: 0, cost: -cost });
         self.outgoing[tail].push(arc);
@@ -231,7 +230,7 @@ mod tests {
             let mut network = Network { outgoing: vec![vec![]; VERTICES], ..Network::default() };
             let added: Vec<_> = arcs
                 .iter()
-                .map(|&(tail, head, capacity, cost)| network.add_arc(tail, head, capacity, cost))
+                .map(|&(tail, head, capacity, cost)| network.add_arc(tail, head, capacity, cost.into()))
                 .collect();
             let sent = network.send(0, 1);
             let costs = costs_by_single_units(&arcs);

@@ -54,12 +54,24 @@ pub fn movement(from: &Layout, to: &Layout) -> Movement {
 }
 
 /// The minimum number of new copies for any table with these nodes, if each node has its quota, copies are distinct and
-/// zones are ignored. An actual change only moves more than this if zones require it.
+/// zones and machines are ignored. An actual change only moves more than this if they require it.
 ///
 /// The quotas are those of [`crate::build`], rounded in whichever direction moves less.
 pub fn movement_lower_bound(from: &Layout, to_nodes: &[LayoutNode], replicas: u8) -> u32 {
-    let moves = Assignment::new(usize::from(PARTITIONS), to_nodes, replicas, &replica_ids(from)).fewest_moves();
+    let moves = Assignment::new(from.table.len(), to_nodes, replicas, &replica_ids(from)).fewest_moves();
     u32::try_from(moves).expect("a u16 of partitions by a u8 of replicas fits")
+}
+
+/// The most partitions that each active node would get in a table with this number of partitions.
+pub fn quotas(nodes: &[LayoutNode], replicas: u8, partitions: usize) -> BTreeMap<NodeId, usize> {
+    let shares = Assignment::new(partitions, nodes, replicas, &[]).shares();
+    shares.into_iter().map(|(id, share)| (id, share.ceil())).collect()
+}
+
+/// The number of partitions whose copies share a machine or a zone without need. `nodes` says where the layout's nodes
+/// really are.
+pub fn crowded_partitions(layout: &Layout, nodes: &[LayoutNode]) -> usize {
+    Assignment::new(layout.table.len(), nodes, layout.replicas, &replica_ids(layout)).crowded_partitions()
 }
 
 /// The balance of the layout: the highest ratio of stored partitions to the exact share over all active nodes. 1.0 is
@@ -68,7 +80,7 @@ pub fn balance(layout: &Layout) -> f64 {
     if active_count(&layout.nodes) == 0 {
         return 1.0;
     }
-    let shares = Assignment::new(usize::from(PARTITIONS), &layout.nodes, layout.replicas, &[]).shares();
+    let shares = Assignment::new(layout.table.len(), &layout.nodes, layout.replicas, &[]).shares();
     let mut partition_counts: BTreeMap<NodeId, u32> = BTreeMap::new();
     for id in replica_ids(layout).into_iter().flatten() {
         *partition_counts.entry(id).or_default() += 1;

@@ -1,15 +1,19 @@
-//! Computes the share of each node: by weight, within the limits for distinct copies and zones.
+//! Computes the share of each node: by weight, within the limits for distinct copies, zones and machines.
 //!
 //! All calculations use exact integer arithmetic. A float that rounds the wrong way would move data.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The properties of a node that determine its share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Capacity {
     pub(crate) zone: usize,
+    /// A machine lies in only one zone.
+    pub(crate) machine: usize,
     pub(crate) weight: u32,
 }
 
-/// The number of copies of each partition in a zone: `low` or `high`, which differ by at most one.
+/// The number of copies of each partition in a zone or on a machine: from `low` to `high`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Spread {
     pub(crate) low: usize,
@@ -57,43 +61,108 @@ pub(crate) fn spread(zone_sizes: &[usize], replicas: usize) -> Vec<Spread> {
     zone_sizes.iter().map(|size| Spread { low: level.saturating_sub(1).min(*size), high: level.min(*size) }).collect()
 }
 
+/// The most even distribution over the machines that the limits of their zones allow.
+pub(crate) fn machine_spread(nodes: &[Capacity], zones: &[Spread], replicas: usize) -> Vec<Spread> {
+    let count = nodes.iter().map(|node| node.machine + 1).max().unwrap_or(0);
+    let mut sizes = vec![0; count];
+    let mut machines_of = vec![BTreeSet::new(); zones.len()];
+    for node in nodes {
+        sizes[node.machine] += 1;
+        machines_of[node.zone].insert(node.machine);
+    }
+    let copies_in = |zone: usize, level: usize| {
+        let copies: usize = machines_of[zone].iter().map(|machine| level.min(sizes[*machine])).sum();
+        copies.min(zones[zone].high)
+    };
+    let lowest_level = |suffices: &dyn Fn(usize) -> bool| (1..replicas).find(|n| suffices(*n)).unwrap_or(replicas);
+    let mut limits = vec![Spread { low: 0, high: 0 }; count];
+    // A zone gets its lower limit even if it has too few machines for that.
+    let with_lows = |level: usize| (0..zones.len()).map(|z| copies_in(z, level).max(zones[z].low)).sum::<usize>();
+    let common_level = lowest_level(&|level| with_lows(level) >= replicas);
+    let all_highs: usize = zones.iter().map(|zone| zone.high).sum();
+    for (zone, machines) in machines_of.iter().enumerate() {
+        let copies_min = zones[zone].low.max(replicas.saturating_sub(all_highs - zones[zone].high));
+        let level = lowest_level(&|level| copies_in(zone, level) >= copies_min);
+        for &machine in machines {
+            let low = if machines.len() == 1 { 0 } else { level - 1 };
+            limits[machine] =
+                Spread { low: low.min(sizes[machine]), high: level.max(common_level).min(sizes[machine]) };
+        }
+    }
+    limits
+}
+
+/// One way to group the nodes, with the limits of each group.
+#[derive(Clone, Copy)]
+struct Tier<'a> {
+    group_of: fn(&Capacity) -> usize,
+    spread: &'a [Spread],
+}
+
 /// The share of each node in `partitions * replicas` copies.
 ///
-/// Shares are proportional to the weights. A node gets each partition at most once, and a zone gets between `low` and
-/// `high` copies of each. If such a limit applies, the other nodes divide the rest by weight. So the largest share per
-/// weight is as small as possible (water-filling).
-pub(crate) fn shares(nodes: &[Capacity], spread: &[Spread], partitions: usize, replicas: usize) -> Vec<Share> {
+/// Shares are proportional to the weights. A node gets each partition at most once, and a zone or a machine gets
+/// between `low` and `high` copies of each. If such a limit applies, the other nodes divide the rest by weight. So the
+/// largest share per weight is as small as possible (water-filling).
+pub(crate) fn shares(
+    nodes: &[Capacity],
+    zones: &[Spread],
+    machines: &[Spread],
+    partitions: usize,
+    replicas: usize,
+) -> Vec<Share> {
+    let tiers =
+        [Tier { group_of: |node| node.zone, spread: zones }, Tier { group_of: |node| node.machine, spread: machines }];
     let mut shares = vec![Share { numerator: 0, denominator: 1 }; nodes.len()];
-    let mut unfixed_zones: Vec<usize> = (0..spread.len()).collect();
-    let mut left = partitions * replicas;
+    fill(nodes, &tiers, (0..nodes.len()).collect(), partitions * replicas, partitions, &mut shares);
+    shares
+}
+
+/// The result of a division, as fractions with one denominator.
+struct Parts {
+    /// A numerator for each node. A group at its limit appears once, under one of its nodes.
+    numerators: Vec<(usize, u128)>,
+    denominator: u128,
+}
+
+/// Divides `left` copies among the `open` nodes, within the limits of all tiers.
+fn fill(
+    nodes: &[Capacity],
+    tiers: &[Tier<'_>],
+    mut open: Vec<usize>,
+    mut left: usize,
+    partitions: usize,
+    shares: &mut [Share],
+) -> Parts {
+    let Some((Tier { group_of, spread }, inner)) = tiers.split_first() else {
+        let denominator = divide_by_weight(nodes, &open, left, partitions, shares);
+        return Parts { numerators: open.iter().map(|node| (*node, shares[*node].numerator)).collect(), denominator };
+    };
+    let mut fixed: Vec<(usize, usize)> = Vec::new();
     loop {
-        let unfixed_nodes: Vec<usize> =
-            (0..nodes.len()).filter(|node| unfixed_zones.contains(&nodes[*node].zone)).collect();
-        let denominator = divide_by_weight(nodes, &unfixed_nodes, left, partitions, &mut shares);
-        let zone_share = |zone: usize| -> u128 {
-            unfixed_nodes.iter().filter(|node| nodes[**node].zone == zone).map(|node| shares[*node].numerator).sum()
-        };
-        let bound = |copies: usize| (partitions * copies) as u128 * denominator;
-        let excess: Vec<u128> =
-            unfixed_zones.iter().map(|&z| zone_share(z).saturating_sub(bound(spread[z].high))).collect();
-        let deficit: Vec<u128> =
-            unfixed_zones.iter().map(|&z| bound(spread[z].low).saturating_sub(zone_share(z))).collect();
-        let (total_excess, total_deficit) = (excess.iter().sum::<u128>(), deficit.iter().sum::<u128>());
-        if total_excess == 0 && total_deficit == 0 {
-            return shares;
+        let Parts { mut numerators, denominator } = fill(nodes, inner, open.clone(), left, partitions, shares);
+        let mut sums: BTreeMap<usize, u128> = BTreeMap::new();
+        for (node, numerator) in &numerators {
+            *sums.entry(group_of(&nodes[*node])).or_default() += numerator;
         }
-        // The greater side decides. Fixing its zones at their limits shifts the level for the rest in one direction, so
-        // these zones stay at their limits. For the zones of the other side, this is not known yet.
+        let bound = |copies: usize| (partitions * copies) as u128 * denominator;
+        let excess = |group: &usize| sums[group].saturating_sub(bound(spread[*group].high));
+        let deficit = |group: &usize| bound(spread[*group].low).saturating_sub(sums[group]);
+        let total_excess: u128 = sums.keys().map(excess).sum();
+        let total_deficit: u128 = sums.keys().map(deficit).sum();
+        if total_excess == 0 && total_deficit == 0 {
+            numerators.extend(fixed.iter().map(|(node, copies)| (*node, bound(*copies))));
+            return Parts { numerators, denominator };
+        }
+        // The greater side decides. Fixing its groups at their limits shifts the level for the rest in one direction, so
+        // these groups stay at their limits. For the groups of the other side, this is not known yet.
         let at_high = total_excess >= total_deficit;
-        let violations = if at_high { excess } else { deficit };
-        let violated = unfixed_zones.iter().zip(violations).filter(|(_, violation)| *violation > 0);
-        let fixed: Vec<usize> = violated.map(|(zone, _)| *zone).collect();
-        for zone in fixed {
-            let total = partitions * if at_high { spread[zone].high } else { spread[zone].low };
-            let of_zone: Vec<usize> = unfixed_nodes.iter().copied().filter(|node| nodes[*node].zone == zone).collect();
-            divide_by_weight(nodes, &of_zone, total, partitions, &mut shares);
-            left -= total;
-            unfixed_zones.retain(|other| *other != zone);
+        for &group in sums.keys().filter(|group| if at_high { excess(group) > 0 } else { deficit(group) > 0 }) {
+            let copies = if at_high { spread[group].high } else { spread[group].low };
+            let members: Vec<usize> = open.extract_if(.., |node| group_of(&nodes[*node]) == group).collect();
+            fixed.push((members[0], copies));
+            fill(nodes, inner, members, partitions * copies, partitions, shares);
+            left -= partitions * copies;
         }
     }
 }
@@ -134,8 +203,13 @@ mod tests {
 
     use super::*;
 
+    /// The shares with one machine in each zone.
+    fn shares(nodes: &[Capacity], zones: &[Spread], partitions: usize, replicas: usize) -> Vec<Share> {
+        super::shares(nodes, zones, &machine_spread(nodes, zones, replicas), partitions, replicas)
+    }
+
     fn shares_of(weights: &[u32], partitions: usize, replicas: usize) -> Vec<f64> {
-        let nodes: Vec<_> = weights.iter().map(|weight| Capacity { zone: 0, weight: *weight }).collect();
+        let nodes: Vec<_> = weights.iter().map(|weight| Capacity { zone: 0, machine: 0, weight: *weight }).collect();
         let spread = spread(&[weights.len()], replicas);
         shares(&nodes, &spread, partitions, replicas).into_iter().map(Share::as_f64).collect()
     }
@@ -161,7 +235,7 @@ mod tests {
     #[test]
     fn a_zone_stores_at_most_one_copy_if_there_are_enough_zones() {
         let zones = [0, 0, 0, 1, 2];
-        let nodes = zones.map(|zone| Capacity { zone, weight: 100 });
+        let nodes = zones.map(|zone| Capacity { zone, machine: zone, weight: 100 });
         let shares = shares(&nodes, &spread(&[3, 1, 1], 3), 9, 3);
         assert_eq!(shares.into_iter().map(Share::as_f64).collect::<Vec<_>>(), [3.0, 3.0, 3.0, 9.0, 9.0]);
     }
@@ -215,7 +289,7 @@ mod tests {
             names.dedup();
             let number = |zone: usize| names.iter().position(|name| *name == zone).unwrap();
             let nodes: Vec<_> =
-                nodes.iter().map(|&(zone, weight)| Capacity { zone: number(zone), weight }).collect();
+                nodes.iter().map(|&(zone, weight)| Capacity { zone: number(zone), machine: number(zone), weight }).collect();
             let size = |zone: usize| nodes.iter().filter(|node| node.zone == zone).count();
             let replicas = replicas.min(nodes.len());
             let spread = spread(&(0..names.len()).map(size).collect::<Vec<_>>(), replicas);

@@ -21,8 +21,12 @@ pub(crate) const NODES_MAX: usize = 1000;
 /// # Errors
 /// Returns the first problem found.
 pub fn verify(layout: &Layout) -> Result<(), PlacementError> {
+    verify_sized(layout, usize::from(PARTITIONS))
+}
+
+/// Like [`verify`], for a table with the `expected` number of partitions.
+pub(crate) fn verify_sized(layout: &Layout, expected: usize) -> Result<(), PlacementError> {
     check_nodes(&layout.nodes, layout.replicas)?;
-    let expected = usize::from(PARTITIONS);
     if layout.table.len() != expected {
         return Err(PlacementError::WrongTableLength { found: layout.table.len(), expected });
     }

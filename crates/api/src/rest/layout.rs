@@ -39,6 +39,10 @@ pub struct LayoutNode {
     /// True if all requests to the node use TLS. The digest does not cover it, so older nodes accept the layout.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub tls: bool,
+    /// The machine for which the table was computed. Within a zone, replicas are spread over as many machines as
+    /// possible. Absent if the table ignores machines. The digest does not cover it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub machine: Option<String>,
     /// Fields of newer versions.
     #[serde(flatten)]
     #[schema(ignore)]
@@ -67,11 +71,35 @@ pub struct Layout {
 impl LayoutNode {
     /// Creates a node that stores partitions according to its weight.
     pub fn active(id: NodeId, url: NodeUrl, zone: impl Into<String>, weight: u32) -> Self {
-        Self { id, url, zone: zone.into(), weight, state: NodeState::Active, tls: false, rest: UnknownFields::new() }
+        Self {
+            id,
+            url,
+            zone: zone.into(),
+            weight,
+            state: NodeState::Active,
+            tls: false,
+            machine: None,
+            rest: UnknownFields::new(),
+        }
+    }
+
+    /// The node's machine, or its host if the layout does not name one.
+    pub fn machine_or_host(&self) -> &str {
+        self.machine.as_deref().unwrap_or_else(|| self.url.host())
     }
 }
 
 impl Layout {
+    /// The partitions of the table.
+    pub fn partitions(&self) -> impl Iterator<Item = crate::PartitionId> + use<> {
+        (0..PARTITIONS).take(self.table.len()).map(crate::PartitionId::new)
+    }
+
+    /// The nodes that store partitions.
+    pub fn active_nodes(&self) -> impl Iterator<Item = &LayoutNode> {
+        self.nodes.iter().filter(|node| node.state == NodeState::Active)
+    }
+
     /// The replicas of `partition` in the table's order. Empty if the partition does not exist.
     pub fn replicas_of(&self, partition: crate::PartitionId) -> impl Iterator<Item = &LayoutNode> {
         self.table
@@ -104,6 +132,9 @@ pub struct LayoutRecord {
     /// The target epoch of a running migration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<Layout>,
+    /// True if the running migration had another target before. Recent writes may then be on any node.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub replanned: bool,
     /// Fields of newer versions.
     #[serde(flatten)]
     #[schema(ignore)]
@@ -113,12 +144,12 @@ pub struct LayoutRecord {
 impl LayoutRecord {
     /// Creates a record without a migration.
     pub fn settled(current: Layout) -> Self {
-        Self { current, next: None, rest: UnknownFields::new() }
+        Self { current, next: None, replanned: false, rest: UnknownFields::new() }
     }
 
     /// Creates a record with a migration from one epoch to the next.
     pub fn migrating(current: Layout, next: Layout) -> Self {
-        Self { current, next: Some(next), rest: UnknownFields::new() }
+        Self { current, next: Some(next), replanned: false, rest: UnknownFields::new() }
     }
 
     /// The layout for writes.

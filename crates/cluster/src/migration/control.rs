@@ -216,7 +216,7 @@ pub(crate) fn remove_nodes(
     }
     let change = match smaller {
         Some(layout) => {
-            let record = LayoutRecord { current: layout, next: None, rest: record.rest.clone() };
+            let record = LayoutRecord { current: layout, next: None, replanned: false, rest: record.rest.clone() };
             change.put(RecordKey::layout(), state.expect_layout(), &record)?
         }
         None => change.require(RecordKey::layout(), state.expect_layout()),

@@ -49,7 +49,7 @@ pub fn reverse(
     let removals = new_nodes.iter().map(|node| node.id).collect();
     restored.nodes.extend(new_nodes);
     let restored = with_epoch(restored, abandoned.epoch.next());
-    let record = LayoutRecord { current: abandoned, next: Some(restored), rest: record.rest.clone() };
+    let record = LayoutRecord { current: abandoned, next: Some(restored), replanned: false, rest: record.rest.clone() };
     let mut migration = MigrationRecord::starting(&record, 0, removals, now);
     migration.aborting = !running.aborting;
     Some((record, migration))
@@ -94,7 +94,7 @@ pub fn commit(
         committed_at: Some(now),
         ..running.clone()
     };
-    Some((LayoutRecord { current: next, next: None, rest: record.rest.clone() }, migration))
+    Some((LayoutRecord { current: next, next: None, replanned: false, rest: record.rest.clone() }, migration))
 }
 
 /// The remaining time that former replicas keep their copies. It never exceeds the grace time, because the clock of the

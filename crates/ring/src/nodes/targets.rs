@@ -127,6 +127,7 @@ mod tests {
             weight: 100,
             state: *state,
             tls: false,
+            machine: None,
             rest: UnknownFields::new(),
         };
         let nodes = states.iter().enumerate().map(node).collect();
