@@ -39,6 +39,8 @@ pub struct RingLimits {
     pub after_quorum_timeout: Duration,
     /// If a replica is silent for this long and the quorum is missing, a fallback replica gets a copy.
     pub fallback_delay: Duration,
+    /// The longest time that a write with a quorum on one machine, or in one zone, waits for a copy elsewhere.
+    pub spread_timeout: Duration,
     /// The longest time that a writer with an old epoch waits for the new layout.
     pub stale_layout_wait: Duration,
     /// The longest time that a delete waits for its quorum.
@@ -93,6 +95,7 @@ impl Default for RingLimits {
             put_timeout: Duration::from_secs(30),
             after_quorum_timeout: Duration::from_secs(5),
             fallback_delay: Duration::from_secs(1),
+            spread_timeout: Duration::from_secs(5),
             stale_layout_wait: Duration::from_secs(5),
             delete_timeout: Duration::from_secs(10),
             delete_grace: Duration::from_millis(500),

@@ -1,11 +1,12 @@
 //! Selects the nodes that a request may go to, from the layout. Pure.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use triton_api::{
     NodeId, PartitionId,
     rest::layout::{LayoutNode, LayoutRecord, NodeState},
 };
+use triton_placement::domains::DOMAINS;
 
 /// The role of a node for one partition, from a reader's point of view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,12 +37,12 @@ impl WriteTargets {
         let layout = record.write_layout();
         let assigned: Vec<&LayoutNode> = layout.replicas_of(partition).collect();
         let replicas = assigned.iter().copied().filter(|node| node.state != NodeState::Down).collect();
-        let mut fallback_candidates: Vec<&LayoutNode> = layout
+        let fallback_candidates: Vec<&LayoutNode> = layout
             .nodes
             .iter()
             .filter(|node| node.state == NodeState::Active && assigned.iter().all(|replica| replica.id != node.id))
             .collect();
-        fallback_candidates.sort_by_key(|node| Reverse(affinity(node.id, partition)));
+        let fallback_candidates = in_fallback_order(fallback_candidates, partition);
         let ids = |nodes: Vec<&LayoutNode>| nodes.into_iter().map(|node| node.id).collect();
         Self { copies: assigned.len(), replicas: ids(replicas), fallback_candidates: ids(fallback_candidates) }
     }
@@ -91,16 +92,34 @@ impl ReadTargets {
                 // A draining node receives nothing new. It stays in the layout because it may have the only copy of a
                 // blob, for example after an import. So all of them are asked, without a limit.
                 (NodeState::Draining, Role::Fallback) => draining.push((node.id, Role::Fallback)),
-                (NodeState::Active, Role::Fallback) => fallbacks.push(node.id),
+                (NodeState::Active, Role::Fallback) => fallbacks.push(node),
                 (_, role) => nodes.push((node.id, role)),
             }
         }
         nodes.sort_by_key(|(_, role)| *role);
-        fallbacks.sort_by_key(|id| Reverse(affinity(*id, partition)));
+        let fallbacks = in_fallback_order(fallbacks, partition);
+        let fallbacks_max = if record.replanned { fallbacks.len() } else { fallbacks_max };
         nodes.extend(draining);
-        nodes.extend(fallbacks.into_iter().take(fallbacks_max).map(|id| (id, Role::Fallback)));
+        nodes.extend(fallbacks.into_iter().take(fallbacks_max).map(|node| (node.id, Role::Fallback)));
         Self { nodes, marked_down }
     }
+}
+
+/// Machines and zones take turns. So the first few nodes, which readers ask, include those that writers prefer.
+fn in_fallback_order(mut nodes: Vec<&LayoutNode>, partition: PartitionId) -> Vec<&LayoutNode> {
+    nodes.sort_by_cached_key(|node| Reverse(affinity(node.id, partition)));
+    for domain in DOMAINS {
+        let mut seen: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut ranked = Vec::with_capacity(nodes.len());
+        for node in nodes {
+            let rank = seen.entry(domain(node)).or_default();
+            ranked.push((*rank, node));
+            *rank += 1;
+        }
+        ranked.sort_by_key(|(rank, _)| *rank);
+        nodes = ranked.into_iter().map(|(_, node)| node).collect();
+    }
+    nodes
 }
 
 /// A rendezvous hash: readers try the fallback nodes in the order in which writers choose them.
@@ -206,6 +225,22 @@ mod tests {
         let asked: Vec<_> = read.nodes.iter().map(|(id, _)| *id).collect();
         assert!((20..40).all(|at| asked.contains(&id(at))), "{asked:?}");
         assert_eq!(asked.len(), 3 + 20 + 4);
+    }
+
+    #[test]
+    fn every_node_is_asked_after_a_migration_has_changed_its_target() {
+        let states = [NodeState::Active; 40];
+        let mut record = LayoutRecord::migrating(layout(1, &states, &[0, 1, 2]), layout(3, &states, &[0, 1, 3]));
+        record.replanned = true;
+        assert_eq!(ReadTargets::of(&record, PartitionId::new(0), 4).nodes.len(), 40);
+    }
+
+    #[test]
+    fn readers_ask_the_only_node_of_another_machine_despite_the_limit() {
+        let mut layout = layout(1, &[NodeState::Active; 40], &[0, 1, 2]);
+        layout.nodes[20].machine = Some("other".to_owned());
+        let read = ReadTargets::of(&LayoutRecord::settled(layout), PartitionId::new(0), 2);
+        assert!(read.nodes.contains(&(id(20), Role::Fallback)));
     }
 
     #[test]

@@ -59,9 +59,9 @@ impl Tally {
     ///
     /// Every acknowledged write has a copy on a replica, so the blob is absent if all replicas answer 404. If the
     /// layout has marked a replica down, the only regular copy may have been there and the others on fallback replicas.
-    /// Then these must answer, too.
-    pub(crate) fn conclude(self, key: &BlobKey, marked_down: usize) -> RingError {
-        let unknown = self.replicas_unknown > 0 || (marked_down > 0 && self.fallbacks_unknown > 0);
+    /// Then these must answer, too. The same goes for a migration that has changed its target.
+    pub(crate) fn conclude(self, key: &BlobKey, needs_fallbacks: bool) -> RingError {
+        let unknown = self.replicas_unknown > 0 || (needs_fallbacks && self.fallbacks_unknown > 0);
         if unknown || self.asked == 0 {
             let detail = if self.asked == 0 { "no node may be asked".to_owned() } else { self.node_errors.join("; ") };
             return RingError::Unavailable { operation: "read", key: key.clone(), detail };
@@ -96,7 +96,7 @@ mod tests {
                 }
             }
             let unsure = replica_unknown || (marked_down > 0 && fallback_unknown);
-            prop_assert_eq!(tally.conclude(&key, marked_down).is_absent(), !unsure && !answers.is_empty());
+            prop_assert_eq!(tally.conclude(&key, marked_down > 0).is_absent(), !unsure && !answers.is_empty());
         }
     }
 }

@@ -76,6 +76,8 @@ struct Race<'a, T> {
     partition: PartitionId,
     ask: Ask<T>,
     marked_down_count: usize,
+    /// True if the replicas may lack an acknowledged blob.
+    needs_fallbacks: bool,
     /// The blob is absent if fewer nodes than this may have it.
     copies_min: usize,
     queue: VecDeque<(Arc<Peer>, Role)>,
@@ -135,6 +137,7 @@ impl NodeRing {
             partition,
             ask,
             marked_down_count: targets.marked_down.len(),
+            needs_fallbacks: view.record.replanned || !targets.marked_down.is_empty(),
             copies_min: if needs_quorum { targets.quorum() } else { 0 },
             queue,
             pending: FuturesUnordered::new(),
@@ -221,7 +224,7 @@ impl<T: Send + 'static> Race<'_, T> {
             peer.record_failure("no answer in time", self.ring.shared.limits.open_timeout);
             self.tally.unknown(node, role, "no answer in time");
         }
-        Err(self.tally.conclude(self.key, self.marked_down_count))
+        Err(self.tally.conclude(self.key, self.needs_fallbacks))
     }
 
     fn next_is_replica(&self) -> bool {

@@ -12,6 +12,7 @@ mod ring_fixture;
 mod s3_faults;
 mod s3_mock;
 mod slow;
+mod two_machines;
 mod writes;
 
 use std::time::Duration;

@@ -1,5 +1,7 @@
 //! Writes a blob to its replicas.
 
+mod widening;
+
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
@@ -14,7 +16,7 @@ use tokio::{
 use triton_api::{
     BlobHash, BlobKey, Epoch, NodeId, PartitionId, ProblemType,
     client::{ClientError, NodeClient},
-    rest::storage::BlobReceipt,
+    rest::{layout::LayoutRecord, storage::BlobReceipt},
 };
 use triton_placement::partition_of;
 
@@ -55,6 +57,7 @@ struct CopyResult {
 struct WriteRound {
     ring: NodeRing,
     blob: Arc<Blob>,
+    record: Arc<LayoutRecord>,
     partition: PartitionId,
     copies: usize,
     quorum: usize,
@@ -67,7 +70,8 @@ struct WriteRound {
     /// Nodes with an open circuit (see `circuit_breaker`), with the same flag. They are tried only if there is no other
     /// way to a quorum.
     last_resorts: VecDeque<(Arc<Peer>, bool)>,
-    durable: usize,
+    /// The nodes with a durable copy.
+    durable: Vec<NodeId>,
     /// The number of durable copies that are on replicas.
     durable_on_replicas: usize,
     /// Replicas without a copy.
@@ -80,7 +84,8 @@ struct WriteRound {
 }
 
 impl NodeRing {
-    /// Writes a blob. Returns when `floor(R / 2) + 1` copies are durable, at least one of them on a replica.
+    /// Writes a blob. Returns when `floor(R / 2) + 1` copies are durable, at least one of them on a replica. They
+    /// lie on two machines and in two zones, unless only one can take them.
     ///
     /// First waits for a permit under [`RingLimits::write_bytes_in_flight_max`](super::RingLimits).
     pub(crate) async fn write(&self, key: &BlobKey, content: Bytes) -> Result<BlobReceipt, RingError> {
@@ -159,6 +164,7 @@ impl WriteRound {
         let mut round = Self {
             ring,
             blob: Arc::new(blob),
+            record: Arc::clone(&view.record),
             partition,
             copies: targets.copies,
             quorum: targets.quorum(),
@@ -166,7 +172,7 @@ impl WriteRound {
             waiting: BTreeMap::new(),
             fallback_candidates: fallback_candidates.into(),
             last_resorts: last_resorts.collect(),
-            durable: 0,
+            durable: Vec::new(),
             durable_on_replicas: 0,
             missing,
             fallback_replicas: BTreeSet::new(),
@@ -195,9 +201,7 @@ impl WriteRound {
                 () = sleep_until(fallback_at.unwrap_or(until)), if fallback_at.is_some() => {
                     fallback_at = None;
                     for _ in 0..self.waiting.len() {
-                        if let Some(candidate) = self.fallback_candidates.pop_front() {
-                            self.launch(candidate, false);
-                        }
+                        self.launch_fallback();
                     }
                 }
                 () = sleep_until(until) => {
@@ -206,6 +210,7 @@ impl WriteRound {
                 }
             }
         }
+        self.widen(until).await?;
         let Blob { key, hash, content, .. } = &*self.blob;
         let receipt = BlobReceipt { key: key.clone(), hash: *hash, len_bytes: content.len() as u64 };
         // Known gaps are recorded durably for repair before anybody relies on the write.
@@ -218,20 +223,19 @@ impl WriteRound {
     }
 
     fn is_safe(&self) -> bool {
-        self.durable >= self.quorum && self.durable_on_replicas > 0
+        self.durable.len() >= self.quorum && self.durable_on_replicas > 0
     }
 
     fn can_be_safe(&self) -> bool {
         let replica_pending = self.waiting.values().any(|(_, is_replica, _)| *is_replica);
-        self.durable + self.pending.len() >= self.quorum && (self.durable_on_replicas > 0 || replica_pending)
+        self.durable.len() + self.pending.len() >= self.quorum && (self.durable_on_replicas > 0 || replica_pending)
     }
 
     /// Sends a copy to one more node, because the nodes so far cannot make the write safe. Nodes with an open circuit
     /// come last. Returns false if no node is left that could help.
     fn launch_another(&mut self) -> bool {
-        let too_few = self.durable + self.pending.len() < self.quorum;
-        if let Some(candidate) = self.fallback_candidates.pop_front_if(|_| too_few) {
-            self.launch(candidate, false);
+        let too_few = self.durable.len() + self.pending.len() < self.quorum;
+        if too_few && self.launch_fallback() {
             return true;
         }
         let last_resort = self.last_resorts.pop_front_if(|(_, is_replica)| *is_replica || too_few);
@@ -244,9 +248,10 @@ impl WriteRound {
 
     /// Sends copies to fallback replicas until the number of copies, durable or on their way, is complete.
     fn launch_fallbacks(&mut self) {
-        while self.durable + self.pending.len() < self.copies {
-            let Some(candidate) = self.fallback_candidates.pop_front() else { return };
-            self.launch(candidate, false);
+        while self.durable.len() + self.pending.len() < self.copies {
+            if !self.launch_fallback() {
+                return;
+            }
         }
     }
 
@@ -266,7 +271,7 @@ impl WriteRound {
         let Some((peer, is_replica, since)) = self.waiting.remove(&node) else { return Ok(()) };
         let Err(error) = copy.result else {
             peer.record_answer(None);
-            self.durable += 1;
+            self.durable.push(node);
             self.durable_on_replicas += usize::from(is_replica);
             if is_replica {
                 self.missing.remove(&node)
@@ -332,7 +337,7 @@ impl WriteRound {
     }
 
     fn failure(&self, what: &str) -> RingError {
-        let (durable, quorum, node_errors) = (self.durable, self.quorum, self.node_errors.join("; "));
+        let (durable, quorum, node_errors) = (self.durable.len(), self.quorum, self.node_errors.join("; "));
         let detail = format!("{what} ({durable} durable copies, {quorum} needed) {node_errors}");
         // Nodes that failed in another way may have space.
         if self.full_nodes > 0 && self.full_nodes == self.node_errors.len() {
