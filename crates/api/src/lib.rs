@@ -7,6 +7,7 @@
 #![warn(missing_docs)]
 
 pub mod blob;
+pub mod byte_size;
 pub mod checksum;
 pub mod client;
 pub mod clock;
