@@ -39,7 +39,7 @@ pub(crate) async fn apply(
     if let Some(note) = two_nodes_note(plan) {
         session.output.note(note);
     }
-    let begun = session.client.rebalance_apply(ApplyRequest { epoch: Some(plan.epoch), accept_loss }).await;
+    let begun = session.client.rebalance_apply(ApplyRequest { epoch: Some(plan.epoch), accept_loss, spread: false }).await;
     let begun = begun.map_err(|error| {
         // After other errors, the rebalance may have started.
         let is_refused = matches!(&error, ClientError::Problem(problem) if problem.status < 500);

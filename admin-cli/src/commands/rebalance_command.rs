@@ -61,7 +61,7 @@ pub(crate) async fn run(session: &Session, command: RebalanceCommand) -> Result<
     let state = match command {
         RebalanceCommand::Plan => return session.output.show(&client.rebalance_plan().await?, render_plan),
         RebalanceCommand::Apply { epoch, dry_run: true, accept_loss, .. } => {
-            let plan = client.plan_apply(ApplyRequest { epoch, accept_loss }).await?;
+            let plan = client.plan_apply(ApplyRequest { epoch, accept_loss, spread: false }).await?;
             session.output.show(&plan, render_plan)?;
             session.output.note("Nothing was changed.");
             return Ok(());

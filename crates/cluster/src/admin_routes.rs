@@ -38,6 +38,18 @@ impl Cluster {
         nodes.into_iter().find(|node| node.id == id).map(Json).ok_or(ClusterError::UnknownNode(id))
     }
 
+    /// Stages or plans a change of a whole machine.
+    async fn change_machine(&self, change: PendingChange, dry_run: bool) -> Result<Response, ApiError> {
+        if dry_run {
+            return self.show_plan(change).await;
+        }
+        let (id, _) = self.execute(change).await?;
+        let mut items = self.nodes().await?;
+        let machine = items.iter().find(|node| node.id == id).and_then(|node| node.machine.clone());
+        items.retain(|node| node.machine == machine);
+        Ok((StatusCode::ACCEPTED, Json(Page { items, next_cursor: None })).into_response())
+    }
+
     async fn show_plan(&self, change: PendingChange) -> Result<Response, ApiError> {
         Ok(Json(self.plan_change(change).await?).into_response())
     }
@@ -54,6 +66,8 @@ fn table() -> OpenApiRouter<Cluster> {
         .routes(routes!(list_nodes, add_node))
         .routes(routes!(change_node, remove_node))
         .routes(routes!(drain_node))
+        .routes(routes!(drain_machine))
+        .routes(routes!(remove_machine))
         .routes(routes!(show_rebalance))
         .routes(routes!(plan_rebalance))
         .routes(routes!(list_losses))
@@ -190,6 +204,46 @@ async fn drain_node(
     Ok((StatusCode::ACCEPTED, cluster.show_node(id).await?).into_response())
 }
 
+/// Stage the draining of all nodes on a machine.
+#[utoipa::path(
+    post, path = route::MACHINE_DRAIN, tag = "cluster", operation_id = "drainMachine",
+    params(("node_id" = NodeId, Path, description = "Any node of the machine."), DryRun),
+    responses(
+        (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
+        (status = 202, description = "Staged. The list has the machine's nodes.", body = Page<Node>),
+        (status = 404, description = "There is no such node."),
+        (status = 409, description = "Too few nodes would remain."),
+    )
+)]
+async fn drain_machine(
+    State(cluster): State<Cluster>,
+    Path(id): Path<NodeId>,
+    Query(DryRun { dry_run }): Query<DryRun>,
+) -> Result<Response, ApiError> {
+    cluster.change_machine(PendingChange::DrainMachine(id), dry_run).await
+}
+
+/// Stage the removal of all nodes on a machine.
+///
+/// Nodes that answer are emptied first. The others need `force`, and their content is copied from the other replicas.
+#[utoipa::path(
+    delete, path = route::MACHINE, tag = "cluster", operation_id = "removeMachine",
+    params(("node_id" = NodeId, Path, description = "Any node of the machine."), RemoveNode),
+    responses(
+        (status = 200, description = "With `dry_run`: the plan; nothing is changed.", body = RebalancePlan),
+        (status = 202, description = "Staged. The list has the machine's nodes.", body = Page<Node>),
+        (status = 404, description = "There is no such node."),
+        (status = 409, description = "Too few nodes would remain, or a node does not answer."),
+    )
+)]
+async fn remove_machine(
+    State(cluster): State<Cluster>,
+    Path(id): Path<NodeId>,
+    Query(RemoveNode { force, dry_run }): Query<RemoveNode>,
+) -> Result<Response, ApiError> {
+    cluster.change_machine(PendingChange::RemoveMachine { id, force }, dry_run).await
+}
+
 /// Show the state of the migration.
 #[utoipa::path(
     get, path = route::REBALANCE, tag = "cluster", operation_id = "showRebalance",
@@ -223,7 +277,7 @@ enum Applied {
 
 /// Start the migration to the staged layout.
 ///
-/// During a migration, you can only remove or replace dead nodes.
+/// During a migration, you can add nodes, remove dead ones, and spread the copies. One that lacks space accepts any change.
 #[utoipa::path(
     post, path = route::REBALANCE_APPLY, tag = "cluster", operation_id = "applyRebalance",
     params(DryRun), request_body = Option<ApplyRequest>,

@@ -4,7 +4,7 @@
 //! The layout, the staged changes and the progress of a migration are records in the journal, so a restarted process
 //! continues where the previous one stopped.
 //!
-//! Modules without I/O decide: `changes::staged`, `changes::change_plan`, `migration::transitions`,
+//! Modules without I/O decide: `planning`, `changes::staged`, `changes::change_plan`, `migration::transitions`,
 //! `migration::round_plan`, `migration::fence`, `repair::digest_comparison`, `repair::partition_tasks`,
 //! `nodes::replacement`. Background tasks carry out the decisions: `migration::migrator` runs a migration, `repair`
 //! makes replicas equal, `nodes::replacer` replaces nodes that stay away, `orphans` removes unreferenced blobs, and
@@ -12,7 +12,7 @@
 //!
 //! A migration is safe at every step:
 //! 1. Writes of the older epoch end before anything is copied (`fence`). A node refuses them once it has learned the
-//!    record with the next epoch. The nodes that have not learned it are too few to acknowledge a write.
+//!    record with the next epoch. The nodes that have not learned it cannot acknowledge a write alone.
 //! 2. New replicas pull from every node that has content of a partition, and the commit waits for the last of them.
 //! 3. Readers find everything on the former replicas until a grace time after the commit.
 //! 4. Only a release deletes copies, and only of blobs that all replicas have, or that one of them knows as deleted.
@@ -28,6 +28,7 @@ pub mod migration;
 mod newer_fields;
 pub mod nodes;
 mod orphans;
+pub mod planning;
 mod repair;
 #[cfg(test)]
 mod sample;
@@ -36,7 +37,7 @@ mod settings;
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use tokio::sync::watch;
+use tokio::sync::{Mutex, watch};
 use tokio_util::sync::CancellationToken;
 use triton_api::{NodeUrl, client::Caller, rest::layout::LayoutRecord};
 use triton_http::{
@@ -49,6 +50,7 @@ use triton_ring::Ring;
 use crate::{
     cluster_records::Records,
     nodes::{announce::Announcer, node_health::HealthBoard},
+    planning::observe::KeptOutlook,
     repair::{digest_comparison::DigestComparison, repair_lock::RepairLock},
 };
 use followers::{DegradedListCleaner, HealthWatch, LayoutFollower, LayoutSender};
@@ -80,6 +82,7 @@ struct Inner {
     /// Limits all copies of migrations and repairs together, so that viewers come first.
     copy_rate_limit: RateLimit,
     repair_lock: RepairLock,
+    kept_outlook: Arc<Mutex<Option<KeptOutlook>>>,
     membership: Membership,
     /// The storage in S3. With it, the layout has no nodes.
     bucket: Option<WatchedBucket>,
@@ -131,6 +134,7 @@ impl Cluster {
             announcer: Announcer::new(caller.clone()),
             copy_rate_limit: RateLimit::new(settings.copy_bytes_per_second),
             repair_lock: RepairLock::default(),
+            kept_outlook: Arc::default(),
             membership,
             caller,
             settings,
@@ -203,7 +207,7 @@ impl Cluster {
 
     async fn probe(&self) {
         let record = self.layout_record();
-        let answers = self.inner.announcer.probe_all(&record).await;
+        let answers = self.inner.announcer.probe_each(record.nodes()).await;
         self.inner.health.record_probes(&record, answers);
         nodes::overview::report_degraded(&record, &self.inner.health);
     }

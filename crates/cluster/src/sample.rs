@@ -4,11 +4,14 @@ use triton_api::{
     NodeId,
     rest::{
         layout::{Layout, LayoutNode},
-        storage::PartitionDigest,
+        storage::{DiskState, NodeInfo, PartitionDigest, Scrub},
     },
 };
 
-use crate::repair::digest_comparison::DigestComparison;
+use crate::{
+    changes::{change_plan::Proposal, staged::StagedLayout},
+    repair::digest_comparison::DigestComparison,
+};
 
 /// Node number `n`.
 pub(super) fn node(n: u16) -> LayoutNode {
@@ -18,6 +21,34 @@ pub(super) fn node(n: u16) -> LayoutNode {
         "default".to_owned(),
         100,
     )
+}
+
+/// The answer of an empty node.
+pub(super) fn info(id: NodeId) -> NodeInfo {
+    NodeInfo {
+        id,
+        version: String::new(),
+        commit: None,
+        epoch: None,
+        machine: None,
+        device: None,
+        capacity_bytes: 1 << 40,
+        free_bytes: 1 << 40,
+        kept_bytes: None,
+        used_bytes: 0,
+        blobs: 0,
+        quarantined: 0,
+        orphans: 0,
+        disk: DiskState::Ok,
+        counting: false,
+        reconciling: false,
+        scrub: Scrub::default(),
+    }
+}
+
+/// The plain change from a layout to the staged one.
+pub(super) fn proposal(current: &Layout, staged: &StagedLayout) -> Proposal {
+    Proposal::new(current, triton_placement::build::change(current, staged.node_list(current), 3).unwrap(), staged)
 }
 
 /// The first layout of the nodes 1 to `nodes`.

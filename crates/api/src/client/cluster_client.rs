@@ -56,6 +56,28 @@ impl WebClient {
         self.send_delete(&format!("{}{query}", node_path(route::NODE, id))).await
     }
 
+    /// Stages draining all nodes on the machine of a node, and returns them.
+    pub async fn drain_machine(&self, id: NodeId) -> Result<Page<Node>, ClientError> {
+        self.post(&node_path(route::MACHINE_DRAIN, id)).await
+    }
+
+    /// Stages the removal of all nodes on the machine of a node, and returns them.
+    pub async fn remove_machine(&self, id: NodeId, force: bool) -> Result<Page<Node>, ClientError> {
+        let path = format!("{}?force={force}", node_path(route::MACHINE, id));
+        self.call(Method::DELETE, &path, None::<&()>).await
+    }
+
+    /// The effect of draining the machine of a node, without draining it.
+    pub async fn plan_drain_machine(&self, id: NodeId) -> Result<RebalancePlan, ClientError> {
+        self.post(&dry_run(&node_path(route::MACHINE_DRAIN, id))).await
+    }
+
+    /// The effect of removing the machine of a node, without removing it.
+    pub async fn plan_remove_machine(&self, id: NodeId, force: bool) -> Result<RebalancePlan, ClientError> {
+        let path = format!("{}&force={force}", dry_run(&node_path(route::MACHINE, id)));
+        self.call(Method::DELETE, &path, None::<&()>).await
+    }
+
     /// The effect of adding a node, without adding it.
     pub async fn plan_add_node(&self, node: &NewNode) -> Result<RebalancePlan, ClientError> {
         self.call(Method::POST, &dry_run(route::NODES), Some(node)).await

@@ -24,6 +24,10 @@ pub mod route {
     pub const NODE: &str = "/api/v1/admin/nodes/{node_id}";
     /// Stage the draining of a node.
     pub const DRAIN: &str = "/api/v1/admin/nodes/{node_id}/drain";
+    /// Stage the removal of all nodes on the machine of a node.
+    pub const MACHINE: &str = "/api/v1/admin/nodes/{node_id}/machine";
+    /// Stage the draining of all nodes on the machine of a node.
+    pub const MACHINE_DRAIN: &str = "/api/v1/admin/nodes/{node_id}/machine/drain";
     /// The state of the rebalance.
     pub const REBALANCE: &str = "/api/v1/admin/rebalance";
     /// The effect of applying the staged changes.
@@ -59,6 +63,7 @@ pub enum NodeHealth {
 
 /// A storage node.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Node {
     /// The node's id.
     pub id: NodeId,
@@ -66,6 +71,12 @@ pub struct Node {
     pub url: NodeUrl,
     /// The node's failure zone.
     pub zone: String,
+    /// The machine on which the node runs, or its host if the node has never told it. Absent for servers before 0.5.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub machine: Option<String>,
+    /// The first other node that has its data on the same disk. Absent for that node itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub same_disk_as: Option<NodeId>,
     /// The node's capacity relative to others.
     pub weight: u32,
     /// True if all requests to the node use TLS, including staged changes.
@@ -80,6 +91,12 @@ pub struct Node {
     /// The time since when the node has been suspect or down, as observed by the answering process.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health_since: Option<Timestamp>,
+    /// True if the node counts as silent because it has another cluster secret than the answering process.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wrong_secret: bool,
+    /// The node that answers at this node's address instead of it, as after the change of a disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub found_instead: Option<NodeId>,
     /// Payload bytes of the node's blobs. 0 while it does not answer.
     pub used_bytes: u64,
     /// Size of the node's file system in bytes. 0 while it does not answer.

@@ -57,11 +57,13 @@ pub enum Feature {
     Descriptions,
     /// The captions of running broadcasts, with their blobs.
     LiveCaptions,
+    /// Rebalances that get a new target while they run.
+    Replanning,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 28] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -89,6 +91,7 @@ impl Feature {
         Self::PersonalGrants,
         Self::Descriptions,
         Self::LiveCaptions,
+        Self::Replanning,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -121,6 +124,7 @@ impl Feature {
             Self::PersonalGrants => "personal-grants",
             Self::Descriptions => "descriptions",
             Self::LiveCaptions => "live-captions",
+            Self::Replanning => "replanning",
         }
     }
 
@@ -154,6 +158,7 @@ impl Feature {
             Self::PersonalGrants => "refuse the addresses of restricted videos",
             Self::Descriptions => "show them as captions",
             Self::LiveCaptions => "neither write nor serve them",
+            Self::Replanning => "miss recent uploads",
         }
     }
 
@@ -187,6 +192,7 @@ impl Feature {
             Self::PersonalGrants => "Ending playback when a person leaves a group or a course",
             Self::Descriptions => "Adding audio descriptions",
             Self::LiveCaptions => "Turning live captions on",
+            Self::Replanning => "Changing a running rebalance",
         }
     }
 }

@@ -14,7 +14,7 @@ use super::{
     transcription::SpeechStatus,
     video::VideoState,
 };
-use crate::VideoId;
+use crate::{NodeUrl, VideoId};
 
 /// Paths of the verdicts, and of the actions that the Machines page offers.
 pub mod route {
@@ -38,6 +38,9 @@ pub struct Health {
     pub summary: Finding,
     /// All problems and all advice, the worst first.
     pub findings: Vec<Finding>,
+    /// The failure that the storage nodes would survive now. Absent with S3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub survival: Option<Finding>,
     /// The machines that run storage nodes.
     pub machines: Vec<Machine>,
     /// The storage in S3. If it is present, there are no machines with storage nodes.
@@ -116,18 +119,30 @@ pub struct VerdictValues {
     /// The names of machines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub machines: Vec<String>,
-    /// A number of videos, copies or days.
+    /// A number of videos, copies, partitions or days.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u64>,
     /// A point in time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
+    /// The addresses of nodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<NodeUrl>,
+    /// The content that a mend would copy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes_to_move: Option<u64>,
+    /// The content that the cluster could hold after a mend, counted once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usable_bytes: Option<u64>,
+    /// The space that the disks lack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_bytes: Option<u64>,
 }
 
-/// A computer with one or more storage nodes. Nodes share a machine if their hosts have the same IP address.
+/// A computer with one or more storage nodes. Each node tells which machine it is on.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Machine {
-    /// The name that an administrator has chosen, or else the host.
+    /// The name that an administrator has chosen, or that of `--machine`, or else the host.
     pub name: String,
     /// True if the web service that answers runs on this machine.
     pub runs_website: bool,

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::{BlobKey, Epoch, NodeId, VideoId};
+use crate::{BlobKey, Epoch, NodeId, NodeUrl, VideoId};
 
 /// The state of the rebalance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -51,6 +51,10 @@ pub struct Rebalance {
     /// True while it reverts an aborted rebalance.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub aborting: bool,
+    /// The nodes that are too full for their remaining partitions. The rebalance is `paused` for them, and continues by
+    /// itself when they have room.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub full_nodes: Vec<NodeId>,
     /// The last finished rebalance, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<FinishedRebalance>,
@@ -97,6 +101,27 @@ pub struct PlannedNode {
     pub partitions_after: u32,
     /// Payload bytes that the node must receive.
     pub bytes_in: u64,
+    /// The node's address. Absent for servers before 0.5.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<NodeUrl>,
+    /// The use of the node's disk. Absent if the node does not answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk: Option<PlannedDisk>,
+}
+
+/// The effect of a plan on a disk. The figures include all nodes and other files on this disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PlannedDisk {
+    /// The size of the disk.
+    pub capacity_bytes: u64,
+    /// The used space now.
+    pub before_bytes: u64,
+    /// The used space when all copies have arrived, and no former copy is deleted yet. It may exceed the size.
+    pub peak_bytes: u64,
+    /// The used space after the rebalance. It may exceed the size.
+    pub after_bytes: u64,
+    /// The space that the disk lacks for this plan. Unless it is 0, the rebalance will pause.
+    pub missing_bytes: u64,
 }
 
 /// The effect of applying the staged changes.
@@ -127,6 +152,12 @@ pub struct RebalancePlan {
     pub partitions_lost: u32,
     /// The effect on each node.
     pub nodes: Vec<PlannedNode>,
+    /// The content that the cluster can hold afterwards, counted once. Absent if no node answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usable_bytes_after: Option<u64>,
+    /// The reasons why the rebalance would pause or wait, in English.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// Starts a rebalance.
@@ -139,6 +170,9 @@ pub struct ApplyRequest {
     /// Continue even if content is lost because all of its replicas are on removed nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accept_loss: bool,
+    /// Also move copies that share a machine without need, and correct weights that do not fit the disks.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub spread: bool,
 }
 
 /// Option for showing the effect without changing anything.

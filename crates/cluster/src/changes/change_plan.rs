@@ -3,16 +3,23 @@
 use std::collections::BTreeMap;
 
 use triton_api::{
-    NodeId, PartitionId,
+    NodeId, PartitionId, byte_size,
     rest::{
-        layout::{Layout, LayoutRecord, NodeState},
+        layout::{Layout, NodeState},
         rebalance::{PlannedNode, RebalancePlan},
     },
 };
-use triton_placement::{PlacementError, balance, movement, movement_lower_bound};
+use triton_placement::{balance, movement, movement_lower_bound};
 
 use super::{loss, staged::StagedLayout};
-use crate::repair::digest_comparison::DigestComparison;
+use crate::{
+    planning::{
+        disks::{self, Margin},
+        planner::silent_receivers,
+        situation::Situation,
+    },
+    repair::digest_comparison::DigestComparison,
+};
 
 /// A possible next layout.
 #[derive(Debug, Clone, PartialEq)]
@@ -25,22 +32,31 @@ pub struct Proposal {
     pub removals: Vec<NodeId>,
     /// The changes, as text.
     pub changes: Vec<String>,
+    pub start: Start,
 }
 
-/// The layout that results from the staged changes and the wanted number of replicas; `None` if there is nothing to do.
-///
-/// # Errors
-/// The reason why no valid layout exists.
-pub fn propose(current: &Layout, staged: &StagedLayout, replicas: u8) -> Result<Option<Proposal>, PlacementError> {
-    let mut changes = staged.describe(current);
-    if replicas != current.replicas {
-        changes.push(format!("keep {replicas} replicas instead of {}", current.replicas));
+/// The relation of a proposal to the running migration.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Start {
+    /// No migration is running.
+    Fresh,
+    /// It changes the target, and keeps all replicas that may have recent writes. Older processes understand this.
+    Redirected,
+    /// It changes the target freely.
+    Replanned,
+    /// It has to wait for the end of the migration.
+    Blocked,
+}
+
+impl Proposal {
+    /// The change from one layout to another, which results from the staged changes.
+    pub(crate) fn new(current: &Layout, next: Layout, staged: &StagedLayout) -> Self {
+        let mut changes = staged.describe(current);
+        if next.replicas != current.replicas {
+            changes.push(format!("keep {} replicas instead of {}", next.replicas, current.replicas));
+        }
+        Self { current: current.clone(), next, removals: staged.removals(), changes, start: Start::Fresh }
     }
-    if changes.is_empty() {
-        return Ok(None);
-    }
-    let next = triton_placement::build::change(current, staged.node_list(current), replicas)?;
-    Ok(Some(Proposal { current: current.clone(), next, removals: staged.removals(), changes }))
 }
 
 /// The payload bytes that each node has to receive, according to the current digests.
@@ -63,19 +79,29 @@ fn partition_bytes(comparison: &DigestComparison, partition: PartitionId) -> u64
 }
 
 /// The plan that an operator sees before applying the changes.
-pub fn plan(record: &LayoutRecord, proposal: &Proposal, comparison: &DigestComparison) -> RebalancePlan {
+pub(crate) fn plan(situation: &Situation, proposal: &Proposal) -> RebalancePlan {
+    let Situation { record, comparison, .. } = situation;
     let Proposal { current, next, changes, .. } = proposal;
     let moves = movement(current, next);
     let bytes = bytes_in(current, next, comparison);
+    let forecast = disks::forecast(situation, current, next, Margin::PAUSE);
     let added = next.nodes.iter().filter(|node| current.node(node.id).is_none());
     let nodes = current.nodes.iter().chain(added).map(|node| PlannedNode {
         id: node.id,
         partitions_before: count(current.partitions_of(node.id)),
         partitions_after: count(next.partitions_of(node.id)),
         bytes_in: bytes.get(&node.id).copied().unwrap_or(0),
+        url: Some(node.url.clone()),
+        disk: forecast.iter().find(|(disk, _)| disk.nodes.contains(&node.id)).map(|(_, planned)| *planned),
     });
+    let nodes: Vec<PlannedNode> = nodes.collect();
+    let silent = silent_receivers(situation, proposal);
+    let mut warnings: Vec<String> = nodes.iter().filter_map(|node| warning(node, &silent)).collect();
+    if moves.replicas > 0 && !situation.knows_sizes() {
+        warnings.push("Some nodes are still counting their content, so the plan may need more space.".to_owned());
+    }
     RebalancePlan {
-        epoch: current.epoch,
+        epoch: record.write_epoch(),
         changes: changes.clone(),
         replicas_to_move: moves.replicas,
         replicas_to_move_min: movement_lower_bound(current, &next.nodes, next.replicas),
@@ -86,16 +112,27 @@ pub fn plan(record: &LayoutRecord, proposal: &Proposal, comparison: &DigestCompa
         replicas_before: effective_replicas(current),
         replicas_after: effective_replicas(next),
         partitions_lost: count(loss::lost_partitions(record, next, comparison).len()),
-        nodes: nodes.collect(),
+        usable_bytes_after: disks::usable_bytes(situation, &disks::partition_counts(next)),
+        warnings,
+        nodes,
     }
 }
 
+fn warning(node: &PlannedNode, silent: &[NodeId]) -> Option<String> {
+    let url = node.url.as_ref()?;
+    if silent.contains(&node.id) {
+        return Some(format!("{url} does not answer, but this change needs it. The rebalance will wait for it."));
+    }
+    let missing_bytes = node.disk?.missing_bytes;
+    let missing = byte_size::bytes(missing_bytes);
+    (missing_bytes > 0 && node.bytes_in > 0)
+        .then(|| format!("The disk of {url} lacks {missing}. The rebalance will pause before it is full."))
+}
+
 /// The plan if there is nothing to do.
-pub fn empty_plan(record: &LayoutRecord) -> RebalancePlan {
-    let layout = record.write_layout();
-    let unchanged =
-        Proposal { current: layout.clone(), next: layout.clone(), removals: Vec::new(), changes: Vec::new() };
-    plan(record, &unchanged, &DigestComparison::default())
+pub(crate) fn empty_plan(situation: &Situation) -> RebalancePlan {
+    let layout = situation.record.write_layout();
+    plan(situation, &Proposal::new(layout, layout.clone(), &StagedLayout::default()))
 }
 
 /// The number of replicas that the layout can have: at most the number of active nodes.

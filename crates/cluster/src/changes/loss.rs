@@ -8,7 +8,7 @@ use triton_api::{
     client::NodeClient,
     rest::{
         backup::BackupFile,
-        layout::{Layout, LayoutNode, LayoutRecord, NodeState, PARTITIONS},
+        layout::{Layout, LayoutNode, LayoutRecord, NodeState},
         rebalance::{LossQuery, LostBlob},
     },
 };
@@ -57,7 +57,7 @@ pub(crate) fn lost_partitions(
     let is_lost = |partition: &PartitionId| {
         loses(&record.current, *partition) || record.next.as_ref().is_some_and(|layout| loses(layout, *partition))
     };
-    (0..PARTITIONS).map(PartitionId::new).filter(is_lost).collect()
+    next.partitions().filter(is_lost).collect()
 }
 
 /// The input of a search for lost blobs.
@@ -236,7 +236,7 @@ mod tests {
         comparison.add(node(1).id, Vec::new());
         assert_eq!(lost_partitions(&record, &next, &comparison), BTreeSet::new());
         let is_on_node = |p: &PartitionId| current.replicas_of(*p).any(|replica| replica.id == node(1).id);
-        let partition = (0..PARTITIONS).map(PartitionId::new).find(is_on_node).unwrap();
+        let partition = current.partitions().find(is_on_node).unwrap();
         let digest = BlobHash::of(b"");
         comparison.add(
             node(1).id,

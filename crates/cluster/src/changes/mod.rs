@@ -5,6 +5,7 @@
 
 pub mod change_plan;
 pub(crate) mod loss;
+mod machine_request;
 pub mod node_request;
 pub mod staged;
 mod tls_check;

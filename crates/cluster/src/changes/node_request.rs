@@ -32,6 +32,10 @@ pub enum PendingChange {
         /// Mark the node as down instead of emptying it first.
         force: bool,
     },
+    /// Drain all nodes on the machine of this node.
+    DrainMachine(NodeId),
+    /// Remove all nodes on the machine of this node; with `force` nothing is read from those that do not answer.
+    RemoveMachine { id: NodeId, force: bool },
 }
 
 /// The result of a request to remove a node.
@@ -91,7 +95,7 @@ impl Cluster {
         }
     }
 
-    async fn execute(&self, pending: PendingChange) -> Result<(NodeId, Removal), ClusterError> {
+    pub(crate) async fn execute(&self, pending: PendingChange) -> Result<(NodeId, Removal), ClusterError> {
         let state = self.records.state().await?;
         match self.evaluate(&state, pending).await? {
             Outcome::Staged(id, staged) => {
@@ -125,6 +129,10 @@ impl Cluster {
                 Outcome::Staged(id, staged)
             }
             PendingChange::Drain(id) => Outcome::Staged(id, drained(state, id)?),
+            PendingChange::DrainMachine(id) => Outcome::Staged(id, self.with_machine_drained(state, id)?),
+            PendingChange::RemoveMachine { id, force } => {
+                Outcome::Staged(id, self.with_machine_removed(state, id, force).await?)
+            }
             PendingChange::Update(id, change) => {
                 let (names_tls, staged) = (change.tls.is_some(), changed(state, id, change)?);
                 let wanted = staged.node_list(layout);
@@ -135,7 +143,7 @@ impl Cluster {
             }
         };
         if let Outcome::Staged(_, staged) | Outcome::Unstaged(_, staged) = &outcome {
-            self.propose(layout, staged).await?;
+            self.check_staged(layout, staged)?;
         }
         Ok(outcome)
     }
@@ -151,11 +159,12 @@ impl Cluster {
         let (info, is_encrypted) = self.greet(&new.url, tls).await?;
         let known = state.staged().wanted(layout, info.id).or(at_same_address);
         let tls = new.tls.unwrap_or(is_encrypted || known.as_ref().is_some_and(|known| known.tls));
+        let machine = layout.node(info.id).map_or(info.machine, |member| member.machine.clone());
         let (zone, weight) =
             known.map_or_else(|| (ZONE_DEFAULT.to_owned(), WEIGHT_DEFAULT), |known| (known.zone, known.weight));
         let (zone, weight) = (new.zone.unwrap_or(zone), new.weight.unwrap_or(weight));
         check_weight(weight).and_then(|()| check_zone(&zone)).map_err(ClusterError::Invalid)?;
-        let node = LayoutNode { tls, ..LayoutNode::active(info.id, new.url, zone, weight) };
+        let node = LayoutNode { tls, machine, ..LayoutNode::active(info.id, new.url, zone, weight) };
         check_is_new(state, &node, info.epoch)?;
         Ok(node)
     }
@@ -181,7 +190,7 @@ impl Cluster {
         }
         // Fewer nodes than replicas may remain only after the loss of a node, and only outside of a rebalance.
         if let Err(refusal @ ClusterError::Infeasible(PlacementError::TooFewNodes { .. })) =
-            self.propose(layout, &staged(NodeState::Draining)).await
+            self.check_staged(layout, &staged(NodeState::Draining))
             && (state.migration.is_some() || self.inner.announcer.probe(node).await.is_some())
         {
             return Err(refusal);

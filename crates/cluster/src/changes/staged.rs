@@ -95,8 +95,8 @@ impl StagedLayout {
     /// The wanted node list: the nodes of the layout with every staged change.
     pub fn node_list(&self, layout: &Layout) -> Vec<LayoutNode> {
         let current = layout.nodes.iter().map(|node| match self.entry(node.id) {
-            // The address is not part of a staged change, and may have been corrected since.
-            Some(staged) => LayoutNode { url: node.url.clone(), ..staged.node.clone() },
+            // The address and the machine are not part of a staged change, and may have been corrected since.
+            Some(staged) => LayoutNode { url: node.url.clone(), machine: node.machine.clone(), ..staged.node.clone() },
             None => node.clone(),
         });
         // An entry may be older than the removal of its node. It must not bring the node back as a draining one.
@@ -236,7 +236,7 @@ mod tests {
     fn node_tls_moves_nothing_and_stays_out_of_the_digest() {
         let layout = layout_of(5, 3);
         let wanted = StagedLayout::default().with(&layout, staged(LayoutNode { tls: true, ..node(2) }, false));
-        let mut next = crate::changes::change_plan::propose(&layout, &wanted, 3).unwrap().unwrap().next;
+        let mut next = crate::sample::proposal(&layout, &wanted).next;
         assert!(next.nodes[1].tls);
         assert_eq!(triton_placement::movement(&layout, &next).replicas, 0);
         // An older node verifies the layout without this field.

@@ -15,12 +15,16 @@ use super::{MigrationPhase, MigrationRecord, transitions};
 use crate::{
     Cluster,
     changes::{
-        change_plan::{self, Proposal},
+        change_plan::{self, Proposal, Start},
         loss,
         staged::{StagedLayout, StagedNode},
     },
     cluster_records::State,
     error::ClusterError,
+    planning::{
+        planner::{self, Purpose},
+        situation::Situation,
+    },
 };
 
 /// The result of a request to apply the staged changes.
@@ -32,25 +36,45 @@ pub enum ApplyOutcome {
     NothingStaged,
 }
 
+/// A proposal, or `None` if there is nothing to do, and the situation from which it was made.
+struct Planned {
+    proposal: Option<Proposal>,
+    situation: Situation,
+}
+
+impl Planned {
+    async fn into_plan(self) -> Result<RebalancePlan, ClusterError> {
+        let plan = move || match &self.proposal {
+            Some(proposal) => change_plan::plan(&self.situation, proposal),
+            None => change_plan::empty_plan(&self.situation),
+        };
+        Ok(tokio::task::spawn_blocking(plan).await?)
+    }
+}
+
 impl Cluster {
     /// Saves the staged changes if they give a valid layout.
     pub(crate) async fn stage(&self, state: &State, staged: StagedLayout) -> Result<(), ClusterError> {
-        self.propose(state.layout.value.write_layout(), &staged).await?;
+        self.check_staged(state.layout.value.write_layout(), &staged)?;
         let change = Change::new().require(RecordKey::layout(), state.expect_layout());
         self.records.commit(put_staged(change, state, &staged)?).await?;
         MigrationStep::ChangeStaged.reached();
         Ok(())
     }
 
+    /// Checks that the staged changes give a valid layout.
+    pub(crate) fn check_staged(&self, layout: &Layout, staged: &StagedLayout) -> Result<(), ClusterError> {
+        Ok(triton_placement::build::check_change(layout, &staged.node_list(layout), self.inner.settings.replicas)?)
+    }
+
     /// Computes the next layout, outside of the threads that serve requests.
-    pub(crate) async fn propose(
-        &self,
-        layout: &Layout,
-        staged: &StagedLayout,
-    ) -> Result<Option<Proposal>, ClusterError> {
-        let (layout, staged, replicas) = (layout.clone(), staged.clone(), self.inner.settings.replicas);
-        let proposed = tokio::task::spawn_blocking(move || change_plan::propose(&layout, &staged, replicas)).await?;
-        Ok(proposed?)
+    async fn propose(&self, state: &State, staged: &StagedLayout, spread: bool) -> Result<Planned, ClusterError> {
+        let situation = self.situation(state, staged).await?;
+        let staged = staged.clone();
+        let replicas = self.inner.settings.replicas;
+        let purpose = if spread { Purpose::Spread(replicas) } else { Purpose::Change(replicas) };
+        let propose = move || Ok(Planned { proposal: planner::propose(&situation, &staged, purpose)?, situation });
+        tokio::task::spawn_blocking(propose).await?
     }
 
     /// Plans the staged changes.
@@ -61,65 +85,46 @@ impl Cluster {
 
     /// Plans the given changes.
     pub(crate) async fn plan_of(&self, state: &State, staged: &StagedLayout) -> Result<RebalancePlan, ClusterError> {
-        let record = state.layout.value.clone();
-        let Some(proposal) = self.propose(record.write_layout(), staged).await? else {
-            return Ok(tokio::task::spawn_blocking(move || change_plan::empty_plan(&record)).await?);
-        };
-        let comparison = self.compare_digests(&record).await;
-        Ok(tokio::task::spawn_blocking(move || change_plan::plan(&record, &proposal, &comparison)).await?)
+        self.propose(state, staged, false).await?.into_plan().await
     }
 
     /// Plans the migration that [`Self::apply`] would start, or returns the error of `apply`.
     pub async fn plan_apply(&self, request: ApplyRequest) -> Result<RebalancePlan, ClusterError> {
-        let state = self.records.state().await?;
-        match self.applicable(&state, request).await? {
-            Some(_) => self.plan_of(&state, &state.staged()).await,
-            None => self.plan_of(&state, &StagedLayout::default()).await,
-        }
+        self.applicable(&self.records.state().await?, request).await?.into_plan().await
     }
 
     /// Starts the migration to the staged layout. If one is running already, it continues to this layout.
     pub async fn apply(&self, request: ApplyRequest) -> Result<ApplyOutcome, ClusterError> {
         let state = self.records.state().await?;
-        let Some(proposal) = self.applicable(&state, request).await? else { return Ok(ApplyOutcome::NothingStaged) };
+        let Some(proposal) = self.applicable(&state, request).await?.proposal else {
+            return Ok(ApplyOutcome::NothingStaged);
+        };
         self.begin(&state, proposal, None, &StagedLayout::default(), Change::new()).await?;
         Ok(ApplyOutcome::Started)
     }
 
-    /// The staged layout if it may be applied; `None` if nothing is staged.
-    async fn applicable(&self, state: &State, request: ApplyRequest) -> Result<Option<Proposal>, ClusterError> {
+    /// The staged layout, if it may be applied.
+    async fn applicable(&self, state: &State, request: ApplyRequest) -> Result<Planned, ClusterError> {
         let record = &state.layout.value;
         let found = record.write_epoch();
         if let Some(expected) = request.epoch.filter(|expected| *expected != found) {
             return Err(ClusterError::EpochMoved { expected, found });
         }
-        let Some(mut proposal) = self.propose(record.write_layout(), &state.staged()).await? else { return Ok(None) };
-        if let Some(running) = state.migration() {
-            let refused = match running.phase {
-                MigrationPhase::Copying => {
-                    "A rebalance is running: wait until it ends, or abort it. Meanwhile, you can only remove dead \
-                     nodes, or replace them with nodes of the same weight and zone. Cancel all other staged changes \
-                     first: `tritonctl rebalance plan` lists them."
-                }
-                MigrationPhase::Releasing => {
-                    "A rebalance is about to end, and can no longer be changed: apply the staged changes after it."
-                }
-            };
-            proposal = transitions::redirect(record, running, proposal)
-                .ok_or_else(|| ClusterError::Refused(refused.to_owned()))?;
+        let planned = self.propose(state, &state.staged(), request.spread).await?;
+        let Some(proposal) = &planned.proposal else { return Ok(planned) };
+        if proposal.start == Start::Blocked {
+            return Err(ClusterError::Refused(refusal(&planned.situation).to_owned()));
         }
-        let comparison = self.compare_digests(record).await;
-        let partitions = loss::lost_partitions(record, &proposal.next, &comparison).len();
+        let partitions = loss::lost_partitions(record, &proposal.next, &planned.situation.comparison).len();
         if partitions > 0 && !request.accept_loss {
             let nodes = loss::nodes_marked_down(record, &proposal.next);
             return Err(ClusterError::Loss { partitions, nodes: nodes.into_iter().collect() });
         }
-        Ok(Some(proposal))
+        Ok(planned)
     }
 
     /// Starts the migration to a proposal that was made from the given state, and commits `change` with it. The changes
-    /// in `staged` stay staged. If a migration is running, the new one replaces it and inherits `paused`, `aborting`
-    /// and `reason`.
+    /// in `staged` stay staged. If a migration is running, the new one replaces it.
     pub(crate) async fn begin(
         &self,
         state: &State,
@@ -130,9 +135,9 @@ impl Cluster {
     ) -> Result<(), ClusterError> {
         let comparison = self.compare_digests(&state.layout.value).await;
         let bytes = change_plan::bytes_in(&proposal.current, &proposal.next, &comparison).values().sum();
-        let (layout, mut migration) = transitions::begin(proposal, bytes, Timestamp::now());
+        let start = proposal.start;
+        let (layout, mut migration) = transitions::begin(&state.layout.value, proposal, bytes, Timestamp::now());
         migration.reason = reason;
-        let layout = LayoutRecord { rest: state.layout.value.rest.clone(), ..layout };
         MigrationStep::PlanMade.reached();
         self.records
             .decide(|now| {
@@ -142,8 +147,7 @@ impl Cluster {
                 let expect = running.map_or(Expect::Absent, |_| now.expect_migration());
                 let mut migration = migration.clone();
                 if let Some(running) = running {
-                    (migration.paused, migration.aborting) = (running.paused, running.aborting);
-                    migration.reason.clone_from(&running.reason);
+                    migration.inherit(running, start);
                 }
                 let change = change.clone().put(RecordKey::layout(), state.expect_layout(), &layout)?;
                 let change = change.put(RecordKey::migration(), expect, &migration)?;
@@ -196,6 +200,20 @@ impl Cluster {
             MigrationStep::AbortCommitted.reached();
         }
         self.refresh().await
+    }
+}
+
+/// Says why staged changes have to wait for the running migration.
+fn refusal(situation: &Situation) -> &'static str {
+    if situation.copying().is_none() {
+        "A rebalance is about to end, and can no longer be changed: apply the staged changes after it."
+    } else if situation.can_replan {
+        "A rebalance is running: wait until it ends, or abort it. Meanwhile, you can add nodes, and remove dead ones. \
+         Your changes stay staged."
+    } else {
+        "A rebalance is running: wait until it ends, or abort it. Until all web services and workers are updated, you \
+         can only remove dead nodes, or replace them with nodes of the same weight and zone. Cancel all other staged \
+         changes first: `tritonctl rebalance plan` lists them."
     }
 }
 

@@ -6,32 +6,37 @@ use triton_api::{
     NodeId, PartitionId,
     rest::layout::{LayoutNode, LayoutRecord, NodeState},
 };
+use triton_placement::domains::may_hide_writes;
 
 /// Returns true if the nodes in `answering` are enough for the partition. Then each blob that was acknowledged in the
 /// older epoch is on at least one of them, and the silent nodes alone cannot acknowledge a write of that epoch.
 ///
 /// A write is acknowledged by `floor(R / 2) + 1` nodes, at least one of them a replica. So it is safe if fewer nodes
-/// than that are silent, or if no replica is silent.
+/// than that are silent, or only one machine or zone, or no replica. After a change of the target, any node may have
+/// been a replica.
 ///
 /// A node that answers but cannot store the newer epoch counts as silent: it may accept writes of the older epoch,
 /// which the others refuse. Nodes that the newer epoch marks down do not count, because that change accepted to
 /// continue without them. But at least one of the remaining replicas must answer, because the silent ones may have the
 /// only copy of the whole partition.
 pub(crate) fn is_safe(record: &LayoutRecord, partition: PartitionId, answering: &BTreeSet<NodeId>) -> bool {
-    let silent: Vec<NodeId> = silent(record, answering).map(|node| node.id).collect();
+    let silent: Vec<&LayoutNode> = silent(record, answering).collect();
     let replicas: Vec<NodeId> = record.current.replicas_of(partition).map(|node| node.id).collect();
-    let quorum = replicas.len() / 2 + 1;
     let remaining = replicas.iter().filter(|replica| !is_marked_down(record, **replica)).count();
-    let silent_replicas = replicas.iter().filter(|replica| silent.contains(replica)).count();
-    silent_replicas == 0 || (silent_replicas < remaining && silent.len() < quorum)
+    let silent_replicas = replicas.iter().filter(|replica| silent.iter().any(|node| node.id == **replica)).count();
+    if silent_replicas == 0 && !record.replanned {
+        return true;
+    }
+    (silent_replicas == 0 || silent_replicas < remaining) && !may_hide_writes(&record.current, &silent)
 }
 
-/// The nodes of the older epoch that do not answer and are not marked down.
+/// The nodes of older epochs that do not answer and are not marked down.
 pub(crate) fn silent<'a>(
     record: &'a LayoutRecord,
     answering: &'a BTreeSet<NodeId>,
 ) -> impl Iterator<Item = &'a LayoutNode> + 'a {
-    record.current.nodes.iter().filter(|node| !answering.contains(&node.id) && !is_marked_down(record, node.id))
+    let older = if record.replanned { record.write_layout() } else { &record.current };
+    older.nodes.iter().filter(|node| !answering.contains(&node.id) && !is_marked_down(record, node.id))
 }
 
 /// Returns true if the node has left the layout or is marked down.

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use triton_api::PartitionId;
+use triton_api::{NodeId, PartitionId};
 use triton_http::MigrationStep;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
@@ -36,6 +36,7 @@ struct Inner {
     cursors: Cursors,
     bytes_done: u64,
     errors: VecDeque<String>,
+    full_nodes: Vec<NodeId>,
     rate: Rate,
 }
 
@@ -48,6 +49,7 @@ impl MigrationProgress {
                 cursors: record.cursors.clone(),
                 bytes_done: record.bytes_done,
                 errors: record.errors.iter().cloned().collect(),
+                full_nodes: record.full_nodes.clone(),
                 rate: Rate::starting_at(Instant::now()),
             }),
         }
@@ -86,6 +88,10 @@ impl MigrationProgress {
             inner.done.insert(partition);
             metrics::counter!("triton_rebalance_partitions_total").increment(1);
         }
+    }
+
+    pub(crate) fn set_full_nodes(&self, nodes: Vec<NodeId>) {
+        self.lock().full_nodes = nodes;
     }
 
     pub(crate) fn is_done(&self, partition: PartitionId) -> bool {
@@ -127,6 +133,7 @@ impl MigrationProgress {
             // A paused migration writes its last steps after the pause, and would otherwise show its old rate.
             bytes_per_second: if record.paused { 0 } else { inner.rate.at(Instant::now()) },
             errors: inner.errors.iter().cloned().collect(),
+            full_nodes: inner.full_nodes.clone(),
             ..record.clone()
         }
     }

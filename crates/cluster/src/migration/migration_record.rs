@@ -5,7 +5,10 @@ use serde::{Deserialize, Serialize};
 use triton_api::{Epoch, NodeId, UnknownFields, rest::layout::LayoutRecord};
 use triton_placement::movement;
 
-use crate::migration::{cursor::Cursors, partition_set::PartitionSet};
+use crate::{
+    changes::change_plan::Start,
+    migration::{cursor::Cursors, partition_set::PartitionSet},
+};
 
 /// The number of errors that are kept for the operator.
 pub const ERRORS_MAX: usize = 20;
@@ -32,6 +35,9 @@ pub struct MigrationRecord {
     /// An admin has paused it.
     #[serde(default)]
     pub paused: bool,
+    /// The nodes that have no room for their remaining partitions, once nothing else can move.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub full_nodes: Vec<NodeId>,
     /// It undoes another migration. False again if the undoing is itself reversed.
     #[serde(default)]
     pub aborting: bool,
@@ -101,6 +107,15 @@ impl MigrationRecord {
         Self { from: record.current.epoch, to: record.write_epoch(), ..self }
     }
 
+    /// Takes over the state of the migration that this one replaces.
+    pub(crate) fn inherit(&mut self, running: &Self, start: Start) {
+        self.paused = running.paused;
+        if start == Start::Redirected {
+            self.aborting = running.aborting;
+            self.reason.clone_from(&running.reason);
+        }
+    }
+
     /// Creates the record of a new migration from the current to the next layout.
     pub(super) fn starting(record: &LayoutRecord, bytes_total: u64, removals: Vec<NodeId>, now: Timestamp) -> Self {
         let target = record.write_layout();
@@ -111,6 +126,7 @@ impl MigrationRecord {
             to: target.epoch,
             phase: MigrationPhase::Copying,
             paused: false,
+            full_nodes: Vec::new(),
             aborting: false,
             partitions_total: u32::try_from(partitions_total).unwrap_or(u32::MAX),
             done: PartitionSet::default(),

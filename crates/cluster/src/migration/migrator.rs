@@ -1,11 +1,12 @@
 //! The leader's work on a running migration: fence off old writes, let nodes pull, commit, let nodes release.
 
+mod round_run;
+
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use jiff::Timestamp;
-use tokio::{task::JoinSet, time::MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
-use triton_api::{NodeId, PartitionId, rest::layout::LayoutRecord};
+use triton_api::{NodeId, rest::layout::LayoutRecord};
 use triton_http::{MigrationStep, background::BackgroundWork};
 use triton_metadata::journal::{Change, Expect, RecordKey};
 
@@ -14,19 +15,17 @@ use super::{
     backoff::Backoff,
     fence,
     migration_progress::{self, MigrationProgress},
-    partition_client::{PartitionClient, PartitionError, PullProgress},
-    round_plan::{Round, plan_round},
+    partition_client::PartitionClient,
+    round_plan::plan_round,
     transitions,
 };
 use crate::{
     Cluster, Inner,
     cluster_records::{RecordWatcher, State},
     error::ClusterError,
-    repair::partition_tasks::{Task, moving_partitions, release_tasks},
+    repair::partition_tasks::{moving_partitions, release_tasks},
 };
 
-/// The number of partitions that nodes pull at once: few, so that viewers come first.
-const PARTITIONS_IN_FLIGHT: usize = 4;
 /// The longest wait for a change notification. After that, the records are read anyway.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// After this many rounds without a release, the repair loop takes over the rest.
@@ -210,59 +209,6 @@ impl PhaseRun {
             self.sleep(backoff.next()).await;
         }
         Ok(None)
-    }
-
-    /// Works on the tasks of a round, a few at once. Returns true if the whole round is done.
-    async fn run_round(self: &Arc<Self>, round: Round) -> Result<bool, ClusterError> {
-        let mut complete = round.wait_reasons.is_empty();
-        self.record_errors(round.wait_reasons);
-        let mut queue = round.tasks.into_iter();
-        let mut running = JoinSet::new();
-        let mut writes = tokio::time::interval(migration_progress::WRITE_INTERVAL);
-        writes.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        loop {
-            while running.len() < PARTITIONS_IN_FLIGHT && !self.is_stopped() {
-                let Some(task) = queue.next() else { break };
-                if task.pulls.is_empty() {
-                    self.record_outcome(task.partition, Ok(()));
-                    continue;
-                }
-                let phase_run = Arc::clone(self);
-                running.spawn(async move { (task.partition, phase_run.run_task(&task).await) });
-            }
-            // Both branches are cancel safe: `join_next` loses no task, and a tick comes again.
-            tokio::select! {
-                joined = running.join_next() => match joined {
-                    Some(joined) => {
-                        let (partition, outcome) = joined?;
-                        complete &= self.record_outcome(partition, outcome);
-                    }
-                    None => return Ok(complete && !self.is_stopped()),
-                },
-                _ = writes.tick() => self.progress.write(&self.cluster.records, &self.migration).await?,
-            }
-        }
-    }
-
-    async fn run_task(&self, task: &Task) -> Result<(), PartitionError> {
-        let partitions = self.cluster.partition_client(&self.layout, &self.stop);
-        for pull in &task.pulls {
-            partitions.pull(task.partition, pull, &PullProgress::Migration(&self.progress)).await?;
-        }
-        Ok(())
-    }
-
-    fn record_outcome(&self, partition: PartitionId, outcome: Result<(), PartitionError>) -> bool {
-        match outcome {
-            Ok(()) => {
-                MigrationStep::PartitionComplete.reached();
-                self.progress.finish_partition(partition);
-                return true;
-            }
-            Err(PartitionError::Stopped) => {}
-            Err(error) => self.progress.add_error(error.to_string()),
-        }
-        false
     }
 
     async fn commit(&self) -> Result<(), ClusterError> {

@@ -3,8 +3,7 @@
 //! During a migration, writes go to the new replicas, and reads try those of both epochs. The record has the progress
 //! of each pull, so a new leader continues in the middle of a partition.
 //!
-//! If a lost node is left out of the target layout, moving partitions keep their other new replicas. These may have the
-//! only copies of recent writes.
+//! A partition waits if it would fill the disk of a new replica. The migration continues by itself once there is room.
 
 pub(crate) mod backoff;
 pub mod control;
@@ -16,7 +15,7 @@ mod migration_record;
 pub(crate) mod migrator;
 pub(crate) mod partition_client;
 pub mod partition_set;
-mod round_plan;
+pub(crate) mod round_plan;
 pub mod transitions;
 
 pub use self::migration_record::{ERRORS_MAX, FinishedMigration, MigrationPhase, MigrationRecord};

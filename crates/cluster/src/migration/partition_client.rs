@@ -284,7 +284,7 @@ mod tests {
                 stop: &stop,
             };
             for _ in 0..3 {
-                health.record_probes(&record, vec![(down, None)]);
+                health.record_probes(&record, vec![(down, Err(crate::nodes::node_health::Miss::Silence))]);
             }
             let copied = AtomicU64::new(0);
             let pull = Pull { to, sources: vec![vec![from]] };

@@ -8,7 +8,9 @@
 //!                     {B, A'} copying ---> as above
 //! ```
 //!
-//! If a node is lost while {A, B} copies, [`redirect`] continues with {A, B'}, without this node.
+//! If a node is lost or added while {A, B} copies, the migration continues with {A, B'}. Recent writes are on the
+//! replicas of B, so the record is marked as `replanned`, and readers ask all nodes. While older processes run, only a
+//! [`redirect`] is possible, which keeps these replicas.
 //!
 //! Epochs only grow, because nodes compare them to find the newer layout. So an aborted migration is reversed by
 //! another one. While B was the write epoch, new content went to B's replicas only, so restoring A alone would lose it.
@@ -25,11 +27,24 @@ use triton_api::{
 use triton_placement::{PartitionMove, movement};
 
 use super::{MigrationPhase, MigrationRecord, cursor::Cursors};
-use crate::{changes::change_plan::Proposal, repair::partition_tasks::moving_partitions};
+use crate::{
+    changes::change_plan::{Proposal, Start},
+    repair::partition_tasks::moving_partitions,
+};
 
 /// Starts the migration to a proposal.
-pub fn begin(proposal: Proposal, bytes_total: u64, now: Timestamp) -> (LayoutRecord, MigrationRecord) {
-    let record = LayoutRecord::migrating(proposal.current, proposal.next);
+pub fn begin(
+    before: &LayoutRecord,
+    proposal: Proposal,
+    bytes_total: u64,
+    now: Timestamp,
+) -> (LayoutRecord, MigrationRecord) {
+    let record = LayoutRecord {
+        current: proposal.current,
+        next: Some(proposal.next),
+        replanned: before.replanned || proposal.start == Start::Replanned,
+        rest: before.rest.clone(),
+    };
     let migration = MigrationRecord::starting(&record, bytes_total, proposal.removals, now);
     (record, migration)
 }
@@ -49,7 +64,12 @@ pub fn reverse(
     let removals = new_nodes.iter().map(|node| node.id).collect();
     restored.nodes.extend(new_nodes);
     let restored = with_epoch(restored, abandoned.epoch.next());
-    let record = LayoutRecord { current: abandoned, next: Some(restored), replanned: false, rest: record.rest.clone() };
+    let record = LayoutRecord {
+        current: abandoned,
+        next: Some(restored),
+        replanned: record.replanned,
+        rest: record.rest.clone(),
+    };
     let mut migration = MigrationRecord::starting(&record, 0, removals, now);
     migration.aborting = !running.aborting;
     Some((record, migration))
@@ -64,7 +84,10 @@ pub fn redirect(record: &LayoutRecord, running: &MigrationRecord, proposal: Prop
     let is_copying = |next: &&Layout| running.phase == MigrationPhase::Copying && running.to == next.epoch;
     let next = record.next.as_ref().filter(is_copying)?;
     let is_down = |id: NodeId| proposal.next.node(id).is_some_and(|node| node.state == NodeState::Down);
-    let is_allowed = |node: &LayoutNode| proposal.next.node(node.id) == Some(node) || is_down(node.id);
+    let is_same =
+        |node: &LayoutNode, new: &LayoutNode| *node == LayoutNode { machine: node.machine.clone(), ..new.clone() };
+    let is_allowed =
+        |node: &LayoutNode| proposal.next.node(node.id).is_some_and(|new| is_same(node, new)) || is_down(node.id);
     let moving = moving_partitions(record);
     let keeps_writes = |change: &PartitionMove| {
         !moving.contains(&change.partition) || change.leaving.iter().all(|replica| is_down(*replica))
@@ -91,6 +114,7 @@ pub fn commit(
         phase: MigrationPhase::Releasing,
         bytes_per_second: 0,
         cursors: Cursors::default(),
+        full_nodes: Vec::new(),
         committed_at: Some(now),
         ..running.clone()
     };
@@ -175,11 +199,8 @@ mod tests {
 
     use super::*;
     use crate::{
-        changes::{
-            change_plan,
-            staged::{StagedLayout, StagedNode},
-        },
-        sample::{layout_of, node},
+        changes::staged::{StagedLayout, StagedNode},
+        sample::{layout_of, node, proposal},
     };
 
     const NOW: Timestamp = Timestamp::UNIX_EPOCH;
@@ -188,14 +209,14 @@ mod tests {
         let current = layout_of(nodes, 3);
         let drained = LayoutNode { state: NodeState::Draining, ..node(n) };
         let staged = StagedLayout::default().with(&current, StagedNode::new(drained, false));
-        begin(change_plan::propose(&current, &staged, 3).unwrap().unwrap(), 0, NOW)
+        begin(&LayoutRecord::settled(current.clone()), proposal(&current, &staged), 0, NOW)
     }
 
     #[test]
     fn reversal_restores_the_old_table_and_keeps_new_nodes_until_they_are_empty() {
         let current = layout_of(3, 3);
         let staged = StagedLayout::default().with(&current, StagedNode::new(node(9), false));
-        let (record, running) = begin(change_plan::propose(&current, &staged, 3).unwrap().unwrap(), 7, NOW);
+        let (record, running) = begin(&LayoutRecord::settled(current.clone()), proposal(&current, &staged), 7, NOW);
         let (back, reversal) = reverse(&record, &running, NOW).unwrap();
         let restored = back.next.as_ref().unwrap();
         assert_eq!((restored.epoch.get(), &restored.table), (3, &current.table));
@@ -214,10 +235,11 @@ mod tests {
                 staged.with(layout, StagedNode::new(node.clone(), node.state == NodeState::Down))
             };
             let staged = nodes.iter().fold(StagedLayout::default(), stage);
-            change_plan::propose(layout, &staged, 3).unwrap().unwrap()
+            proposal(layout, &staged)
         };
         let current = layout_of(3, 3);
-        let (record, running) = begin(propose(&current, &[node(8), node(9)]), 0, NOW);
+        let (record, running) =
+            begin(&LayoutRecord::settled(current.clone()), propose(&current, &[node(8), node(9)]), 0, NOW);
         let redirected = |nodes: &[LayoutNode]| redirect(&record, &running, propose(record.write_layout(), nodes));
         let lost = LayoutNode { state: NodeState::Down, ..node(8) };
         let replaced = redirected(&[lost.clone(), node(7)]).unwrap();

@@ -19,7 +19,7 @@ use triton_api::{
 };
 use triton_http::MigrationStep;
 
-use super::node_health::{HealthBoard, PROBE_TIMEOUT};
+use super::node_health::{HealthBoard, Miss, PROBE_TIMEOUT};
 use crate::{migration::fence::is_marked_down, repair::digest_comparison::DigestComparison};
 
 /// The number of nodes that are asked at once.
@@ -70,27 +70,31 @@ impl Announcer {
 
     /// The node's information about itself; `None` if it does not answer, or another node does.
     pub(crate) async fn probe(&self, node: &LayoutNode) -> Option<NodeInfo> {
+        self.ask_info(node).await.ok()
+    }
+
+    async fn ask_info(&self, node: &LayoutNode) -> Result<NodeInfo, Miss> {
         match timeout(PROBE_TIMEOUT, self.client(node).info()).await {
-            Ok(Ok(info)) if info.id == node.id => Some(info),
+            Ok(Ok(info)) if info.id == node.id => Ok(info),
             Ok(Ok(info)) => {
                 tracing::warn!(
                     node.id = %node.id, url = %node.url, found = %info.id,
                     "another node answers at the address of this node: check its configuration, or run `tritonctl node \
                      add` if its disk was replaced"
                 );
-                None
+                Err(Miss::OtherNode(info.id))
             }
             Ok(Err(error)) => {
                 tracing::debug!(node.id = %node.id, %error, "a node does not answer");
-                None
+                Err(if error.is_wrong_secret() { Miss::WrongSecret } else { Miss::Silence })
             }
-            Err(_) => None,
+            Err(_) => Err(Miss::Silence),
         }
     }
 
-    /// Probes every node, including those marked down: one may be used again when it answers.
-    pub(crate) async fn probe_all(&self, record: &LayoutRecord) -> Vec<(NodeId, Option<NodeInfo>)> {
-        ask_nodes(record.nodes(), |node| async move { (node.id, self.probe(node).await) }).await
+    /// Probes the nodes, even those that are marked down: one may be used again when it answers.
+    pub(crate) async fn probe_each(&self, nodes: Vec<&LayoutNode>) -> Vec<(NodeId, Result<NodeInfo, Miss>)> {
+        ask_nodes(nodes, |node| async move { (node.id, self.ask_info(node).await) }).await
     }
 
     /// Sends the layout to every node that does not know it yet.

@@ -1,6 +1,6 @@
 //! Creates the first layout of a new installation, and corrects addresses at later starts.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use futures_util::future::join_all;
 use tokio::time::{Instant, timeout_at};
@@ -14,7 +14,10 @@ use triton_metadata::{
     store::Stored,
 };
 
-use super::reachability::{check_addresses, check_reachable};
+use super::{
+    machines,
+    reachability::{check_addresses, check_reachable},
+};
 use crate::{
     changes::staged::{WEIGHT_DEFAULT, ZONE_DEFAULT},
     cluster_records::Records,
@@ -83,6 +86,7 @@ pub async fn first_record(
     check_addresses(urls.iter())?;
     let deadline = Instant::now() + settings.bootstrap_timeout;
     let mut nodes = Vec::with_capacity(urls.len());
+    let mut infos = BTreeMap::new();
     for (url, answer) in urls.iter().zip(ask_all(urls, deadline, |url| NodeClient::greet(caller, url)).await) {
         let (info, tls) =
             answer.map_err(|source| StartError::NoAnswer { url: url.clone(), source: Box::new(source) })?;
@@ -91,8 +95,10 @@ pub async fn first_record(
         }
         let zone = ZONE_DEFAULT.to_owned();
         nodes.push(LayoutNode { tls, ..LayoutNode::active(info.id, url.clone(), zone, WEIGHT_DEFAULT) });
+        infos.insert(info.id, info);
     }
-    Ok(LayoutRecord::settled(triton_placement::build::first(nodes, settings.replicas)?))
+    let located = machines::locate(&nodes.iter().collect::<Vec<_>>(), &infos);
+    Ok(LayoutRecord::settled(triton_placement::build::first(machines::named(&nodes, &located), settings.replicas)?))
 }
 
 /// Asks all nodes at once, each until it answers or the deadline passes.

@@ -3,6 +3,7 @@
 pub(crate) mod adopt;
 pub(crate) mod announce;
 pub mod first_layout;
+pub mod machines;
 pub(crate) mod node_health;
 pub(crate) mod overview;
 pub(crate) mod reachability;

@@ -13,12 +13,24 @@ use triton_api::{
     },
 };
 
-use super::replacement::NodeObservation;
+use super::{
+    machines::{self, Machines},
+    replacement::NodeObservation,
+};
 
 /// The longest wait for the answer to one probe.
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// After this many missed probes in a row, a node counts as down.
 const MISSES_DOWN: u32 = 3;
+
+/// The reason why a probe failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Miss {
+    Silence,
+    WrongSecret,
+    /// This node answers at the address.
+    OtherNode(NodeId),
+}
 
 /// The known state of a node.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -33,6 +45,8 @@ pub(crate) struct NodeStatus {
     started: Option<Instant>,
     /// Its last answer.
     pub(crate) info: Option<NodeInfo>,
+    /// The result of the last probe, if it failed.
+    pub(crate) miss: Option<Miss>,
 }
 
 impl NodeStatus {
@@ -56,16 +70,23 @@ impl NodeStatus {
         }
     }
 
-    fn after_probe(self, answer: Option<NodeInfo>) -> Self {
-        let answered = answer.is_some();
+    fn after_probe(self, answer: Result<NodeInfo, Miss>) -> Self {
+        let answered = answer.is_ok();
         let is_new_series = self.started.is_none() || answered != (self.misses == Some(0));
         let (since, started) =
             if is_new_series { (Some(Timestamp::now()), Some(Instant::now())) } else { (self.since, self.started) };
         if answered {
-            return Self { misses: Some(0), answers: self.answers.saturating_add(1), since, started, info: answer };
+            return Self {
+                misses: Some(0),
+                answers: self.answers.saturating_add(1),
+                since,
+                started,
+                info: answer.ok(),
+                miss: None,
+            };
         }
         let misses = Some(self.misses.unwrap_or(0).saturating_add(1));
-        Self { misses, answers: 0, since, started, info: self.info }
+        Self { misses, answers: 0, since, started, info: self.info, miss: answer.err() }
     }
 }
 
@@ -81,7 +102,7 @@ impl HealthBoard {
     }
 
     /// Records the answers of one round of probes, and forgets nodes that have left.
-    pub(crate) fn record_probes(&self, record: &LayoutRecord, answers: Vec<(NodeId, Option<NodeInfo>)>) {
+    pub(crate) fn record_probes(&self, record: &LayoutRecord, answers: Vec<(NodeId, Result<NodeInfo, Miss>)>) {
         self.nodes.send_modify(|nodes| {
             nodes.retain(|id, _| record.node(*id).is_some());
             for (id, answer) in answers {
@@ -106,6 +127,29 @@ impl HealthBoard {
         if node.state == NodeState::Down { NodeHealth::Down } else { self.status(node).health() }
     }
 
+    /// The last answer of each node, however old it is.
+    pub(crate) fn last_infos(&self) -> BTreeMap<NodeId, NodeInfo> {
+        self.infos(|_| true)
+    }
+
+    /// The last answers of the nodes that are not down. One missed probe does not change a verdict.
+    pub(crate) fn current_infos(&self) -> BTreeMap<NodeId, NodeInfo> {
+        self.infos(|status| status.health() != NodeHealth::Down)
+    }
+
+    fn infos(&self, counts: fn(&NodeStatus) -> bool) -> BTreeMap<NodeId, NodeInfo> {
+        let nodes = self.nodes.borrow();
+        nodes
+            .iter()
+            .filter(|(_, status)| counts(status))
+            .filter_map(|(id, status)| Some((*id, status.info.clone()?)))
+            .collect()
+    }
+
+    pub(crate) fn machines(&self, nodes: &[&LayoutNode]) -> Machines {
+        machines::locate(nodes, &self.last_infos())
+    }
+
     pub(crate) fn subscribe(&self) -> watch::Receiver<BTreeMap<NodeId, NodeStatus>> {
         self.nodes.subscribe()
     }
@@ -128,7 +172,7 @@ mod tests {
         let mut status = NodeStatus::default();
         assert_eq!(status.health(), NodeHealth::Suspect);
         for expected in [NodeHealth::Suspect, NodeHealth::Suspect, NodeHealth::Down, NodeHealth::Down] {
-            status = status.after_probe(None);
+            status = status.after_probe(Err(Miss::Silence));
             assert_eq!(status.health(), expected);
         }
     }
@@ -140,13 +184,13 @@ mod tests {
             "free_bytes": 1, "used_bytes": 0, "blobs": 0, "quarantined": 0, "disk": "ok",
         }))
         .unwrap();
-        let up = NodeStatus::default().after_probe(Some(info.clone())).after_probe(Some(info.clone()));
+        let up = NodeStatus::default().after_probe(Ok(info.clone())).after_probe(Ok(info.clone()));
         assert_eq!((up.observation().answers, up.observation().silent_for), (2, Duration::ZERO));
-        let missed = up.clone().after_probe(None);
+        let missed = up.clone().after_probe(Err(Miss::Silence));
         assert!(missed.since > up.since);
-        let down = missed.clone().after_probe(None).after_probe(None);
+        let down = missed.clone().after_probe(Err(Miss::Silence)).after_probe(Err(Miss::Silence));
         assert_eq!((down.since, down.health(), down.observation().answers), (missed.since, NodeHealth::Down, 0));
-        let back = down.clone().after_probe(Some(info));
+        let back = down.clone().after_probe(Ok(info));
         assert!(back.since > down.since);
         assert_eq!((back.observation().answers, back.observation().writable), (1, true));
     }

@@ -8,7 +8,7 @@ use triton_api::rest::{
 };
 use triton_metadata::membership::Membership;
 
-use super::node_health::HealthBoard;
+use super::node_health::{HealthBoard, Miss};
 use crate::{
     Cluster,
     changes::change_plan::{count, effective_replicas},
@@ -16,6 +16,7 @@ use crate::{
     error::ClusterError,
     migration::{FinishedMigration, MigrationPhase, copy_rate::eta_seconds},
     orphans::lost_originals::LostOriginals,
+    planning::disks::Disk,
 };
 
 impl Cluster {
@@ -58,7 +59,7 @@ fn rebalance(state: &State) -> Rebalance {
     let staged = state.staged().describe(record.write_layout());
     let Some(migration) = state.migration() else { return stable(record.current.epoch, staged) };
     let bytes_left = migration.bytes_total.saturating_sub(migration.bytes_done);
-    let is_copying = migration.phase == MigrationPhase::Copying && !migration.paused;
+    let is_copying = migration.phase == MigrationPhase::Copying && phase(state) != RebalancePhase::Paused;
     Rebalance {
         phase: phase(state),
         epoch: record.current.epoch,
@@ -72,6 +73,7 @@ fn rebalance(state: &State) -> Rebalance {
         staged,
         reason: migration.reason.clone(),
         aborting: migration.aborting,
+        full_nodes: migration.full_nodes.clone(),
         last: None,
     }
 }
@@ -90,6 +92,7 @@ fn stable(epoch: triton_api::Epoch, staged: Vec<String>) -> Rebalance {
         staged,
         reason: None,
         aborting: false,
+        full_nodes: Vec::new(),
         last: None,
     }
 }
@@ -115,7 +118,7 @@ fn finished(last: &FinishedMigration) -> FinishedRebalance {
 fn phase(state: &State) -> RebalancePhase {
     match state.migration() {
         None => RebalancePhase::Stable,
-        Some(migration) if migration.paused => RebalancePhase::Paused,
+        Some(migration) if migration.paused || !migration.full_nodes.is_empty() => RebalancePhase::Paused,
         Some(_) => RebalancePhase::Migrating,
     }
 }
@@ -132,6 +135,14 @@ fn nodes(state: &State, health: &HealthBoard) -> Vec<Node> {
         .collect();
     let added = staged.nodes.iter().filter(|staged| record.node(staged.node.id).is_none());
     nodes.extend(added.map(|added| Node { staged: true, ..node_of(record, &added.node, health) }));
+    let located = staged.node_list(record.write_layout());
+    let machines = health.machines(&located.iter().collect::<Vec<_>>());
+    let disks = Disk::all(&health.current_infos(), &machines);
+    for node in &mut nodes {
+        node.machine = machines.get(&node.id).cloned();
+        let disk = disks.iter().find(|disk| disk.nodes.contains(&node.id));
+        node.same_disk_as = disk.and_then(|disk| disk.nodes.first().copied()).filter(|first| *first != node.id);
+    }
     nodes
 }
 
@@ -149,6 +160,10 @@ fn node_of(record: &LayoutRecord, node: &LayoutNode, board: &HealthBoard) -> Nod
         state: node.state,
         health,
         health_since,
+        machine: None,
+        same_disk_as: None,
+        wrong_secret: status.miss == Some(Miss::WrongSecret),
+        found_instead: if let Some(Miss::OtherNode(id)) = status.miss { Some(id) } else { None },
         used_bytes: info.as_ref().map_or(0, |info| info.used_bytes),
         capacity_bytes: info.as_ref().map_or(0, |info| info.capacity_bytes),
         free_bytes: info.as_ref().map(|info| info.free_bytes),

@@ -1,59 +1,43 @@
-//! Decides when a silent node is replaced, and when a returning node is used again. Pure.
+//! Decides when silent nodes are replaced, and when returning nodes are used again. Pure.
 //!
-//! Replacing marks a node as down: other nodes become replicas of its partitions and copy from the remaining ones. This
-//! loses nothing, but copies much. So it happens late, for one node at a time, and only while the others have the
-//! capacity.
+//! Replacing marks nodes as down: other nodes become replicas of their partitions and copy from the remaining ones.
+//! This loses nothing, but copies much. So it happens late, and only if the others keep room for uploads.
 //!
-//! A returning node becomes a replica again through an ordinary migration. It pulls the content and the tombstones that
-//! it lacks before it counts.
+//! A returning node becomes a replica again through a migration. If its replacement is still running, it ends that.
 
-use std::{collections::BTreeMap, time::Duration};
+mod history;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use jiff::{SignedDuration, Timestamp};
-use serde::{Deserialize, Serialize};
 use triton_api::{
-    Epoch, NodeId, UnknownFields,
+    Epoch, NodeId,
     rest::{
         cluster::NodeHealth,
-        layout::{Layout, LayoutNode, NodeState},
-        storage::TOMBSTONE_TTL,
+        layout::{LayoutNode, NodeState},
+    },
+};
+use triton_placement::domains::{DOMAINS, may_hide_writes};
+
+pub use self::history::{AWAY_MAX, Replacement, Replacements};
+use crate::{
+    changes::{
+        change_plan::Proposal,
+        staged::{StagedLayout, StagedNode},
+    },
+    planning::{
+        disks::Margin,
+        planner::{self, Purpose},
+        situation::Situation,
+        survival::keeps_replicas,
     },
 };
 
 /// After this many answers in a row, a node counts as back.
 pub const ANSWERS_MIN: u32 = 5;
-/// A node that was away for longer is not used again, because it might bring back deleted content.
-pub const AWAY_MAX: SignedDuration = SignedDuration::from_hours(6 * 24);
-const _: () = assert!(
-    AWAY_MAX.as_hours() < TOMBSTONE_TTL.as_hours(),
-    "a node that returns must still find the tombstones of all deletes that it missed"
-);
-
-/// The last replacement of a node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Replacement {
-    pub id: NodeId,
-    /// The start of its silence.
-    pub down_since: Timestamp,
-    /// The time at which it was marked down.
-    pub replaced_at: Timestamp,
-    /// The time at which it became a replica again.
-    #[serde(default)]
-    pub taken_back_at: Option<Timestamp>,
-    /// Fields of newer versions.
-    #[serde(flatten)]
-    pub rest: UnknownFields,
-}
-
-/// The record of automatic replacements: at most one entry per node.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Replacements {
-    /// The entries, in the order of the last replacements.
-    pub nodes: Vec<Replacement>,
-    /// Fields of newer versions.
-    #[serde(flatten)]
-    pub rest: UnknownFields,
-}
 
 /// The observed health of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,115 +64,114 @@ pub struct ReplacementDelays {
 }
 
 /// An automatic change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
-    /// Mark the node as down.
-    Replace(NodeId),
-    /// Make it a replica again.
-    TakeBack(NodeId),
+    /// Mark the nodes as down.
+    Replace(Vec<NodeId>),
+    /// Make them replicas again.
+    TakeBack(Vec<NodeId>),
 }
 
-impl Replacements {
-    /// The last entry of a node.
-    pub fn entry(&self, id: NodeId) -> Option<&Replacement> {
-        self.nodes.iter().find(|entry| entry.id == id)
+/// The reason why an automatic change does not start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Obstacle {
+    /// Fewer nodes than replicas answer.
+    TooFewNodes,
+    /// The silent nodes may have the only copies of something. Only an operator may decide to lose content.
+    MayLoseContent,
+    /// A migration cannot be changed: an operator has paused it, or an older process runs.
+    Migration,
+    /// Nodes are still counting their content, so nobody knows if it fits.
+    Counting,
+    /// The disks lack this many bytes.
+    NoRoom(u64),
+}
+
+impl Decision {
+    pub(crate) fn nodes(&self) -> &[NodeId] {
+        let (Self::Replace(ids) | Self::TakeBack(ids)) = self;
+        ids
     }
 
-    /// Returns true if the node was marked down automatically and is not used again yet.
-    pub fn is_away(&self, id: NodeId) -> bool {
-        self.entry(id).is_some_and(|entry| entry.taken_back_at.is_none())
-    }
-
-    /// Records a decision, and removes nodes that have left.
-    #[must_use]
-    pub fn after(mut self, decision: Decision, layout: &Layout, down_since: Timestamp, now: Timestamp) -> Self {
-        self.nodes.retain(|entry| layout.node(entry.id).is_some());
-        match decision {
-            Decision::Replace(id) => {
-                self.nodes.retain(|entry| entry.id != id);
-                self.nodes.push(Replacement {
-                    id,
-                    down_since,
-                    replaced_at: now,
-                    taken_back_at: None,
-                    rest: UnknownFields::new(),
-                });
-            }
-            Decision::TakeBack(id) => {
-                for entry in self.nodes.iter_mut().filter(|entry| entry.id == id) {
-                    entry.taken_back_at = Some(now);
-                }
-            }
+    /// The layout that carries out the decision, if it fits; `None` if it changes nothing.
+    pub(crate) fn plan(&self, situation: &Situation) -> Result<Option<Proposal>, Obstacle> {
+        let (state, margin) = match self {
+            Self::Replace(_) => (NodeState::Down, Margin::HEALING),
+            Self::TakeBack(_) => (NodeState::Active, Margin::PAUSE),
+        };
+        let layout = situation.record.write_layout();
+        let mut staged = StagedLayout::default();
+        for node in self.nodes().iter().filter_map(|id| layout.node(*id)) {
+            staged = staged.with(layout, StagedNode::new(LayoutNode { state, ..node.clone() }, false));
         }
-        self
-    }
-
-    /// Describes the replacements for the operator.
-    pub fn describe(&self, layout: &Layout, now: Timestamp) -> Vec<String> {
-        self.nodes
-            .iter()
-            .filter(|entry| layout.node(entry.id).is_some())
-            .map(|entry| description(entry, layout, now))
-            .collect()
-    }
-}
-
-fn description(entry: &Replacement, layout: &Layout, now: Timestamp) -> String {
-    let Replacement { id, down_since, replaced_at, taken_back_at, .. } = entry;
-    let time = |time: &Timestamp| time.strftime("%F %T UTC").to_string();
-    let replaced = format!(
-        "Node {id} was replaced at {}, because it had not answered since {}",
-        time(replaced_at),
-        time(down_since)
-    );
-    match taken_back_at {
-        Some(back) => format!("{replaced}; it answered again and was taken back at {}.", time(back)),
-        None if layout.node(*id).is_some_and(|node| node.state != NodeState::Down) => {
-            format!("{replaced}; it is used again.")
+        if state == NodeState::Down {
+            check_enough_others(situation, self.nodes())?;
         }
-        None if is_too_old(entry, now) => format!(
-            "{replaced}. It was away too long to be used again, because its content may include deleted videos: \
-             remove it, empty its disk, and add it as a new node."
-        ),
-        None => format!("{replaced}. It is taken back when it answers."),
+        if !situation.knows_sizes() {
+            return Err(Obstacle::Counting);
+        }
+        let proposed = planner::propose(situation, &staged, Purpose::Automatic(margin));
+        let Some(proposal) = proposed.map_err(|_| Obstacle::TooFewNodes)? else { return Ok(None) };
+        if !planner::silent_receivers(situation, &proposal).is_empty() {
+            return Err(Obstacle::TooFewNodes);
+        }
+        match planner::missing_bytes(situation, &proposal, margin) {
+            0 => Ok(Some(proposal)),
+            bytes => Err(Obstacle::NoRoom(bytes)),
+        }
     }
 }
 
-fn is_too_old(entry: &Replacement, now: Timestamp) -> bool {
-    now.duration_since(entry.down_since) > AWAY_MAX
-}
-
-/// Decides on the next automatic change, while no other change of the layout is in progress. Usually there is none.
-pub fn decide(
-    layout: &Layout,
+/// The automatic changes that are due, the most urgent first. Usually there is none. The first one that fits starts.
+pub(crate) fn decide(
+    situation: &Situation,
+    staged: &StagedLayout,
     observations: &BTreeMap<NodeId, NodeObservation>,
-    past: &Replacements,
     delays: ReplacementDelays,
     now: Timestamp,
-) -> Option<Decision> {
-    let may_change = |node: &&LayoutNode| past.entry(node.id).is_none_or(|entry| is_interval_over(entry, delays, now));
-    let observation = |node: &LayoutNode| observations.get(&node.id);
-    let replaceable = layout.nodes.iter().filter(may_change).filter(|node| {
-        let is_replaceable =
-            |seen: &NodeObservation| seen.health == NodeHealth::Down && seen.silent_for >= delays.replace_after;
-        node.state == NodeState::Active
-            && observation(node).is_some_and(is_replaceable)
-            && others_suffice(layout, observations, node.id)
-    });
-    // If there are several, replace the one that is away for the longest time: it is the least likely to return.
-    if let Some(node) = replaceable.max_by_key(|node| observation(node).map(|seen| seen.silent_for)) {
-        return Some(Decision::Replace(node.id));
+) -> Vec<Decision> {
+    if is_locked(situation) || (situation.migration.is_some() && situation.copying().is_none()) {
+        return Vec::new();
     }
+    let Situation { record, past, .. } = situation;
+    let layout = record.write_layout();
+    let is_seen = |id: NodeId, holds: &dyn Fn(&NodeObservation) -> bool| observations.get(&id).is_some_and(holds);
+    let may_change = |id: NodeId| past.entry(id).is_none_or(|entry| is_interval_over(entry, delays, now));
+    let mut decisions = Vec::new();
+
+    let active = layout.active_nodes().map(|node| node.id);
+    let mut down: Vec<NodeId> = active.filter(|id| is_seen(*id, &|seen| seen.health != NodeHealth::Up)).collect();
+    let is_overdue =
+        |seen: &NodeObservation| seen.health == NodeHealth::Down && seen.silent_for >= delays.replace_after;
+    let overdue = down.iter().filter(|id| may_change(**id) && is_seen(**id, &is_overdue));
+    let machines: BTreeSet<&str> = overdue.map(|id| situation.machine(*id)).collect();
+    down.retain(|id| !situation.answers(*id) && machines.contains(situation.machine(*id)));
+    if !down.is_empty() && check_replaceable(situation, &down).is_ok() {
+        decisions.push(Decision::Replace(down));
+    }
+
+    let mut leaving = staged.removals();
+    leaving.extend(situation.migration.iter().flat_map(|running| &running.removals));
+    let may_return = |id: NodeId| {
+        let is_unfinished = record.current.node(id).is_some_and(|node| node.state == NodeState::Active);
+        past.entry(id).is_some_and(|entry| entry.taken_back_at.is_none() && !history::is_too_old(entry, now))
+            && !leaving.contains(&id)
+            && (is_unfinished || (may_change(id) && !may_hide_writes(layout, &situation.silent())))
+    };
     // A node that does not know that it was marked down would serve deleted content to readers.
     let is_back =
         |seen: &NodeObservation| seen.answers >= ANSWERS_MIN && seen.writable && seen.epoch >= Some(layout.epoch);
-    let back = layout.nodes.iter().filter(may_change).find(|node| {
-        node.state == NodeState::Down
-            && past.entry(node.id).is_some_and(|entry| entry.taken_back_at.is_none() && !is_too_old(entry, now))
-            && observation(node).is_some_and(is_back)
-            && quorum_answers(layout, observations, node.id)
-    });
-    back.map(|node| Decision::TakeBack(node.id))
+    let marked_down = layout.nodes.iter().filter(|node| node.state == NodeState::Down).map(|node| node.id);
+    let (mut back, others): (Vec<NodeId>, Vec<NodeId>) =
+        marked_down.filter(|id| may_return(*id)).partition(|id| is_seen(*id, &is_back));
+    // The nodes of a machine start one after the other, and should return in one change.
+    for starting in others.iter().filter(|id| is_seen(**id, &|seen| (1..ANSWERS_MIN).contains(&seen.answers))) {
+        back.retain(|id| situation.machine(*id) != situation.machine(*starting));
+    }
+    if !back.is_empty() {
+        decisions.push(Decision::TakeBack(back));
+    }
+    decisions
 }
 
 fn is_interval_over(entry: &Replacement, delays: ReplacementDelays, now: Timestamp) -> bool {
@@ -197,37 +180,42 @@ fn is_interval_over(entry: &Replacement, delays: ReplacementDelays, now: Timesta
     now.duration_since(last) >= interval_min
 }
 
-fn is_up(observations: &BTreeMap<NodeId, NodeObservation>, id: NodeId) -> bool {
-    observations.get(&id).is_some_and(|seen| seen.health == NodeHealth::Up)
+fn is_locked(situation: &Situation) -> bool {
+    situation.migration.as_ref().is_some_and(|running| running.paused)
+        || (situation.copying().is_some() && !situation.can_replan)
 }
 
-/// Returns true if the other nodes can store all replicas, and enough of them answer for the migration to proceed.
-fn others_suffice(layout: &Layout, observations: &BTreeMap<NodeId, NodeObservation>, replaced_id: NodeId) -> bool {
-    let others = layout.nodes.iter().filter(|node| node.id != replaced_id && node.state == NodeState::Active);
-    let up = others.filter(|node| is_up(observations, node.id)).count();
-    up >= usize::from(layout.replicas)
-        && quorum_answers(layout, observations, replaced_id)
-        && nothing_is_lost(layout, observations, replaced_id)
+/// Checks everything that a replacement of these nodes needs, except the space.
+pub(crate) fn check_replaceable(situation: &Situation, ids: &[NodeId]) -> Result<(), Obstacle> {
+    check_enough_others(situation, ids)?;
+    let record = &situation.record;
+    let silent = situation.silent();
+    // Beside one lost node, machine or zone, fewer nodes than a quorum may be silent. If more are, this process may be
+    // the isolated one. Older processes also acknowledge writes on one machine.
+    let quorum = usize::from(record.current.replicas) / 2 + 1;
+    let is_rest_harmless = |is_lost: &dyn Fn(&LayoutNode) -> bool| {
+        let lost: Vec<&LayoutNode> =
+            silent.iter().copied().filter(|node| ids.contains(&node.id) && is_lost(node)).collect();
+        silent.len() - lost.len() < quorum
+            && !may_hide_writes(&record.current, &lost)
+            && (situation.can_replan || lost.len() < quorum)
+    };
+    let can_go_on = silent.iter().any(|first| {
+        is_rest_harmless(&|node| node.id == first.id)
+            || DOMAINS.iter().any(|domain| is_rest_harmless(&|node| domain(node) == domain(first)))
+    });
+    if !can_go_on
+        || ![&record.current, record.write_layout()].iter().all(|layout| keeps_replicas(situation, layout, ids))
+    {
+        return Err(Obstacle::MayLoseContent);
+    }
+    if is_locked(situation) { Err(Obstacle::Migration) } else { Ok(()) }
 }
 
-/// Returns true if an answering node has a copy of every partition of the replaced node. Only an operator may decide to
-/// lose content.
-fn nothing_is_lost(layout: &Layout, observations: &BTreeMap<NodeId, NodeObservation>, replaced_id: NodeId) -> bool {
-    let is_available: Vec<bool> =
-        layout.nodes.iter().map(|node| node.id != replaced_id && is_up(observations, node.id)).collect();
-    let is_replaced =
-        |position: &u16| layout.nodes.get(usize::from(*position)).is_some_and(|node| node.id == replaced_id);
-    let mut affected = layout.table.iter().filter(|replicas| replicas.iter().any(is_replaced));
-    affected.all(|replicas| replicas.iter().any(|position| is_available.get(usize::from(*position)) == Some(&true)))
-}
-
-/// Returns true if the silent nodes, without `except`, are too few to have acknowledged a write among themselves.
-/// Otherwise a migration would wait for them (see `fence`).
-fn quorum_answers(layout: &Layout, observations: &BTreeMap<NodeId, NodeObservation>, except: NodeId) -> bool {
-    let counts = |node: &&LayoutNode| node.id != except && node.state != NodeState::Down;
-    let silent = layout.nodes.iter().filter(counts);
-    let silent = silent.filter(|node| !is_up(observations, node.id)).count();
-    silent < usize::from(layout.replicas) / 2 + 1
+fn check_enough_others(situation: &Situation, ids: &[NodeId]) -> Result<(), Obstacle> {
+    let layout = situation.record.write_layout();
+    let others = layout.active_nodes().filter(|node| !ids.contains(&node.id) && situation.answers(node.id));
+    if others.count() < usize::from(layout.replicas) { Err(Obstacle::TooFewNodes) } else { Ok(()) }
 }
 
 #[cfg(test)]

@@ -1,30 +1,22 @@
 //! The leader's task that replaces nodes that stay away, and uses them again when they return.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::time::Duration;
 
 use jiff::Timestamp;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{
-    NodeId, clock,
-    rest::layout::{Layout, LayoutNode, NodeState},
-};
+use triton_api::{NodeId, clock};
 use triton_http::background::BackgroundWork;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    store::Stored,
-};
+use triton_metadata::journal::{Change, Expect, RecordKey};
 
-use super::replacement::{Decision, NodeObservation, ReplacementDelays, Replacements, decide};
+use super::replacement::{Decision, Obstacle, ReplacementDelays, decide};
 use crate::{
     Cluster,
-    changes::{
-        change_plan,
-        staged::{StagedLayout, StagedNode},
-    },
+    changes::{change_plan::Proposal, staged::StagedLayout},
     cluster_records::State,
     error::ClusterError,
     migration::backoff::Backoff,
+    planning::situation::Situation,
 };
 
 /// Checks the nodes' health while this process leads, and carries out the decisions of [`decide`].
@@ -32,12 +24,14 @@ pub(crate) struct NodeReplacer {
     cluster: Cluster,
     backoff: Backoff,
     pause: Duration,
+    /// True if the log already says why the due change does not start.
+    has_warned: bool,
 }
 
 impl NodeReplacer {
     pub(crate) fn new(cluster: Cluster) -> Self {
         let pause = cluster.inner.settings.probe_interval;
-        Self { cluster, backoff: Backoff::default(), pause }
+        Self { cluster, backoff: Backoff::default(), pause, has_warned: false }
     }
 }
 
@@ -55,7 +49,20 @@ impl BackgroundWork for NodeReplacer {
         let Some(replace_after) = settings.replace_after else { return };
         let delays = ReplacementDelays { replace_after, change_interval_min: settings.replace_interval_min };
         match self.cluster.replace_once(delays).await {
-            Ok(()) => self.backoff.reset(),
+            Ok(None) => {
+                self.backoff.reset();
+                self.has_warned = false;
+            }
+            Ok(Some(obstacle)) => {
+                if !std::mem::replace(&mut self.has_warned, true) {
+                    tracing::warn!(
+                        ?obstacle,
+                        "nodes are not replaced or taken back: `tritonctl doctor` says what to do"
+                    );
+                }
+                // Each attempt asks all nodes for their content.
+                self.pause = settings.repair_interval;
+            }
             // Another process changed the cluster at the same moment, so decide again on the new state.
             Err(error) if error.is_conflict() => {}
             Err(error) => {
@@ -67,71 +74,64 @@ impl BackgroundWork for NodeReplacer {
 }
 
 impl Cluster {
-    async fn replace_once(&self, delays: ReplacementDelays) -> Result<(), ClusterError> {
+    /// Starts a change if one is due. Returns the obstacle if none of the due ones can start.
+    async fn replace_once(&self, delays: ReplacementDelays) -> Result<Option<Obstacle>, ClusterError> {
         let state = self.records.state().await?;
-        let layout = &state.layout.value.current;
-        // Only one migration can run at a time.
-        if state.layout.value.next.is_some() || state.migration.is_some() {
-            return Ok(());
-        }
-        let past = self.records.replacements().await?;
-        let mut known = past.as_ref().map(|stored| stored.value.clone()).unwrap_or_default();
-        // If the removal of a node is staged, do not use the node again automatically.
-        let staged = state.staged();
-        known.nodes.retain(|entry| staged.entry(entry.id).is_none_or(|staged| !staged.remove));
-        let now = clock::now();
-        match decide(layout, &self.observations(layout), &known, delays, now) {
-            Some(decision) => self.carry_out(decision, &state, past, now).await,
-            None => Ok(()),
-        }
-    }
-
-    fn observations(&self, layout: &Layout) -> BTreeMap<NodeId, NodeObservation> {
-        layout.nodes.iter().map(|node| (node.id, self.inner.health.status(node).observation())).collect()
-    }
-
-    async fn carry_out(
-        &self,
-        decision: Decision,
-        state: &State,
-        past: Option<Stored<Replacements>>,
-        now: Timestamp,
-    ) -> Result<(), ClusterError> {
-        let (id, wanted) = match decision {
-            Decision::Replace(id) => (id, NodeState::Down),
-            Decision::TakeBack(id) => (id, NodeState::Active),
+        let due = |situation: &Situation| {
+            let nodes = situation.record.nodes().into_iter();
+            let observations = nodes.map(|node| (node.id, self.inner.health.status(node).observation())).collect();
+            decide(situation, &state.staged(), &observations, delays, clock::now())
         };
-        let layout = state.layout.value.current.clone();
-        let node = layout.node(id).ok_or(ClusterError::UnknownNode(id))?.clone();
-        let status = self.inner.health.status(&node);
-        let since = status.since.unwrap_or(now);
-        let expect = past.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
-        let known = past.map(|stored| stored.value).unwrap_or_default().after(decision, &layout, since, now);
-        let staged =
-            StagedLayout::default().with(&layout, StagedNode::new(LayoutNode { state: wanted, ..node }, false));
-        // Uses the current number of replicas: only an admin applies a new one.
-        let proposed =
-            tokio::task::spawn_blocking(move || change_plan::propose(&layout, &staged, layout.replicas)).await??;
-        let Some(proposal) = proposed else { return Ok(()) };
-        let reason = reason(decision, since);
-        tracing::warn!(node.id = %id, reason, "the layout is changed automatically");
-        metrics::counter!("triton_cluster_replacements_total", "what" => metric_label(decision)).increment(1);
-        let change = Change::new().put(RecordKey::replacements(), expect, &known)?;
-        self.begin(state, proposal, Some(reason), &state.staged().after_automatic_change(id), change).await
-    }
-}
-
-fn reason(decision: Decision, since: Timestamp) -> String {
-    match decision {
-        Decision::Replace(id) => {
-            let since = since.strftime("%F %T UTC");
-            format!("node {id} has not answered since {since}: its content is copied to other nodes")
+        if due(&self.known_situation(&state).await?).is_empty() {
+            return Ok(None);
         }
-        Decision::TakeBack(id) => format!("node {id} answers again: it copies what it lacks and is used again"),
+        let situation = self.situation(&state, &StagedLayout::default()).await?;
+        let mut obstacle = None;
+        for decision in due(&situation) {
+            let input = (decision.clone(), situation.clone());
+            match tokio::task::spawn_blocking(move || input.0.plan(&input.1)).await? {
+                Ok(Some(proposal)) => return self.carry_out(&decision, proposal, &state).await.map(|()| None),
+                Ok(None) => {}
+                Err(found) => obstacle = Some(found),
+            }
+        }
+        Ok(obstacle)
+    }
+
+    async fn carry_out(&self, decision: &Decision, proposal: Proposal, state: &State) -> Result<(), ClusterError> {
+        let record = &state.layout.value;
+        let now = clock::now();
+        let since_of = |id| record.node(id).and_then(|node| self.inner.health.status(node).since).unwrap_or(now);
+        let since = decision.nodes().iter().copied().map(since_of).max().unwrap_or(now);
+        let past = self.records.replacements().await?;
+        let expect = past.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
+        let known = past.map(|stored| stored.value).unwrap_or_default().after(decision, record, since_of, now);
+        let reason = reason(decision, since);
+        tracing::warn!(reason, "the layout is changed automatically");
+        metrics::counter!("triton_cluster_replacements_total", "what" => metric_label(decision))
+            .increment(decision.nodes().len() as u64);
+        let change = Change::new().put(RecordKey::replacements(), expect, &known)?;
+        let staged = decision.nodes().iter().copied().fold(state.staged(), StagedLayout::after_automatic_change);
+        self.begin(state, proposal, Some(reason), &staged, change).await
     }
 }
 
-const fn metric_label(decision: Decision) -> &'static str {
+fn reason(decision: &Decision, since: Timestamp) -> String {
+    let since = since.strftime("%F %T UTC");
+    let ids = decision.nodes().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
+    match (decision, decision.nodes().len()) {
+        (Decision::Replace(_), 1) => {
+            format!("node {ids} has not answered since {since}: its content is copied to other nodes")
+        }
+        (Decision::Replace(_), _) => {
+            format!("nodes {ids} have not answered since {since}: their content is copied to other nodes")
+        }
+        (Decision::TakeBack(_), 1) => format!("node {ids} answers again: it copies what it lacks and is used again"),
+        (Decision::TakeBack(_), _) => format!("nodes {ids} answer again: they copy what they lack and are used again"),
+    }
+}
+
+const fn metric_label(decision: &Decision) -> &'static str {
     match decision {
         Decision::Replace(_) => "replace",
         Decision::TakeBack(_) => "take_back",

@@ -1,14 +1,10 @@
 //! Finds out which nodes really have each partition now. The layout only says which ones should have it.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use tokio::time::sleep;
 use triton_api::{
-    BlobHash, NodeId, PartitionId,
+    NodeId, PartitionId,
     rest::{
         cluster::Node,
         layout::{Layout, LayoutRecord, PARTITIONS},
@@ -18,6 +14,7 @@ use triton_api::{
 use crate::{
     Cluster,
     error::ClusterError,
+    planning::outlook::Outlook,
     repair::{digest_comparison::DigestComparison, partition_tasks::repair_tasks},
 };
 
@@ -37,6 +34,8 @@ pub struct Survey {
     pub partitions: Vec<PartitionCopies>,
     /// The time after which other nodes may replace a node that is down; `None` if they never do.
     pub replace_after: Option<Duration>,
+    /// The failure that the cluster would survive, and the faults that it cannot mend by itself.
+    pub outlook: Outlook,
 }
 
 /// The copies of one partition on the nodes that answer.
@@ -57,37 +56,44 @@ impl Cluster {
     pub async fn survey(&self) -> Result<Survey, ClusterError> {
         let layout = self.layout_record();
         if self.inner.bucket.is_some() {
-            return Ok(Survey { layout, nodes: Vec::new(), partitions: Vec::new(), replace_after: None });
+            return Ok(Survey {
+                layout,
+                nodes: Vec::new(),
+                partitions: Vec::new(),
+                replace_after: None,
+                outlook: Outlook::default(),
+            });
         }
         let compare = || self.inner.announcer.compare_digests_within(&layout, &self.inner.health, DIGESTS_TIMEOUT);
-        let mut partitions = copies(&layout.current, &compare().await);
+        let comparison = compare().await;
+        let mut partitions = copies(&layout.current, &comparison);
+        let mut in_flux = BTreeSet::new();
         if layout.next.is_none() && partitions.iter().any(|partition| partition.needs_repair) {
             // A difference that is seen only once is a write in progress.
             sleep(WRITE_TIME).await;
             let later = copies(&layout.current, &compare().await);
-            for (partition, later) in partitions.iter_mut().zip(later).filter(|(first, _)| first.needs_repair) {
+            let both = layout.current.partitions().zip(partitions.iter_mut().zip(later));
+            for (id, (partition, later)) in both.filter(|(_, (first, _))| first.needs_repair) {
+                if !later.needs_repair {
+                    in_flux.insert(id);
+                }
                 *partition = later;
             }
         }
         let mut nodes = self.nodes().await?;
         nodes.retain(|node| layout.node(node.id).is_some());
-        Ok(Survey { layout, nodes, partitions, replace_after: self.inner.settings.replace_after })
+        let outlook = self.outlook(comparison, in_flux).await?;
+        Ok(Survey { layout, nodes, partitions, outlook, replace_after: self.inner.settings.replace_after })
     }
 }
 
 fn copies(layout: &Layout, comparison: &DigestComparison) -> Vec<PartitionCopies> {
     let unequal: BTreeSet<_> = repair_tasks(layout, comparison).into_iter().map(|task| task.partition).collect();
-    let copies_of = |partition| {
-        let mut groups: BTreeMap<Option<BlobHash>, BTreeSet<NodeId>> = BTreeMap::new();
-        for id in comparison.nodes_with_blobs(partition) {
-            groups.entry(comparison.digest(id, partition).map(|found| found.digest)).or_default().insert(id);
-        }
-        PartitionCopies {
-            readable_on: comparison.nodes_listing(partition).collect(),
-            groups: groups.into_values().collect(),
-            bytes: comparison.nodes().map(|id| comparison.bytes(id, partition)).max().unwrap_or(0),
-            needs_repair: unequal.contains(&partition),
-        }
+    let copies_of = |partition| PartitionCopies {
+        readable_on: comparison.nodes_listing(partition).collect(),
+        groups: comparison.equal_nodes(partition),
+        bytes: comparison.nodes().map(|id| comparison.bytes(id, partition)).max().unwrap_or(0),
+        needs_repair: unequal.contains(&partition),
     };
     (0..PARTITIONS).map(PartitionId::new).map(copies_of).collect()
 }

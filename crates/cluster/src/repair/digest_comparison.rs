@@ -4,15 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use triton_api::{BlobHash, NodeId, PartitionId, rest::storage::PartitionDigest};
 
+use crate::planning::disks::disk_bytes;
+
 /// The digests of every node that answered.
 #[derive(Debug, Clone, Default)]
 pub struct DigestComparison {
     nodes: BTreeMap<NodeId, BTreeMap<PartitionId, PartitionDigest>>,
+    /// The disk space of the largest copy of each partition.
+    largest: BTreeMap<PartitionId, u64>,
 }
 
 impl DigestComparison {
     /// Adds the answer of a node.
     pub fn add(&mut self, id: NodeId, digests: Vec<PartitionDigest>) {
+        for digest in digests.iter().filter(|digest| !digest.unreadable) {
+            let largest = self.largest.entry(digest.partition).or_default();
+            *largest = disk_bytes(digest.bytes, digest.blobs).max(*largest);
+        }
         self.nodes.insert(id, digests.into_iter().map(|digest| (digest.partition, digest)).collect());
     }
 
@@ -46,10 +54,41 @@ impl DigestComparison {
         self.digest(id, partition).map_or(0, |digest| digest.bytes)
     }
 
+    /// The disk space of each partition on the node.
+    pub fn disk_bytes_on(&self, id: NodeId) -> impl Iterator<Item = (PartitionId, u64)> + '_ {
+        let digests = self.nodes.get(&id).into_iter().flat_map(BTreeMap::values).filter(|digest| !digest.unreadable);
+        digests.map(|digest| (digest.partition, disk_bytes(digest.bytes, digest.blobs)))
+    }
+
+    /// The disk space of the largest copy of the partition.
+    pub fn largest_disk_bytes(&self, partition: PartitionId) -> u64 {
+        self.largest.get(&partition).copied().unwrap_or(0)
+    }
+
+    /// The disk space that the node needs to complete its copy of the partition.
+    pub fn lacking_disk_bytes(&self, id: NodeId, partition: PartitionId) -> u64 {
+        let stored = self.digest(id, partition).map_or(0, |digest| disk_bytes(digest.bytes, digest.blobs));
+        self.largest_disk_bytes(partition).saturating_sub(stored)
+    }
+
     /// The nodes that have blobs of the partition.
     pub fn nodes_with_blobs(&self, partition: PartitionId) -> impl Iterator<Item = NodeId> + '_ {
         let has = move |id: &NodeId| self.digest(*id, partition).is_some_and(|digest| digest.blobs > 0);
         self.nodes().filter(has)
+    }
+
+    /// The nodes that have blobs of the partition, in sets with equal content.
+    pub fn equal_nodes(&self, partition: PartitionId) -> Vec<BTreeSet<NodeId>> {
+        let mut groups: BTreeMap<Option<BlobHash>, BTreeSet<NodeId>> = BTreeMap::new();
+        for id in self.nodes_with_blobs(partition) {
+            groups.entry(self.digest(id, partition).map(|found| found.digest)).or_default().insert(id);
+        }
+        groups.into_values().collect()
+    }
+
+    /// Returns true if the node answered and could read all of its partitions.
+    pub fn lists_all(&self, id: NodeId) -> bool {
+        self.nodes.get(&id).is_some_and(|digests| digests.values().all(|digest| !digest.unreadable))
     }
 
     /// Every partition that has content on any node.

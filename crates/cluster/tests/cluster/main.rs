@@ -3,6 +3,7 @@
 
 mod degraded_followers;
 mod failures;
+mod full_disks;
 mod http;
 mod moving_content;
 mod node_requests;

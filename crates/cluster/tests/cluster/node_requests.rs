@@ -20,7 +20,9 @@ use triton_metadata::{
 use triton_placement::partition_of;
 use triton_testkit::{eventually, patched};
 
-use crate::test_cluster::{Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls};
+use crate::test_cluster::{
+    Content, DEADLINE, Node, WebService, quick_settings, start_nodes, throttled_settings, urls, without_space,
+};
 
 fn new(node: &Node) -> NewNode {
     NewNode { url: node.url(), zone: None, weight: None, tls: None }
@@ -79,12 +81,10 @@ async fn dry_run_returns_the_plan_or_the_error_and_changes_nothing() {
         assert_eq!(web.status().await.staged, Vec::<String>::new(), "{change:?}");
     }
     // The plan is the same when the change is staged and applied.
-    let planned = web.cluster.plan_change(PendingChange::Drain(id)).await.unwrap();
+    let planned = without_space(web.cluster.plan_change(PendingChange::Drain(id)).await.unwrap());
     web.cluster.drain_node(id).await.unwrap();
-    assert_eq!(
-        (web.cluster.plan().await.unwrap(), web.cluster.plan_apply(ApplyRequest::default()).await.unwrap()),
-        (planned.clone(), planned)
-    );
+    assert_eq!(without_space(web.cluster.plan().await.unwrap()), planned);
+    assert_eq!(without_space(web.cluster.plan_apply(ApplyRequest::default()).await.unwrap()), planned);
     assert_eq!(web.status().await.phase, RebalancePhase::Stable);
     // Together with the staged drain, only two nodes would remain for three replicas.
     let refused = web.cluster.plan_change(PendingChange::Drain(nodes[1].id)).await.unwrap_err();
@@ -187,7 +187,7 @@ async fn removing_a_dead_node_with_the_only_copies_requires_accept_loss() {
     }
     assert_eq!((paged.len(), paged.into_iter().collect::<BTreeSet<_>>()), (lost.len(), lost));
 
-    web.cluster.apply(ApplyRequest { accept_loss: true, epoch: None }).await.unwrap();
+    web.cluster.apply(ApplyRequest { accept_loss: true, ..ApplyRequest::default() }).await.unwrap();
     web.until_stable().await;
     let blobs = kept.into_iter().map(|key| (key.clone(), BlobHash::of(key.to_string().as_bytes()))).collect();
     let content = Content { blobs };

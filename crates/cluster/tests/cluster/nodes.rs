@@ -21,7 +21,7 @@ use triton_metadata::{
 use triton_testkit::{caller, eventually};
 
 use crate::test_cluster::{
-    DEADLINE, Node, WebService, quick_settings, single_process, start_nodes, throttled_settings, urls,
+    DEADLINE, Node, WebService, quick_settings, single_process, start_nodes, throttled_settings, urls, without_space,
 };
 
 fn new(node: &Node) -> NewNode {
@@ -235,7 +235,7 @@ async fn staged_changes_survive_a_restart_and_can_be_dropped() {
     web.crash().await;
 
     let web = WebService::start(&dir, quick_settings(), &[]).await;
-    assert_eq!(web.cluster.plan().await.unwrap(), plan);
+    assert_eq!(without_space(web.cluster.plan().await.unwrap()), without_space(plan));
     let staged = web.cluster.nodes().await.unwrap();
     let described = staged.iter().map(|node| (node.id, node.staged, node.partitions > 0)).collect::<Vec<_>>();
     let expected = [(0, true, true), (1, false, true), (2, false, true), (3, true, false)];

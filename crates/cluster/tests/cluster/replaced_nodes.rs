@@ -1,6 +1,6 @@
 //! Tests the automatic replacement of nodes that stay away, and their return.
 
-use std::time::Duration;
+use std::{num::NonZeroU64, time::Duration};
 
 use triton_api::{
     NodeId,
@@ -157,4 +157,32 @@ async fn node_removed_by_an_admin_stays_removed() {
     wait_for_state(&web, other, NodeState::Active).await;
     assert_eq!(web.cluster.layout().borrow().node(removed), None);
     assert_eq!(content.missing_copies(&web).await, Vec::<String>::new());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn returning_node_ends_its_unfinished_replacement() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut nodes = start_nodes(5).await;
+    let settings = ClusterSettings {
+        replace_interval_min: Duration::from_hours(1),
+        copy_bytes_per_second: NonZeroU64::new(20_000),
+        ..quick_replacement()
+    };
+    let web = WebService::start(&dir, settings, &urls(&nodes)).await;
+    let content = web.write_blobs(200, 10_000).await;
+    let before = web.cluster.layout().borrow().current.clone();
+    nodes[0].kill();
+    web.until(|status| status.bytes_done > 0).await;
+    let keys: Vec<_> = (0..10).map(|n| format!("v/recent/1/{n}").parse().unwrap()).collect();
+    for key in &keys {
+        web.ring.put(key, triton_testkit::content(0, 10)).await.unwrap();
+    }
+    nodes[0].restart().await;
+    wait_for_state(&web, nodes[0].id, NodeState::Active).await;
+    assert_eq!(web.cluster.layout().borrow().current.table, before.table);
+    assert_eq!(web.status().await.last.unwrap().from, before.epoch);
+    content.read_all(&web.ring).await;
+    for key in &keys {
+        web.ring.read_all(key, 10).await.unwrap();
+    }
 }

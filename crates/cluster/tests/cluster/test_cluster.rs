@@ -18,7 +18,8 @@ use triton_api::{
     client::NodeClient,
     rest::{
         cluster::Worker,
-        rebalance::{Rebalance, RebalancePhase},
+        feature::Feature,
+        rebalance::{Rebalance, RebalancePhase, RebalancePlan},
     },
 };
 use triton_cluster::{Cluster, ClusterSettings};
@@ -160,6 +161,15 @@ pub(crate) fn throttled_settings(bytes_per_second: u64) -> ClusterSettings {
     ClusterSettings { copy_bytes_per_second: NonZeroU64::new(bytes_per_second), ..quick_settings() }
 }
 
+/// The plan without the free space, which other programs change all the time.
+pub(crate) fn without_space(mut plan: RebalancePlan) -> RebalancePlan {
+    plan.usable_bytes_after = None;
+    for node in &mut plan.nodes {
+        node.disk = None;
+    }
+    plan
+}
+
 /// The membership of a single process.
 pub(crate) fn single_process() -> Membership {
     Membership::alone(Worker {
@@ -168,6 +178,7 @@ pub(crate) fn single_process() -> Membership {
         running: 0,
         started_at: jiff::Timestamp::now(),
         knows_accounts: true,
+        features: vec![Feature::Replanning.name().to_owned()],
         ..Worker::default()
     })
 }
@@ -286,9 +297,12 @@ impl WebService {
 
     /// Writes blobs through the ring and waits until all their replicas have them.
     pub(crate) async fn write_blobs(&self, count: u64, blob_bytes: usize) -> Content {
+        self.write_keys((0..count).map(|n| format!("v/test/1/{n}").parse().unwrap()).collect(), blob_bytes).await
+    }
+
+    pub(crate) async fn write_keys(&self, keys: Vec<BlobKey>, blob_bytes: usize) -> Content {
         let mut blobs = BTreeMap::new();
-        for n in 0..count {
-            let key: BlobKey = format!("v/test/1/{n}").parse().unwrap();
+        for (n, key) in (0..).zip(keys) {
             let bytes = content(n + 1, blob_bytes);
             blobs.insert(key.clone(), BlobHash::of(&bytes));
             self.ring.put(&key, bytes).await.unwrap();

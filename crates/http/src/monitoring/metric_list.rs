@@ -217,6 +217,11 @@ const LEADER: Group = Group {
            updates the findings, the space and the time of the backup every minute.",
     metrics: &[
         gauge("triton_leads", &[], "1 while this process is the leader, otherwise 0"),
+        gauge(
+            "triton_cluster_survival",
+            &["verdict"],
+            "1 for the failure that the storage nodes would survive, else 0",
+        ),
         gauge("triton_findings", &["severity"], "Findings that are `advice`, `warning` or `critical`"),
         gauge("triton_space_free_bytes", &[], "Content that fits until the first disk refuses uploads, counted once"),
         gauge("triton_space_days_left", &[], "Days until the space ends, or -1 without a forecast"),

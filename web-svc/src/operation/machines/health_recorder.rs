@@ -92,6 +92,10 @@ fn publish(health: &Health) {
         let count = health.findings.iter().filter(|finding| finding.severity == severity).count();
         gauge!("triton_findings", "severity" => name).set(count as f64);
     }
+    for code in verdicts::SURVIVAL_CODES {
+        let holds = health.survival.as_ref().is_some_and(|survival| survival.code == code);
+        gauge!("triton_cluster_survival", "verdict" => code).set(u8::from(holds));
+    }
     gauge!("triton_space_free_bytes").set(health.space.free_bytes.unwrap_or(0) as f64);
     gauge!("triton_space_days_left").set(health.space.days_left.map_or(-1.0, |days| days as f64));
     let backup_seconds = health.last_backup.as_ref().map_or(0, |backup| backup.taken_at.as_second());

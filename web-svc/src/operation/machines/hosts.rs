@@ -1,4 +1,4 @@
-//! Finds the machine of each storage node, from its address.
+//! Finds the machine of each storage node.
 
 use std::{
     collections::BTreeMap,
@@ -9,23 +9,31 @@ use std::{
 use futures_util::future::join_all;
 use tokio::{net::lookup_host, time::timeout};
 use triton_api::{NodeId, NodeUrl, rest::cluster::Node};
-use url::Url;
+use triton_cluster::nodes::machines::{is_chosen, is_simulated};
 
 use super::verdicts::Host;
 
 /// The longest wait for the addresses of a name.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
-/// If this variable is set, each loopback address from 127.0.0.2 counts as a machine of its own. So a test can run
-/// several machines on one.
-const LOOPBACK_MACHINES: &str = "TRITON_TEST_LOOPBACK_MACHINES";
 
 pub(super) async fn of(nodes: &[Node]) -> BTreeMap<NodeId, Host> {
-    join_all(nodes.iter().map(|node| async { (node.id, host(&node.url).await) })).await.into_iter().collect()
+    join_all(nodes.iter().map(|node| async { (node.id, host(node).await) })).await.into_iter().collect()
 }
 
-async fn host(url: &NodeUrl) -> Host {
-    let parsed = Url::parse(url.as_str()).ok();
-    let name = parsed.as_ref().and_then(Url::host_str).unwrap_or(url.as_str()).to_owned();
+async fn host(node: &Node) -> Host {
+    let mut host = by_address(&node.url).await;
+    if let Some(machine) = node.machine.as_ref().filter(|machine| *machine != node.url.host()) {
+        host.machine.clone_from(machine);
+        if is_chosen(machine) {
+            host.name.clone_from(machine);
+        }
+    }
+    host
+}
+
+/// Older nodes do not tell their machine. They share one if their hosts have the same IP address.
+async fn by_address(url: &NodeUrl) -> Host {
+    let name = url.host().to_owned();
     let addresses: Vec<IpAddr> = match timeout(LOOKUP_TIMEOUT, lookup_host(format!("{name}:0"))).await {
         Ok(Ok(found)) => found.map(|address| address.ip().to_canonical()).collect(),
         // The name of a stopped container has no address. The name itself then identifies the machine.
@@ -33,15 +41,15 @@ async fn host(url: &NodeUrl) -> Host {
     };
     if addresses.iter().copied().any(is_own) {
         let own_name = if url.is_local() { own_name().await } else { None };
-        return Host { address: None, name: own_name.unwrap_or(name) };
+        return Host { machine: "localhost".to_owned(), is_own: true, name: own_name.unwrap_or(name) };
     }
-    Host { address: Some(addresses.iter().min().map_or_else(|| name.clone(), ToString::to_string)), name }
+    Host { machine: addresses.iter().min().map_or_else(|| name.clone(), ToString::to_string), is_own: false, name }
 }
 
 /// Returns true if this machine has the address. Only then can a socket be bound to it. Nothing is sent.
 fn is_own(address: IpAddr) -> bool {
-    if address.is_loopback() && std::env::var_os(LOOPBACK_MACHINES).is_some() {
-        return address == IpAddr::from([127, 0, 0, 1]);
+    if is_simulated(address) {
+        return false;
     }
     address.is_loopback() || UdpSocket::bind((address, 0)).is_ok()
 }

@@ -28,13 +28,13 @@ pub(super) async fn rename(app: &App, cluster: &Cluster, id: NodeId, name: &str)
     }
     let name = name.trim();
     let hosts = hosts::of(&cluster.nodes().await?).await;
-    let machine = &hosts.get(&id).ok_or(ClusterError::UnknownNode(id))?.address;
+    let machine = &hosts.get(&id).ok_or(ClusterError::UnknownNode(id))?.machine;
     decide(&*app.journal, || async {
         let stored = app.store.get::<MachineNames>(&RecordKey::machine_names()).await?;
         let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
         let mut record = stored.map(|stored| stored.value).unwrap_or_default();
-        record.names.retain(|id, _| hosts.get(id).is_some_and(|host| host.address != *machine));
-        let nodes = hosts.iter().filter(|(_, host)| host.address == *machine && !name.is_empty());
+        record.names.retain(|id, _| hosts.get(id).is_some_and(|host| host.machine != *machine));
+        let nodes = hosts.iter().filter(|(_, host)| host.machine == *machine && !name.is_empty());
         record.names.extend(nodes.map(|(id, _)| (*id, name.to_owned())));
         Ok(((), Some(Change::new().put(RecordKey::machine_names(), expect, &record)?)))
     })

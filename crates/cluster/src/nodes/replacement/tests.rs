@@ -1,9 +1,10 @@
 //! Tests of the decisions about nodes that leave and return.
 
 use proptest::prelude::*;
+use triton_api::rest::layout::{Layout, LayoutRecord};
 
 use super::*;
-use crate::sample::{layout_of, node};
+use crate::sample::{compare, info, layout_of, node};
 
 const DELAYS: ReplacementDelays =
     ReplacementDelays { replace_after: Duration::from_secs(900), change_interval_min: Duration::from_secs(900) };
@@ -34,6 +35,30 @@ fn observations(observations: &[NodeObservation]) -> BTreeMap<NodeId, NodeObserv
     (1..).zip(observations).map(|(n, observation)| (node(n).id, *observation)).collect()
 }
 
+/// The first decision in a cluster without a migration.
+fn decide(
+    layout: &Layout,
+    seen: &BTreeMap<NodeId, NodeObservation>,
+    past: &Replacements,
+    delays: ReplacementDelays,
+    now: Timestamp,
+) -> Option<Decision> {
+    super::decide(&situation(layout, seen, past), &StagedLayout::default(), seen, delays, now).into_iter().next()
+}
+
+/// No node has listed its content.
+fn situation(layout: &Layout, seen: &BTreeMap<NodeId, NodeObservation>, past: &Replacements) -> Situation {
+    Situation {
+        record: LayoutRecord::settled(layout.clone()),
+        migration: None,
+        past: past.clone(),
+        infos: seen.iter().filter(|(_, seen)| seen.health == NodeHealth::Up).map(|(id, _)| (*id, info(*id))).collect(),
+        machines: layout.nodes.iter().map(|node| (node.id, node.machine_or_host().to_owned())).collect(),
+        comparison: compare(&[]),
+        can_replan: true,
+    }
+}
+
 fn ago(seconds: i64) -> Timestamp {
     NOW - SignedDuration::from_secs(seconds)
 }
@@ -46,7 +71,12 @@ fn marked_down(layout: &Layout, n: u16) -> Layout {
 }
 
 fn replaced(n: u16, layout: &Layout, at: Timestamp, down_since: Timestamp) -> Replacements {
-    Replacements::default().after(Decision::Replace(node(n).id), layout, down_since, at)
+    Replacements::default().after(
+        &Decision::Replace(vec![node(n).id]),
+        &LayoutRecord::settled(layout.clone()),
+        |_| down_since,
+        at,
+    )
 }
 
 #[test]
@@ -54,12 +84,15 @@ fn node_is_replaced_after_a_long_silence_if_the_others_have_the_capacity() {
     let decide = |nodes: u16, seen: &[NodeObservation]| {
         decide(&layout_of(nodes, 3), &observations(seen), &Replacements::default(), DELAYS, NOW)
     };
-    let replace = |n: u16| Some(Decision::Replace(node(n).id));
+    let replace = |n: u16| Some(Decision::Replace(vec![node(n).id]));
     assert_eq!(decide(4, &[up(), up(), up(), down(900)]), replace(4));
     assert_eq!(decide(4, &[up(), up(), up(), down(899)]), None);
     assert_eq!(decide(3, &[up(), up(), down(9000)]), None, "the others cannot store three replicas");
     assert_eq!(decide(4, &[up(), up(), down(9000), down(9000)]), None, "nor can these");
-    assert_eq!(decide(5, &[up(), up(), up(), down(900), down(901)]), replace(5), "one at a time");
+    assert_eq!(
+        decide(5, &[up(), up(), up(), down(900), down(901)]),
+        Some(Decision::Replace(vec![node(4).id, node(5).id]))
+    );
     let suspect = NodeObservation { health: NodeHealth::Suspect, ..down(9000) };
     assert_eq!(decide(4, &[up(), up(), up(), suspect]), None);
     assert_eq!(
@@ -75,7 +108,7 @@ fn node_with_the_only_copy_is_not_replaced_automatically() {
         decide(&layout_of(4, replicas), &observations(seen), &Replacements::default(), DELAYS, NOW)
     };
     assert_eq!(decide(1, &[up(), up(), up(), down(9000)]), None);
-    assert_eq!(decide(2, &[up(), up(), up(), down(9000)]), Some(Decision::Replace(node(4).id)));
+    assert_eq!(decide(2, &[up(), up(), up(), down(9000)]), Some(Decision::Replace(vec![node(4).id])));
     assert_eq!(decide(2, &[up(), up(), down(10), down(9000)]), None, "the other replica may come back");
 }
 
@@ -85,7 +118,7 @@ fn node_is_used_again_once_it_answers_steadily() {
     let past = replaced(4, &layout, ago(900), ago(1800));
     let decide =
         |past: &Replacements, seen: &[NodeObservation]| decide(&layout, &observations(seen), past, DELAYS, NOW);
-    let back = Some(Decision::TakeBack(node(4).id));
+    let back = Some(Decision::TakeBack(vec![node(4).id]));
     assert_eq!(decide(&past, &[up(), up(), up(), up()]), back);
     assert_eq!(decide(&past, &[up(), down(5), up(), up()]), back);
     assert_eq!(decide(&past, &[down(5), down(5), up(), up()]), None, "the migration would wait");
@@ -109,9 +142,38 @@ fn unstable_node_is_not_replaced_again_immediately() {
     let past = replaced(4, &layout, ago(5000), ago(6000));
     let short_delays = ReplacementDelays { replace_after: Duration::from_secs(1), ..DELAYS };
     let seen = observations(&[up(), up(), up(), down(800)]);
-    let back_at = |seconds| past.clone().after(Decision::TakeBack(node(4).id), &layout, NOW, ago(seconds));
+    let back_at = |seconds| {
+        past.clone().after(
+            &Decision::TakeBack(vec![node(4).id]),
+            &LayoutRecord::settled(layout.clone()),
+            |_| NOW,
+            ago(seconds),
+        )
+    };
     assert_eq!(decide(&layout, &seen, &back_at(899), short_delays, NOW), None);
-    assert_eq!(decide(&layout, &seen, &back_at(900), short_delays, NOW), Some(Decision::Replace(node(4).id)));
+    assert_eq!(decide(&layout, &seen, &back_at(900), short_delays, NOW), Some(Decision::Replace(vec![node(4).id])));
+}
+
+#[test]
+fn one_silent_machine_is_replaced_as_a_whole_but_two_are_not() {
+    let nodes = (1..=9).map(|n| LayoutNode { machine: Some(((n - 1) / 3).to_string()), ..node(n) });
+    let layout = triton_placement::build::first_sized(nodes.collect(), 3, 16).unwrap();
+    let decide = |seen: &[NodeObservation]| decide(&layout, &observations(seen), &Replacements::default(), DELAYS, NOW);
+    let mut seen = [up(); 9];
+    seen[..3].copy_from_slice(&[down(900), down(898), down(898)]);
+    assert_eq!(decide(&seen), Some(Decision::Replace([1, 2, 3].map(|n| node(n).id).into())));
+    seen[3..6].fill(down(900));
+    assert_eq!(decide(&seen), None);
+}
+
+#[test]
+fn replacement_waits_until_the_nodes_have_counted_their_content() {
+    let seen = observations(&[up(), up(), up(), down(900)]);
+    let mut situation = situation(&layout_of(4, 3), &seen, &Replacements::default());
+    let decision = Decision::Replace(vec![node(4).id]);
+    assert_eq!(decision.plan(&situation).err(), Some(Obstacle::Counting));
+    situation.comparison = compare(&[1, 2, 3].map(|n| (node(n).id, Vec::new())));
+    assert!(decision.plan(&situation).unwrap().is_some());
 }
 
 fn any_observation() -> impl Strategy<Value = NodeObservation> {
@@ -140,7 +202,7 @@ proptest! {
         let observations = observations(&seen);
         match decide(&layout, &observations, &past, DELAYS, NOW) {
             None => {}
-            Some(Decision::Replace(id)) => {
+            Some(Decision::Replace(ids)) => for id in ids {
                 prop_assert_eq!(observations[&id].health, NodeHealth::Down);
                 prop_assert!(observations[&id].silent_for >= DELAYS.replace_after);
                 let n = (1..=nodes).find(|n| node(*n).id == id).unwrap();
@@ -150,7 +212,7 @@ proptest! {
                 let up = active.filter(|node| observations[&node.id].health == NodeHealth::Up);
                 prop_assert!(up.count() >= 3);
             }
-            Some(Decision::TakeBack(id)) => {
+            Some(Decision::TakeBack(ids)) => for id in ids {
                 prop_assert!(past.is_away(id) && observations[&id].answers >= ANSWERS_MIN);
                 prop_assert_eq!(layout.node(id).unwrap().state, NodeState::Down);
             }

@@ -34,8 +34,9 @@ const WORK_TIME_MAX: SignedDuration = SignedDuration::from_hours(1);
 pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> Vec<Finding> {
     let mut findings = outages(storage);
     findings.extend(facts.bucket.iter().flat_map(super::bucket_findings::all));
-    findings.extend(storage.machines.iter().filter_map(|machine| absence(storage, machine)));
+    findings.extend(super::absence_findings::all(storage));
     findings.extend(storage.machines.iter().flat_map(disk_faults));
+    findings.extend(super::placement_findings::all(facts, storage, space));
     findings.extend(services(facts));
     findings
         .extend(facts.services.certificate.iter().filter_map(|own| super::certificate_findings::worst(own, facts.now)));
@@ -85,39 +86,6 @@ fn outages(storage: &Storage<'_>) -> Vec<Finding> {
         findings.push(naming(machines, finding(Critical, "uploads-fail", "Uploads fail", &advice)));
     }
     findings
-}
-
-fn absence(storage: &Storage<'_>, machine: &NodeGroup<'_>) -> Option<Finding> {
-    let node = machine.nodes.iter().filter(|node| is_down(node)).max_by_key(|node| node.partitions)?;
-    let name = &machine.name;
-    let text = format!("{name} does not answer");
-    let found = match (node.partitions, node.state) {
-        (0, NodeState::Draining) => {
-            finding(Advice, "machine-unused", &text, "It gets no new videos. If it was empty, you can remove it.")
-        }
-        (0, NodeState::Down) => {
-            let advice = "The other machines have made new copies. Bring it back, or remove it for good.";
-            finding(Warning, "machine-replaced", &format!("{name} is out of use"), advice)
-        }
-        _ => {
-            let at = replacement_time(storage, node);
-            let later = at.map(|at| at.strftime(" From %F %R UTC, the other machines make new copies.").to_string());
-            let advice = format!("Check that it is on, connected, and runs storage-svc.{}", later.unwrap_or_default());
-            let values = VerdictValues { at, ..VerdictValues::default() };
-            Finding { values, ..finding(Warning, "machine-away", &text, &advice) }
-        }
-    };
-    Some(naming(vec![name.clone()], found))
-}
-
-/// The time at which other nodes take over, if there are enough of them and each partition has another copy.
-fn replacement_time(storage: &Storage<'_>, away: &Node) -> Option<Timestamp> {
-    let survey = storage.survey;
-    let replicas = usize::from(survey.layout.current.replicas);
-    let (down, up): (Vec<_>, Vec<_>) =
-        survey.nodes.iter().filter(|node| node.state == NodeState::Active).partition(|node| is_down(node));
-    let is_possible = replicas > 1 && down.len() == 1 && up.len() >= replicas && survey.layout.next.is_none();
-    away.health_since.filter(|_| is_possible)?.checked_add(survey.replace_after?).ok()
 }
 
 fn disk_faults(machine: &NodeGroup<'_>) -> Vec<Finding> {
@@ -272,7 +240,7 @@ fn marked_work(kind: WorkKind, began_at: Option<Timestamp>, now: Timestamp) -> F
 fn unfinished_work(facts: &Facts) -> Vec<Finding> {
     let marked = facts.unfinished.iter().map(|(kind, began_at)| marked_work(*kind, *began_at, facts.now));
     let mut findings: Vec<Finding> = marked.collect();
-    if facts.rebalance.phase == RebalancePhase::Paused {
+    if facts.rebalance.phase == RebalancePhase::Paused && facts.rebalance.full_nodes.is_empty() {
         findings.push(finding(Advice, "move-paused", "The move of videos is paused", "Resume it, or undo it."));
     }
     if !facts.rebalance.staged.is_empty() {
@@ -295,8 +263,13 @@ pub(super) fn finding(severity: Severity, code: &str, text: &str, advice: &str) 
     Finding { code, severity, values: VerdictValues::default(), text, advice }
 }
 
-fn naming(machines: Vec<String>, mut finding: Finding) -> Finding {
+pub(super) fn naming(machines: Vec<String>, mut finding: Finding) -> Finding {
     finding.values.machines = machines;
+    finding
+}
+
+pub(super) fn lacking(bytes: u64, mut finding: Finding) -> Finding {
+    finding.values.missing_bytes = Some(bytes);
     finding
 }
 

@@ -1,8 +1,10 @@
 //! Judges an installation. Pure, and the only source of the verdicts on the page and in `tritonctl doctor`.
 
+mod absence_findings;
 mod bucket_findings;
 mod certificate_findings;
 mod findings;
+mod placement_findings;
 #[cfg(test)]
 mod sample;
 pub(super) mod space;
@@ -29,6 +31,7 @@ use triton_api::{
 use triton_cluster::nodes::survey::Survey;
 use triton_metadata::records::WorkKind;
 
+pub(super) use self::placement_findings::SURVIVAL_CODES;
 use self::storage::Storage;
 use crate::messages::mail::trouble::Trouble;
 
@@ -59,8 +62,10 @@ pub(super) struct Facts {
 /// The machine on which a node runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Host {
-    /// The address that identifies the machine; `None` for the machine of this process.
-    pub(super) address: Option<String>,
+    /// The text that identifies the machine.
+    pub(super) machine: String,
+    /// True for the machine of this process.
+    pub(super) is_own: bool,
     /// The default name of the machine.
     pub(super) name: String,
 }
@@ -109,6 +114,7 @@ pub(super) fn judge(facts: &Facts) -> Health {
     });
     Health {
         summary: worst.cloned().unwrap_or_else(all_clear),
+        survival: placement_findings::survival(&storage),
         machines: machines.collect(),
         bucket: facts.bucket.clone(),
         findings,

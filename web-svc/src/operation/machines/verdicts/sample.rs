@@ -13,7 +13,10 @@ use triton_api::{
         layout::{Layout, LayoutRecord, PARTITIONS},
     },
 };
-use triton_cluster::nodes::survey::{PartitionCopies, Survey};
+use triton_cluster::{
+    nodes::survey::{PartitionCopies, Survey},
+    planning::outlook::Outlook,
+};
 
 use super::{Facts, Host, Services};
 
@@ -39,7 +42,7 @@ pub(super) fn installation(machines: &[&str], replicas: usize) -> Facts {
         bytes: GIB / u64::from(PARTITIONS),
         needs_repair: false,
     };
-    let host = |name: &str| Host { address: (name != "web").then(|| name.to_owned()), name: name.to_owned() };
+    let host = |name: &str| Host { machine: name.to_owned(), is_own: name == "web", name: name.to_owned() };
     let rebalance = json!({
         "phase": "stable", "epoch": 1, "partitions_done": 0, "partitions_total": 0, "bytes_done": 0, "bytes_total": 0,
         "bytes_per_second": 0, "errors": [], "staged": [],
@@ -51,6 +54,7 @@ pub(super) fn installation(machines: &[&str], replicas: usize) -> Facts {
             partitions: layout.table.iter().map(copies).collect(),
             layout: Arc::new(LayoutRecord::settled(layout)),
             replace_after: Some(Duration::from_hours(24)),
+            outlook: Outlook::default(),
         },
         hosts: machines.iter().enumerate().map(|(number, name)| (id(number), host(name))).collect(),
         bucket: None,

@@ -1,5 +1,7 @@
 //! Works out the space that is really free, and when it will end.
 
+use std::collections::BTreeMap;
+
 use jiff::{SignedDuration, Timestamp};
 use triton_api::rest::{
     cluster::Node,
@@ -9,9 +11,6 @@ use triton_api::rest::{
 };
 
 use super::storage::{NodeGroup, Storage};
-
-/// Nodes on one disk measure it at slightly different moments.
-const SAME_DISK_TOLERANCE_BYTES: u64 = 64 * 1024 * 1024;
 
 const DAY: SignedDuration = SignedDuration::from_hours(24);
 /// The number of samples in the history.
@@ -39,21 +38,15 @@ pub(super) fn of(storage: &Storage<'_>, history: &[SpaceSample], now: Timestamp)
     VideoSpace { used_bytes, free_bytes, days_left, history: history.to_vec() }
 }
 
-/// The disks of the nodes that answer. Nodes of one machine share a disk if they report the same sizes.
+/// The disks of the nodes that answer.
 pub(super) fn disks(machine: &NodeGroup<'_>) -> Vec<Disk> {
-    let mut disks: Vec<Disk> = Vec::new();
+    let mut disks = BTreeMap::new();
     for node in &machine.nodes {
         let Some(free_bytes) = upload_bytes(node) else { continue };
-        let (capacity_bytes, partitions) = (node.capacity_bytes, u64::from(node.partitions));
-        let is_same = |disk: &&mut Disk| {
-            disk.capacity_bytes == capacity_bytes && disk.free_bytes.abs_diff(free_bytes) <= SAME_DISK_TOLERANCE_BYTES
-        };
-        match disks.iter_mut().find(is_same) {
-            Some(disk) => disk.partitions += partitions,
-            None => disks.push(Disk { capacity_bytes, free_bytes, partitions }),
-        }
+        let unused = Disk { capacity_bytes: node.capacity_bytes, free_bytes, partitions: 0 };
+        disks.entry(node.same_disk_as.unwrap_or(node.id)).or_insert(unused).partitions += u64::from(node.partitions);
     }
-    disks
+    disks.into_values().collect()
 }
 
 /// The free space of a node that uploads may use. `None` while the node is down.

@@ -110,14 +110,14 @@ fn machines(facts: &Facts) -> Vec<NodeGroup<'_>> {
     let mut groups: Vec<(&super::Host, Vec<&Node>)> = Vec::new();
     for node in &facts.survey.nodes {
         let Some(host) = facts.hosts.get(&node.id) else { continue };
-        match groups.iter_mut().find(|(known, _)| known.address == host.address) {
+        match groups.iter_mut().find(|(known, _)| known.machine == host.machine) {
             Some((_, nodes)) => nodes.push(node),
             None => groups.push((host, vec![node])),
         }
     }
     let machines = groups.into_iter().map(|(host, nodes)| NodeGroup {
         name: nodes.iter().find_map(|node| facts.names.get(&node.id)).unwrap_or(&host.name).clone(),
-        runs_website: host.address.is_none(),
+        runs_website: host.is_own,
         nodes,
     });
     machines.collect()

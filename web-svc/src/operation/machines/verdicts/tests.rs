@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use triton_api::rest::{
     cluster::NodeHealth,
     health::{Severity, SpaceSample},
@@ -5,9 +7,16 @@ use triton_api::rest::{
     storage::DiskState,
     transcription::{SpeechState, SpeechStatus},
 };
+use triton_cluster::{
+    nodes::replacement::Obstacle,
+    planning::{
+        outlook::Mend,
+        survival::{Survival, Unit},
+    },
+};
 
 use super::{
-    Facts, judge,
+    Facts, SURVIVAL_CODES, judge,
     sample::{GIB, KEPT_BYTES, days_ago, id, installation, kill, let_differ},
     space::with_sample,
 };
@@ -141,12 +150,61 @@ fn unreadable_partition_is_not_called_safe() {
 }
 
 #[test]
-fn new_copies_are_promised_only_if_enough_machines_are_left() {
-    for (machines, at) in [(&["a", "b", "c"][..], None), (&["a", "b", "c", "d"], Some(days_ago(-1)))] {
-        let mut facts = installation(machines, 3);
-        kill(&mut facts, 0);
-        assert_eq!(judge(&facts).summary.values.at, at);
+fn new_copies_are_promised_only_without_an_obstacle() {
+    let mut facts = installation(&["a", "b", "c", "d"], 3);
+    kill(&mut facts, 0);
+    assert_eq!(judge(&facts).summary.values.at, Some(days_ago(-1)));
+    for (obstacle, explanation) in [
+        (Obstacle::TooFewNodes, None),
+        (Obstacle::NoRoom(GIB), Some("healing-lacks-room")),
+        (Obstacle::MayLoseContent, Some("healing-blocked")),
+    ] {
+        facts.survey.outlook.obstacle = Some(obstacle);
+        assert_eq!(judge(&facts).summary.values.at, None);
+        assert_eq!(codes(&facts).get(1).map(String::as_str), explanation);
     }
+}
+
+#[test]
+fn wrong_secret_and_new_disk_are_not_called_silence() {
+    let mut facts = installation(&["a", "b", "c", "d"], 3);
+    kill(&mut facts, 0);
+    kill(&mut facts, 1);
+    facts.survey.nodes[0].wrong_secret = true;
+    facts.survey.nodes[1].found_instead = Some(id(9));
+    assert_eq!(codes(&facts), ["wrong-secret", "disk-replaced"]);
+}
+
+#[test]
+fn every_verdict_of_survival_has_a_gauge() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    let mut verdicts = vec![Survival::Incomplete, Survival::Heals(Unit::Zone)];
+    for unit in [Unit::Disk, Unit::Machine] {
+        verdicts.extend([Survival::Heals(unit), Survival::NoSpare(unit), Survival::NoRoom(unit, vec![id(0)], GIB)]);
+        verdicts.extend([Survival::UploadsStop(unit, vec![id(0)]), Survival::Loses(unit, vec![id(0)])]);
+    }
+    let code = |verdict| {
+        facts.survey.outlook.survival = Some(verdict);
+        judge(&facts).survival.unwrap().code
+    };
+    assert_eq!(verdicts.into_iter().map(code).collect::<BTreeSet<_>>(), SURVIVAL_CODES.map(str::to_owned).into());
+}
+
+#[test]
+fn unfit_weights_are_a_warning_unless_somebody_chose_them() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    facts.survey.outlook.mend = Some(Mend {
+        crowded_partitions: 0,
+        bytes_to_move: GIB,
+        usable_bytes_before: 10 * GIB,
+        usable_bytes_after: 20 * GIB,
+        missing_bytes: 0,
+    });
+    let advice = judge(&facts).summary.advice;
+    assert!(advice.contains("`tritonctl rebalance spread`. It moves 1.0 GiB. Afterwards, the cluster can hold 20 GiB"));
+    facts.survey.nodes[0].weight += 1;
+    assert_eq!(judge(&facts).summary.code, "safe");
+    assert_eq!(codes(&facts), ["weights-unfit"]);
 }
 
 #[test]
@@ -167,8 +225,10 @@ fn free_space_counts_copies_reserves_and_shared_disks() {
     assert_eq!(free_gib(&installation(&["a", "b", "c"], 3)), 300);
     assert_eq!(free_gib(&installation(&["a", "b", "c", "d"], 3)), 400);
     let mut facts = installation(&["a", "a", "a"], 3);
+    facts.survey.nodes[1].same_disk_as = Some(id(0));
+    facts.survey.nodes[2].same_disk_as = Some(id(0));
     assert_eq!((free_gib(&facts), judge(&facts).machines[0].capacity_bytes), (100, 1000 * GIB));
-    facts.survey.nodes[0].capacity_bytes += GIB;
+    facts.survey.nodes[2].same_disk_as = None;
     assert_eq!(free_gib(&facts), 150, "only two nodes share a disk");
 }
 
