@@ -4,6 +4,8 @@
 //! and the advice of `doctor` cannot disagree. `model` runs them against simulated clusters.
 
 pub(crate) mod disks;
+#[cfg(test)]
+mod model;
 pub(crate) mod observe;
 pub mod outlook;
 pub(crate) mod planner;
