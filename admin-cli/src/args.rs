@@ -9,11 +9,11 @@ use reqwest::Url;
 use crate::backup::BackupArguments;
 use crate::commands::{
     certificate_command::CertificateCommand, cluster_command::ClusterCommand, collection::CollectionCommand,
-    comment_command::CommentCommand, group_command::GroupCommand, job_command::JobCommand, mail_command::MailCommand,
-    metadata::MetadataCommand, node_command::NodeCommand, platform_command::PlatformCommand,
-    rebalance_command::RebalanceCommand, search_command::SearchCommand, slides_command::SlidesCommand,
-    stream_command::StreamCommand, token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
-    webhook_command::WebhookCommand, year_command::YearCommand,
+    comment_command::CommentCommand, group_command::GroupCommand, job_command::JobCommand,
+    machine_command::MachineCommand, mail_command::MailCommand, metadata::MetadataCommand, node_command::NodeCommand,
+    platform_command::PlatformCommand, rebalance_command::RebalanceCommand, search_command::SearchCommand,
+    slides_command::SlidesCommand, stream_command::StreamCommand, token_command::TokenCommand,
+    user_command::UserCommand, video_command::VideoCommand, webhook_command::WebhookCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
 
@@ -57,7 +57,10 @@ pub(crate) enum Command {
     /// Manage storage nodes: list, add, set, drain, remove
     #[command(subcommand)]
     Node(NodeCommand),
-    /// Move content between nodes: plan, apply, losses, status, pause, resume, abort
+    /// Manage all storage nodes of a machine at once: drain, remove
+    #[command(subcommand)]
+    Machine(MachineCommand),
+    /// Move content between nodes: plan, apply, spread, losses, status, pause, resume, abort
     #[command(subcommand)]
     Rebalance(RebalanceCommand),
     /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, retry, captions, poster,

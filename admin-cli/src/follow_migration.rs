@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use indicatif::ProgressBar;
 use triton_api::{
+    NodeId,
     client::ClientError,
     rest::{
         cluster::Node,
@@ -15,7 +16,7 @@ use crate::{
     commands::rebalance_command::two_nodes_note,
     connection::Session,
     failure::Failure,
-    progress_bar,
+    output, progress_bar,
     quantities::{bytes, remaining},
     retry_budget::RetryBudget,
 };
@@ -24,12 +25,12 @@ use crate::{
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
 /// Applies exactly this plan, and follows the rebalance if `wait` is true. A plan without changes is already done. The
-/// server refuses a plan that loses content unless `accept_loss` is true.
+/// server refuses a plan that loses content unless `request` accepts the loss.
 pub(crate) async fn apply(
     session: &Session,
     plan: &RebalancePlan,
     wait: bool,
-    accept_loss: bool,
+    request: ApplyRequest,
 ) -> Result<Rebalance, Failure> {
     if plan.changes.is_empty() {
         session.output.note("No changes are staged: there is nothing to do.");
@@ -39,7 +40,10 @@ pub(crate) async fn apply(
     if let Some(note) = two_nodes_note(plan) {
         session.output.note(note);
     }
-    let begun = session.client.rebalance_apply(ApplyRequest { epoch: Some(plan.epoch), accept_loss, spread: false }).await;
+    for warning in &plan.warnings {
+        output::warn(warning);
+    }
+    let begun = session.client.rebalance_apply(ApplyRequest { epoch: Some(plan.epoch), ..request }).await;
     let begun = begun.map_err(|error| {
         // After other errors, the rebalance may have started.
         let is_refused = matches!(&error, ClientError::Problem(problem) if problem.status < 500);
@@ -76,7 +80,7 @@ fn outcome(plan: &RebalancePlan, nodes: &[Node]) -> Result<(), Failure> {
     ))
 }
 
-/// Follows the rebalance until it has finished.
+/// Follows the rebalance until it has finished, or has paused for lack of room.
 pub(crate) async fn follow(session: &Session) -> Result<Rebalance, Failure> {
     let bar = progress_bar::status(None);
     let mut retries = RetryBudget::default();
@@ -86,6 +90,10 @@ pub(crate) async fn follow(session: &Session) -> Result<Rebalance, Failure> {
                 bar.finish_and_clear();
                 session.output.note(&format!("The rebalance has finished; epoch {} is in force.", state.epoch));
                 return Ok(state);
+            }
+            Ok(state) if state.phase == RebalancePhase::Paused && !state.full_nodes.is_empty() => {
+                bar.finish_and_clear();
+                return Err(lack_of_room(&state.full_nodes, &session.client.nodes().await?.items));
             }
             Ok(state) => {
                 retries.reset();
@@ -98,6 +106,17 @@ pub(crate) async fn follow(session: &Session) -> Result<Rebalance, Failure> {
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+fn lack_of_room(full: &[NodeId], nodes: &[Node]) -> Failure {
+    let name = |id: &NodeId| {
+        nodes.iter().find(|node| node.id == *id).map_or_else(|| id.to_string(), |node| node.url.to_string())
+    };
+    Failure::Failed(format!(
+        "The rebalance has paused, because there is no room on {}. Add a node, or delete videos and empty the trash: \
+         it then continues by itself. `tritonctl rebalance abort` undoes it.",
+        full.iter().map(name).collect::<Vec<_>>().join(", ")
+    ))
 }
 
 fn show(bar: &ProgressBar, state: &Rebalance) {
@@ -118,7 +137,7 @@ pub(crate) fn line(state: &Rebalance) -> String {
         format!("{} of {}", bytes(state.bytes_done), bytes(state.bytes_total)),
     ];
     if state.phase == RebalancePhase::Paused {
-        parts.push("paused".to_owned());
+        parts.push(if state.full_nodes.is_empty() { "paused" } else { "paused until there is room" }.to_owned());
     } else {
         parts.push(format!("{}/s", bytes(state.bytes_per_second)));
         parts.extend(state.eta_seconds.map(|seconds| format!("{} left", remaining(seconds))));
@@ -147,6 +166,7 @@ mod tests {
             staged: Vec::new(),
             reason: None,
             aborting: false,
+            full_nodes: Vec::new(),
             last: None,
         }
     }

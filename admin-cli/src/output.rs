@@ -58,6 +58,11 @@ impl Output {
     }
 }
 
+/// Prints a warning, also with `--json`, because the result does not contain it.
+pub(crate) fn warn(text: &str) {
+    Output::new(false).note(&format!("warning: {text}"));
+}
+
 /// Prints to standard output, with exactly one line break at the end.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
     let mut stdout = io::stdout().lock();

@@ -14,8 +14,8 @@ use crate::{
     table::{self, enum_name, fields},
 };
 
-const BLIND_SPOTS: &str = "Machines are told apart by their addresses. Containers and virtual machines on one computer \
-                           stop together.";
+const BLIND_SPOTS: &str = "Each node reports its machine. A node in a container needs --machine for that. Virtual \
+                           machines on one computer stop together.";
 
 pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
     let health = session.client.health().await.map_err(|error| match Failure::from(error) {
@@ -33,7 +33,8 @@ pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
 }
 
 fn render(health: &Health) -> String {
-    let others = health.findings.iter().filter(|finding| **finding != health.summary);
+    let survival = health.survival.as_ref().filter(|survival| !health.findings.contains(survival));
+    let others = health.findings.iter().chain(survival).filter(|finding| **finding != health.summary);
     let findings: Vec<String> = [&health.summary].into_iter().chain(others).map(finding).collect();
     let backup = health.last_backup.as_ref().map_or_else(
         || "none".to_owned(),
@@ -61,7 +62,8 @@ fn render(health: &Health) -> String {
 }
 
 fn finding(finding: &Finding) -> String {
-    format!("{:<9} {}\n{:<9} {}", enum_name(&finding.severity), finding.text, "", finding.advice)
+    let lines = format!("{:<9} {}\n{:<9} {}", enum_name(&finding.severity), finding.text, "", finding.advice);
+    lines.trim_end().to_owned()
 }
 
 fn space(space: &VideoSpace) -> String {

@@ -13,6 +13,7 @@ mod download_command;
 mod editing;
 pub(crate) mod group_command;
 pub(crate) mod job_command;
+pub(crate) mod machine_command;
 pub(crate) mod mail_command;
 pub(crate) mod metadata;
 pub(crate) mod node_command;
@@ -38,6 +39,7 @@ use crate::{args::Command, backup, completions, connection::Session, failure::Fa
 pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failure> {
     match command {
         Command::Node(command) => node_command::run(session, command).await,
+        Command::Machine(command) => machine_command::run(session, command).await,
         Command::Rebalance(command) => rebalance_command::run(session, command).await,
         Command::Video(command) => video_command::run(session, command).await,
         Command::Collection(command) => collection::run(session, command).await,

@@ -6,7 +6,7 @@ use triton_api::{
     rest::{
         cluster::{NewNode, Node, NodeChange},
         layout::PARTITIONS,
-        rebalance::{LossQuery, RebalancePlan},
+        rebalance::{ApplyRequest, LossQuery, RebalancePlan},
         storage::DiskState,
     },
 };
@@ -22,7 +22,7 @@ use crate::{
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum NodeCommand {
-    /// List the storage nodes
+    /// List the storage nodes, grouped by machine
     List,
     /// Add a storage node and move its share of the content to it
     Add {
@@ -96,7 +96,7 @@ pub(crate) struct ChangeOptions {
     no_wait: bool,
     /// Show what would be moved, without changing anything
     #[arg(long)]
-    dry_run: bool,
+    pub(super) dry_run: bool,
 }
 
 pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), Failure> {
@@ -139,7 +139,7 @@ pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), F
     }
 }
 
-fn show_plan(session: &Session, plan: &RebalancePlan) -> Result<(), Failure> {
+pub(super) fn show_plan(session: &Session, plan: &RebalancePlan) -> Result<(), Failure> {
     session.output.show(plan, render_effect)?;
     session.output.note("Nothing was changed. To make this change, run the same command without --dry-run.");
     Ok(())
@@ -147,16 +147,22 @@ fn show_plan(session: &Session, plan: &RebalancePlan) -> Result<(), Failure> {
 
 /// Applies the staged change as far as requested, and shows the node.
 async fn apply_change(session: &Session, node: Node, options: &ChangeOptions) -> Result<(), Failure> {
+    apply_staged(session, options).await?;
+    let node = if options.stage { node } else { find(session, node.id).await?.unwrap_or(node) };
+    session.output.show(&node, |node| render_nodes(std::slice::from_ref(node)))
+}
+
+/// Applies the staged changes as far as requested.
+pub(super) async fn apply_staged(session: &Session, options: &ChangeOptions) -> Result<(), Failure> {
     if options.stage {
         session
             .output
             .note("Staged. `tritonctl rebalance plan` shows what will be moved, `rebalance apply` starts it.");
-        return session.output.show(&node, |node| render_nodes(std::slice::from_ref(node)));
+        return Ok(());
     }
     let plan = session.client.rebalance_plan().await?;
-    follow_migration::apply(session, &plan, !options.no_wait, false).await?;
-    let node = find(session, node.id).await?.unwrap_or(node);
-    session.output.show(&node, |node| render_nodes(std::slice::from_ref(node)))
+    follow_migration::apply(session, &plan, !options.no_wait, ApplyRequest::default()).await?;
+    Ok(())
 }
 
 async fn find(session: &Session, id: NodeId) -> Result<Option<Node>, Failure> {
@@ -169,7 +175,8 @@ async fn remove(session: &Session, id: NodeId, force: bool, apply: bool) -> Resu
     match find(session, id).await? {
         None => session.output.note(&format!("Removed node {id}.")),
         Some(_) if apply => {
-            let ended = follow_migration::apply(session, &session.client.rebalance_plan().await?, true, false).await?;
+            let plan = session.client.rebalance_plan().await?;
+            let ended = follow_migration::apply(session, &plan, true, ApplyRequest::default()).await?;
             session.output.show(&ended, |_| format!("Removed node {id}."))?;
         }
         Some(_) => session.output.note(&format!(
@@ -187,9 +194,14 @@ fn render(page: &Page<Node>) -> String {
 /// The health of a node and its disk, and the time since when it has been down.
 fn health(node: &Node) -> String {
     let since = node.health_since.map(|since| format!(" since {}", since.strftime("%F %T UTC")));
-    let reconciling = if node.reconciling { " (reconciling)" } else { "" };
-    let disk = node.disk.filter(|disk| *disk != DiskState::Ok).map(|disk| format!(" (disk {})", enum_name(&disk)));
-    format!("{}{}{reconciling}{}", enum_name(&node.health), since.unwrap_or_default(), disk.unwrap_or_default())
+    let remarks = [
+        node.wrong_secret.then(|| " (wrong secret)".to_owned()),
+        node.found_instead.map(|other| format!(" (node {other} answers instead)")),
+        node.reconciling.then(|| " (reconciling)".to_owned()),
+        node.disk.filter(|disk| *disk != DiskState::Ok).map(|disk| format!(" (disk {})", enum_name(&disk))),
+    ];
+    let remarks: String = remarks.into_iter().flatten().collect();
+    format!("{}{}{remarks}", enum_name(&node.health), since.unwrap_or_default())
 }
 
 /// The progress of verifying all blobs of a node.
@@ -218,9 +230,12 @@ pub(crate) fn render_nodes(nodes: &[Node]) -> String {
         ">SCRUB",
         "VERSION",
         "TLS",
+        "MACHINE",
     ];
     let mut rows = table::with_headings(&headings);
-    for node in nodes {
+    let mut grouped: Vec<&Node> = nodes.iter().collect();
+    grouped.sort_by_key(|node| &node.machine);
+    for node in grouped {
         let state = format!("{}{}", enum_name(&node.state), if node.staged { " (staged)" } else { "" });
         table::add(
             &mut rows,
@@ -240,6 +255,7 @@ pub(crate) fn render_nodes(nodes: &[Node]) -> String {
                 scrub(node),
                 table::version(node.version.as_deref(), node.commit.as_deref()),
                 if node.tls { "on" } else { "off" }.to_owned(),
+                node.machine.clone().unwrap_or_default(),
             ],
         );
     }

@@ -3,9 +3,13 @@
 use clap::Subcommand;
 use triton_api::{
     Epoch, Page,
-    rest::rebalance::{ApplyRequest, FinishedRebalance, LossQuery, LostBlob, Rebalance, RebalancePhase, RebalancePlan},
+    rest::rebalance::{
+        ApplyRequest, FinishedRebalance, LossQuery, LostBlob, PlannedDisk, PlannedNode, Rebalance, RebalancePhase,
+        RebalancePlan,
+    },
 };
 
+use super::node_command::show_plan;
 use crate::{
     connection::Session,
     failure::Failure,
@@ -13,6 +17,8 @@ use crate::{
     quantities::{self, bytes},
     table::{self, enum_name, fields},
 };
+
+const NOTHING_TO_MEND: &str = "The copies are spread as well as possible: there is nothing to mend.";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum RebalanceCommand {
@@ -32,6 +38,15 @@ pub(crate) enum RebalanceCommand {
         /// Continue even if content is lost because all of its replicas are on removed nodes (`losses` lists it)
         #[arg(long)]
         accept_loss: bool,
+    },
+    /// Move copies that share a machine apart, and fit the weights to the disks; also applies the staged changes
+    Spread {
+        /// Start the rebalance and return
+        #[arg(long)]
+        no_wait: bool,
+        /// Show what would be moved, without changing anything
+        #[arg(long, conflicts_with = "no_wait")]
+        dry_run: bool,
     },
     /// List the content that would be lost with the nodes to be removed
     Losses {
@@ -69,6 +84,7 @@ pub(crate) async fn run(session: &Session, command: RebalanceCommand) -> Result<
         RebalanceCommand::Apply { epoch, no_wait, accept_loss, .. } => {
             apply(session, epoch, !no_wait, accept_loss).await?
         }
+        RebalanceCommand::Spread { no_wait, dry_run } => return spread(session, !no_wait, dry_run).await,
         RebalanceCommand::Losses { cursor, limit } => {
             let query = LossQuery { cursor, limit: Some(limit), give_up: None };
             return session.output.show(&client.rebalance_losses(&query).await?, render_losses);
@@ -100,7 +116,25 @@ async fn apply(session: &Session, epoch: Option<Epoch>, wait: bool, accept_loss:
             plan.epoch
         )));
     }
-    follow_migration::apply(session, &plan, wait, accept_loss).await
+    follow_migration::apply(session, &plan, wait, ApplyRequest { accept_loss, ..ApplyRequest::default() }).await
+}
+
+async fn spread(session: &Session, wait: bool, dry_run: bool) -> Result<(), Failure> {
+    let request = ApplyRequest { spread: true, ..ApplyRequest::default() };
+    let plan = session.client.plan_apply(request).await?;
+    if dry_run && plan.changes.is_empty() {
+        return session.output.show(&plan, |_| NOTHING_TO_MEND.to_owned());
+    }
+    if dry_run {
+        return show_plan(session, &plan);
+    }
+    let state = if plan.changes.is_empty() {
+        session.output.note(NOTHING_TO_MEND);
+        session.client.rebalance().await?
+    } else {
+        follow_migration::apply(session, &plan, wait, request).await?
+    };
+    session.output.show(&state, render_state)
 }
 
 /// The effect of the staged changes, and the command that applies them.
@@ -125,18 +159,35 @@ pub(crate) fn render_effect(plan: &RebalancePlan) -> String {
     if plan.changes.is_empty() {
         return "No changes are staged: there is nothing to do.".to_owned();
     }
+    let usable =
+        plan.usable_bytes_after.map(|usable| format!("{} afterwards, without the extra copies", bytes(usable)));
     let summary = fields(&[
         ("Epoch of the plan", plan.epoch.to_string()),
         ("Changes", plan.changes.join("; ")),
         ("Replicas to move", format!("{} (at least {})", plan.replicas_to_move, plan.replicas_to_move_min)),
         ("Bytes to move", bytes(plan.bytes_to_move)),
+        ("Usable space", usable.unwrap_or_default()),
         ("Replicas", replicas(plan)),
         ("Note", two_nodes_note(plan).unwrap_or_default().to_owned()),
         ("Lost", lost(plan)),
         ("Balance", format!("{:.3} before, {:.3} after (1 is perfect)", plan.balance_before, plan.balance_after)),
     ]);
-    let mut rows = table::with_headings(&["NODE", ">PARTITIONS", ">AFTERWARDS", ">RECEIVES"]);
-    for node in &plan.nodes {
+    let mut parts = vec![summary, planned_nodes(&plan.nodes)];
+    parts.extend(plan.warnings.iter().map(|warning| format!("warning: {warning}")));
+    parts.join("\n\n")
+}
+
+fn planned_nodes(nodes: &[PlannedNode]) -> String {
+    let headings = ["NODE", ">PARTITIONS", ">AFTERWARDS", ">RECEIVES", ">FULL NOW", ">AT PEAK", ">AT END", "URL"];
+    let mut rows = table::with_headings(&headings);
+    for node in nodes {
+        // Rounding up keeps an overfull disk from showing 100%.
+        let percent = |used_bytes: fn(PlannedDisk) -> u64| match node.disk {
+            Some(disk) if disk.capacity_bytes > 0 => {
+                format!("{}%", used_bytes(disk).saturating_mul(100).div_ceil(disk.capacity_bytes))
+            }
+            _ => "-".to_owned(),
+        };
         table::add(
             &mut rows,
             [
@@ -144,10 +195,14 @@ pub(crate) fn render_effect(plan: &RebalancePlan) -> String {
                 node.partitions_before.to_string(),
                 node.partitions_after.to_string(),
                 bytes(node.bytes_in),
+                percent(|disk| disk.before_bytes),
+                percent(|disk| disk.peak_bytes),
+                percent(|disk| disk.after_bytes),
+                node.url.as_ref().map(ToString::to_string).unwrap_or_default(),
             ],
         );
     }
-    [summary, table::render(&rows, "")].join("\n\n")
+    table::render(&rows, "")
 }
 
 /// The current and the future number of replicas.
@@ -201,6 +256,7 @@ fn render_state(state: &Rebalance) -> String {
         ("Phase", enum_name(&state.phase)),
         ("Epoch in force", state.epoch.to_string()),
         ("Progress", progress),
+        ("Full nodes", state.full_nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")),
         ("Reason", state.reason.clone().unwrap_or_default()),
         ("Last rebalance", state.last.as_ref().map(finished).unwrap_or_default()),
         ("Staged", state.staged.join("; ")),

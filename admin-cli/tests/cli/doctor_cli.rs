@@ -3,9 +3,9 @@ use triton_api::ProblemType;
 
 use crate::{run, scripted_server::Server};
 
-const HEALTH: &str = "GET /api/v1/admin/health";
+pub(crate) const HEALTH: &str = "GET /api/v1/admin/health";
 
-fn health(severity: &str) -> Value {
+pub(crate) fn health(severity: &str) -> Value {
     let summary = json!({"code": "new", "severity": severity, "values": {}, "text": "It is so.", "advice": "Do this."});
     let advice = json!({"code": "tip", "severity": "advice", "values": {}, "text": "A tip.", "advice": "Or this."});
     let switch_off = json!({"answer": "not-now", "code": "moving", "values": {}, "text": "Videos are moving."});
@@ -45,4 +45,18 @@ async fn doctor_says_that_a_server_is_too_old() {
     server.on_problem(HEALTH, ProblemType::NotFound, "There is nothing here.");
     let refused = run(&server.url, &["doctor"]).await;
     assert!(refused.code == 1 && refused.stderr.contains("too old"), "{}: {}", refused.code, refused.stderr);
+}
+
+#[tokio::test]
+async fn doctor_says_once_what_the_cluster_would_survive() {
+    let survival = json!({"code": "x", "severity": "good", "values": {}, "text": "One may fail.", "advice": ""});
+    for findings in [json!([]), json!([survival])] {
+        let mut verdicts = health("good");
+        verdicts["survival"] = survival.clone();
+        verdicts["findings"] = findings;
+        let server = Server::start().await;
+        server.on(HEALTH, 200, &verdicts);
+        let text = run(&server.url, &["doctor"]).await;
+        assert_eq!(text.stdout.matches("One may fail.").count(), 1, "{}", text.stdout);
+    }
 }

@@ -8,6 +8,7 @@ mod connection_loss;
 mod doctor_cli;
 mod lists;
 mod loans_cli;
+mod machine_cli;
 mod metadata_cli;
 mod newer_server;
 mod rebalance_cli;

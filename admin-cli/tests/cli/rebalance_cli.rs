@@ -3,29 +3,33 @@ use triton_api::{
     rest::{
         cluster::{Node, NodeHealth},
         layout::NodeState,
-        rebalance::{FinishedRebalance, LostBlob, PlannedNode, Rebalance, RebalancePhase, RebalancePlan},
+        rebalance::{FinishedRebalance, LostBlob, PlannedDisk, PlannedNode, Rebalance, RebalancePhase, RebalancePlan},
         storage::DiskState,
     },
 };
 
 use crate::{run, scripted_server::Server};
 
-const NODES: &str = "GET /api/v1/admin/nodes";
+pub(crate) const NODES: &str = "GET /api/v1/admin/nodes";
 const ADD: &str = "POST /api/v1/admin/nodes";
-const STATE: &str = "GET /api/v1/admin/rebalance";
-const PLAN: &str = "POST /api/v1/admin/rebalance/plan";
-const APPLY: &str = "POST /api/v1/admin/rebalance/apply";
+pub(crate) const STATE: &str = "GET /api/v1/admin/rebalance";
+pub(crate) const PLAN: &str = "POST /api/v1/admin/rebalance/plan";
+pub(crate) const APPLY: &str = "POST /api/v1/admin/rebalance/apply";
 
-fn node(staged: bool) -> Node {
+pub(crate) fn node(staged: bool) -> Node {
     Node {
         id: NodeId::from_u128(0x5b7b_0000_0000_4000_8000_0000_0000_0001),
         url: "http://127.0.0.1:8095".parse().unwrap(),
         zone: "default".to_owned(),
+        machine: None,
+        same_disk_as: None,
         weight: 100,
         tls: false,
         state: NodeState::Active,
         health: NodeHealth::Up,
         health_since: None,
+        wrong_secret: false,
+        found_instead: None,
         used_bytes: 0,
         capacity_bytes: 1 << 30,
         free_bytes: None,
@@ -43,11 +47,11 @@ fn node(staged: bool) -> Node {
     }
 }
 
-fn nodes(items: Vec<Node>) -> Page<Node> {
+pub(crate) fn nodes(items: Vec<Node>) -> Page<Node> {
     Page { items, next_cursor: None }
 }
 
-fn state(phase: RebalancePhase, epoch: u64) -> Rebalance {
+pub(crate) fn state(phase: RebalancePhase, epoch: u64) -> Rebalance {
     Rebalance {
         phase,
         epoch: Epoch::new(epoch),
@@ -61,11 +65,12 @@ fn state(phase: RebalancePhase, epoch: u64) -> Rebalance {
         staged: Vec::new(),
         reason: None,
         aborting: false,
+        full_nodes: Vec::new(),
         last: None,
     }
 }
 
-fn plan(changes: &[&str]) -> RebalancePlan {
+pub(crate) fn plan(changes: &[&str]) -> RebalancePlan {
     RebalancePlan {
         epoch: Epoch::new(7),
         changes: changes.iter().map(|&change| change.to_owned()).collect(),
@@ -78,7 +83,16 @@ fn plan(changes: &[&str]) -> RebalancePlan {
         replicas_before: 3,
         replicas_after: 3,
         partitions_lost: 0,
-        nodes: vec![PlannedNode { id: node(true).id, partitions_before: 0, partitions_after: 614, bytes_in: 1000 }],
+        nodes: vec![PlannedNode {
+            id: node(true).id,
+            partitions_before: 0,
+            partitions_after: 614,
+            bytes_in: 1000,
+            url: Some(node(true).url),
+            disk: None,
+        }],
+        usable_bytes_after: None,
+        warnings: Vec::new(),
     }
 }
 
@@ -113,6 +127,7 @@ async fn dry_run_prints_the_plan_and_changes_nothing() {
         (vec!["node", "drain", "5b7b", "--dry-run"], format!("POST {path}/drain?dry_run=true")),
         (vec!["node", "set", "5b7b", "--weight", "7", "--dry-run"], format!("PATCH {path}?dry_run=true")),
         (vec!["node", "remove", "5b7b", "--dry-run"], format!("DELETE {path}?dry_run=true&force=false")),
+        (vec!["rebalance", "spread", "--dry-run"], format!("{APPLY}?dry_run=true")),
         (vec!["rebalance", "apply", "--dry-run"], format!("{APPLY}?dry_run=true")),
     ];
     for (position, (line, request)) in lines.iter().enumerate() {
@@ -270,4 +285,44 @@ async fn removal_of_a_node_with_content_explains_the_next_step() {
     server.on(NODES, 200, &nodes(vec![node(false)])).on(NODES, 200, &nodes(Vec::new())).on(&remove, 204, &());
     let removed = run(&server.url, &["node", "remove", "5b7b"]).await;
     assert!(removed.stderr.starts_with("Removed node 5b7b"), "{}", removed.stderr);
+}
+
+#[tokio::test]
+async fn plan_shows_how_full_each_node_will_be() {
+    let server = Server::start().await;
+    let mut crowded = plan(&["drain"]);
+    crowded.usable_bytes_after = Some(30 << 20);
+    crowded.warnings = vec!["It does not fit.".to_owned()];
+    crowded.nodes[0].disk = Some(PlannedDisk {
+        capacity_bytes: 200,
+        before_bytes: 160,
+        peak_bytes: 220,
+        after_bytes: 201,
+        missing_bytes: 22,
+    });
+    server.on(PLAN, 200, &crowded);
+    let shown = run(&server.url, &["rebalance", "plan"]).await;
+    let words = shown.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in ["80% 110% 101% http://127.0.0.1:8095", "Usable space 30 MiB", "warning: It does not fit."] {
+        assert!(words.contains(part), "{part} in {}", shown.stdout);
+    }
+}
+
+#[tokio::test]
+async fn spread_applies_the_epoch_of_its_plan() {
+    let server = Server::start().await;
+    server.on(APPLY, 200, &plan(&["spread"])).on(APPLY, 202, &state(RebalancePhase::Migrating, 7));
+    let begun = run(&server.url, &["rebalance", "spread", "--no-wait"]).await;
+    assert_eq!(begun.code, 0, "{}", begun.stderr);
+    let bodies: Vec<_> = server.seen().into_iter().map(|seen| seen.body).collect();
+    assert_eq!(bodies, [r#"{"epoch":null,"spread":true}"#, r#"{"epoch":7,"spread":true}"#]);
+}
+
+#[tokio::test]
+async fn spread_starts_nothing_if_there_is_nothing_to_mend() {
+    let server = Server::start().await;
+    server.on(APPLY, 200, &plan(&[])).on(STATE, 200, &state(RebalancePhase::Stable, 7));
+    let spread = run(&server.url, &["rebalance", "spread"]).await;
+    assert!(spread.code == 0 && spread.stderr.contains("nothing to mend"), "{}", spread.stderr);
+    assert_eq!(server.changes(), [format!("{APPLY}?dry_run=true")]);
 }
