@@ -1,13 +1,15 @@
 <script lang="ts">
-  import { Check, Ellipsis, Hand, LogOut, Pencil, Server, ServerOff, TriangleAlert } from 'lucide';
+  import { Check, Ellipsis, Hand, HardDrive, LogOut, Pencil, Server, ServerOff, TriangleAlert } from 'lucide';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
   import { formatBytes } from '../lib/format';
   import { m } from '../paraglide/messages';
+  import { removalsOf, type Removal } from './changes/machine-changes';
   import MachineDetails from './changes/MachineDetails.svelte';
   import RemoveMachine from './changes/RemoveMachine.svelte';
-  import { addressOf, type Health, type Machine, type StorageNode } from './health.svelte';
-  import { describeReason, formatMoment } from './verdict-texts';
+  import { addressOf, type Health, type Machine } from './health.svelte';
+  import { machineStatus, nodeStatus } from './node-status';
+  import { describeReason } from './verdict-texts';
 
   const { current }: { current: Health } = $props();
 
@@ -21,31 +23,31 @@
   };
 
   let shown: Machine | null = $state.raw(null);
-  let removed: { node: StorageNode; name: string } | null = $state.raw(null);
+  let removed: Removal | null = $state.raw(null);
+  const isMoving = $derived(current.rebalance.phase !== 'stable');
 
   function entries(machine: Machine): MenuEntry[] {
-    const isOnly = machine.nodes.length === 1;
     // During a move, the server removes only dead nodes.
-    const removable = machine.nodes.filter((node) => current.rebalance.phase === 'stable' || node.health === 'down');
-    const removals = removable.map((node) => {
-      const name = isOnly ? machine.name : addressOf(node.url);
-      const label = isOnly ? m.machines_remove() : m.machines_remove_node({ name });
-      return { label, icon: LogOut, onSelect: () => (removed = { node, name }) };
+    const possible = removalsOf(machine).filter(({ isDead }) => isDead || !isMoving);
+    const removals = possible.map((removal) => {
+      const label = removal.name === machine.name ? m.machines_remove() : m.machines_remove_node({ name: removal.name });
+      return { label, icon: LogOut, onSelect: () => (removed = removal) };
     });
     return [{ label: m.machines_details(), icon: Pencil, onSelect: () => (shown = machine) }, ...removals];
   }
-
-  function status({ name, nodes }: Machine): string {
-    const silent = nodes.find((node) => node.health === 'down');
-    if (silent) return silent.health_since ? m.machines_silent_since({ time: formatMoment(silent.health_since) }) : m.machines_silent();
-    const [node] = nodes;
-    if (!node || nodes.length > 1) return m.machines_nodes({ count: nodes.length });
-    if (current.rebalance.phase !== 'stable' && node.state === 'draining') return m.machines_leaving();
-    if (current.rebalance.phase !== 'stable' && node.partitions === 0) return m.machines_joining();
-    if (node.zone !== 'default') return node.zone;
-    return addressOf(node.url).startsWith(`${name}:`) ? '' : addressOf(node.url);
-  }
 </script>
+
+{#snippet space(free_bytes: number, capacity_bytes: number)}
+  {@const share = capacity_bytes > 0 ? 1 - free_bytes / capacity_bytes : 0}
+  <div class="space">
+    <span class={['progress', { warning: share > FULL_SHARE }]} style:--value={share}></span>
+    <span class="muted number">
+      {capacity_bytes > 0
+        ? m.machines_free_of({ free: formatBytes(free_bytes), total: formatBytes(capacity_bytes) })
+        : m.machines_unknown()}
+    </span>
+  </div>
+{/snippet}
 
 <section aria-label={m.machines_title()}>
   <div class="machine head" aria-hidden="true">
@@ -58,42 +60,50 @@
     {#each current.machines as machine (machine.nodes[0]?.id)}
       {@const { name, capacity_bytes, free_bytes, switch_off } = machine}
       {@const down = machine.nodes.some((node) => node.health === 'down')}
-      {@const share = capacity_bytes > 0 ? 1 - free_bytes / capacity_bytes : 0}
       {@const answer = ANSWERS[switch_off.answer] ?? ANSWERS['check-first']}
       <li class="machine">
         <span class={['sign', { down }]}><Icon icon={down ? ServerOff : Server} /></span>
         <div class="name">
           <strong>{name}</strong>
-          <span class="muted">{status(machine)}</span>
+          <span class="muted">{machineStatus(machine, isMoving)}</span>
         </div>
-        <div class="space">
-          <span class={['progress', { warning: share > FULL_SHARE }]} style:--value={share}></span>
-          <span class="muted number">
-            {capacity_bytes > 0
-              ? m.machines_free_of({ free: formatBytes(free_bytes), total: formatBytes(capacity_bytes) })
-              : m.machines_unknown()}
-          </span>
-        </div>
+        {@render space(free_bytes, capacity_bytes)}
         <div class="safe">
           <span class="question">{m.machines_question()}</span>
           <span class={['badge', switch_off.answer === 'yes' ? 'good' : 'warning']}><Icon icon={answer.icon} small />{answer.label()}</span>
           <span class="muted reason">{describeReason(switch_off)}</span>
         </div>
         <div class="more"><Menu label={m.machines_more({ name })} entries={entries(machine)}><Icon icon={Ellipsis} /></Menu></div>
+        {#if machine.nodes.length > 1}
+          <ul class="disks" aria-label={m.machines_disks_of({ name })}>
+            {#each machine.nodes as node (node.id)}
+              <li class={['disk', { silent: node.health === 'down' }]}>
+                <span class="disk-sign"><Icon icon={node.health === 'down' ? TriangleAlert : HardDrive} small /></span>
+                <span class="name">{addressOf(node.url)}</span>
+                {@render space(Math.max(0, (node.free_bytes ?? 0) - (node.kept_bytes ?? 0)), node.capacity_bytes)}
+                <span class="remark">{nodeStatus(node, machine.nodes, isMoving)}</span>
+              </li>
+            {/each}
+          </ul>
+        {/if}
       </li>
     {/each}
   </ul>
-  <p class="muted limits">{m.machines_blind_spots()}</p>
+  <p class="muted limits">{m.machines_limits()}</p>
 </section>
 {#if shown}<MachineDetails machine={shown} onClose={() => (shown = null)} />{/if}
-{#if removed}<RemoveMachine {...removed} {current} onClose={() => (removed = null)} />{/if}
+{#if removed}<RemoveMachine removal={removed} {current} onClose={() => (removed = null)} />{/if}
 
 <style>
-  .machine {
+  .machine,
+  .disk {
     display: grid;
     grid-template-columns: 2.5rem minmax(7rem, 1.1fr) minmax(9rem, 1.1fr) minmax(14rem, 2.2fr) var(--control);
     align-items: center;
     gap: var(--space-1) var(--space-5);
+  }
+
+  .machine {
     min-height: 4.5rem;
     padding: var(--space-2) 0;
     border-top: 1px solid var(--line);
@@ -155,6 +165,40 @@
     overflow-wrap: anywhere;
   }
 
+  .machine:has(.disks) {
+    padding: var(--space-4) 0;
+  }
+
+  .disks {
+    display: grid;
+    grid-column: 1 / -1;
+    gap: var(--space-2);
+    margin-top: var(--space-2);
+    color: var(--text-muted);
+    font-size: var(--text-s);
+  }
+
+  .disk-sign {
+    display: grid;
+    place-items: center;
+  }
+
+  .silent {
+    color: var(--warning);
+  }
+
+  .disk .space {
+    gap: 2px;
+  }
+
+  .disk .progress {
+    height: 3px;
+  }
+
+  .remark:empty {
+    display: none;
+  }
+
   .limits {
     padding-top: var(--space-3);
     border-top: 1px solid var(--line);
@@ -185,6 +229,19 @@
     .space,
     .safe {
       grid-column: 1 / -1;
+    }
+
+    .disk {
+      grid-template-columns: auto minmax(0, 1fr) minmax(0, 1fr);
+      gap: 0 var(--space-2);
+    }
+
+    .disk .space {
+      grid-column: 3;
+    }
+
+    .remark {
+      grid-column: 2 / -1;
     }
 
     .more {

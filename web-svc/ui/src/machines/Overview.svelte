@@ -11,6 +11,7 @@
   import AddMachine from './changes/AddMachine.svelte';
   import { abort, explainChange } from './changes/machine-changes';
   import Move from './changes/Move.svelte';
+  import SpreadCopies from './changes/SpreadCopies.svelte';
   import Figures from './Figures.svelte';
   import FindingNotice from './FindingNotice.svelte';
   import { health } from './health.svelte';
@@ -18,7 +19,7 @@
   import Queue from './Queue.svelte';
   import SlideReading from './SlideReading.svelte';
   import Speech from './Speech.svelte';
-  import { describeFinding } from './verdict-texts';
+  import { describeFinding, describeSurvival, MENDED_BY_SPREAD } from './verdict-texts';
 
   const INTERVAL_MS = 3_000;
   /** The queue and the move show these findings themselves. */
@@ -26,6 +27,7 @@
 
   const attempt = new Attempt();
   let isAdding = $state(false);
+  let isSpreading = $state(false);
 
   $effect(() => health.follow(0, INTERVAL_MS));
 </script>
@@ -38,7 +40,7 @@
 {:else if health.refusal === 404}
   <EmptyState title={m.machines_title()} icon={Server}><p>{m.machines_too_old()}</p></EmptyState>
 {:else if health.current && !health.refusal}
-  {@const { summary, findings, machines, bucket, rebalance, queue, speech, slides, certificate } = health.current}
+  {@const { summary, findings, survival, machines, bucket, rebalance, queue, speech, slides, certificate } = health.current}
   {@const texts = describeFinding(summary)}
   {@const isTrouble = summary.severity !== 'good'}
   {@const isMoving = rebalance.phase !== 'stable'}
@@ -56,9 +58,17 @@
       <div aria-live="polite">
         <h1>{texts.title}</h1>
         <p>{texts.advice}</p>
+        {#if survival && !findings.some(({ code }) => code === survival.code)}
+          <p class={{ survival: !isSingle }}>{describeSurvival(survival)}</p>
+        {/if}
       </div>
-      {#if !isMoving && !bucket}
-        <button class={['button', { primary: !isSingle && !isTrouble }]} type="button" onclick={() => (isAdding = true)}>
+      {#if MENDED_BY_SPREAD.includes(summary.code) && !isMoving}
+        <button class={['button', { primary: !summary.values.missing_bytes }]} type="button" onclick={() => (isSpreading = true)}>
+          {m.machines_spread()}
+        </button>
+      {/if}
+      {#if !bucket}
+        <button class={['button', { primary: !isSingle && !isTrouble && !isMoving }]} type="button" onclick={() => (isAdding = true)}>
           <Icon icon={Plus} />{m.machines_add()}
         </button>
       {/if}
@@ -77,6 +87,8 @@
               >
                 {m.machines_discard()}
               </button>
+            {:else if MENDED_BY_SPREAD.includes(finding.code) && !isMoving}
+              <button class="button" type="button" onclick={() => (isSpreading = true)}>{m.machines_spread()}</button>
             {/if}
           </FindingNotice>
         {/each}
@@ -96,6 +108,7 @@
       <Figures current={health.current} />
     </div>
   </div>
+  {#if isSpreading}<SpreadCopies current={health.current} onClose={() => (isSpreading = false)} />{/if}
   {#if isAdding}<AddMachine current={health.current} onClose={() => (isAdding = false)} />{/if}
 {:else}
   <h1 class="visually-hidden">{m.machines_title()}</h1>
@@ -144,6 +157,11 @@
   .summary p {
     color: var(--text-muted);
     font-size: var(--text-l);
+  }
+
+  .summary .survival {
+    margin-top: var(--space-1);
+    color: var(--text);
   }
 
   .mark {

@@ -1,11 +1,20 @@
 /** Translates the verdicts of the server by their codes. For an unknown code, the English text of the server is shown. */
 
 import { readsServerTexts } from '../api/problem';
-import { daysBetween, formatList, regionalLocale } from '../lib/format';
+import { daysBetween, formatBytes, formatList, regionalLocale } from '../lib/format';
 import { m } from '../paraglide/messages';
-import type { Finding, Machine } from './health.svelte';
+import { addressOf, type Finding, type Machine } from './health.svelte';
 
-type Text = (values: { names: string; count: number }) => string;
+interface Inputs {
+  names: string;
+  addresses: string;
+  count: number;
+  moved: string;
+  usable: string;
+  missing: string;
+}
+
+type Text = (inputs: Inputs) => string;
 
 /** The title and the advice of each finding. */
 const FINDINGS: Record<string, [Text, Text] | undefined> = {
@@ -53,6 +62,38 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'restore-unfinished': [m.machines_unfinished_restore, m.machines_unfinished_restore_hint],
   'move-paused': [m.machines_paused, m.machines_paused_hint],
   'changes-staged': [m.machines_staged, m.machines_staged_hint],
+  'copies-share-machine': [m.machines_shared, m.machines_spread_hint],
+  'weights-unfit': [m.machines_unfit, m.machines_spread_hint],
+  'no-room-to-heal': [m.machines_no_room, m.machines_no_room_hint],
+  'healing-lacks-room': [m.machines_healing_no_room, m.machines_healing_no_room_hint],
+  'healing-blocked': [m.machines_healing_blocked, m.machines_healing_blocked_hint],
+  'return-lacks-room': [m.machines_return_no_room, m.machines_no_room_hint],
+  'move-lacks-room': [m.machines_move_no_room, m.machines_move_no_room_hint],
+  'wrong-secret': [m.machines_wrong_secret, m.machines_wrong_secret_hint],
+  'disk-replaced': [m.machines_other_disk, m.machines_other_disk_hint],
+};
+
+/** If these findings name nodes, they are about disks, and not about a whole machine. */
+const DISK_FINDINGS: typeof FINDINGS = {
+  'machine-away': [m.machines_disk_away, m.machines_disk_away_hint],
+  'machine-replaced': [m.machines_disk_unused, m.machines_disk_unused_hint],
+  'no-room-to-heal': [m.machines_no_room_disk, m.machines_no_room_hint],
+};
+
+/** Spreading the copies mends these findings. */
+export const MENDED_BY_SPREAD = ['copies-share-machine', 'weights-unfit'];
+
+const SURVIVAL: Record<string, Text | undefined> = {
+  'survives-zone': m.machines_survives_zone,
+  'survives-machine': m.machines_survives_machine,
+  'survives-disk': m.machines_survives_disk,
+  'no-spare-machine': m.machines_no_spare_machine,
+  'no-spare-disk': m.machines_no_spare_disk,
+  'uploads-would-stop': m.machines_uploads_would_stop,
+  'uploads-need-all-disks': m.machines_uploads_need_disks,
+  'machine-is-vital': m.machines_vital,
+  'disk-is-vital': m.machines_vital_disk,
+  'copies-incomplete': m.machines_incomplete,
 };
 
 /** The server's advice for these findings has details that no value contains. */
@@ -73,13 +114,20 @@ const REASONS: Record<string, (() => string) | undefined> = {
 };
 
 export function describeFinding({ code, values, text, advice }: Finding): { title: string; advice: string } {
-  const texts = FINDINGS[code];
+  const texts = textsOf(code, values);
   if (!texts) return { title: text.replace(/\.$/, ''), advice };
-  const inputs = { names: formatList(values.machines ?? []), count: values.count ?? 0 };
+  const inputs = inputsOf(values);
   const title = texts[0](inputs);
   if (DETAILED.includes(code) && readsServerTexts()) return { title, advice };
   const later = code === 'machine-away' && values.at ? ` ${m.machines_away_until({ time: formatMoment(values.at) })}` : '';
   return { title, advice: texts[1](inputs) + later };
+}
+
+/** The failure that the machines would survive, in a sentence. */
+export function describeSurvival(survival: Finding): string {
+  // The failure of any one of these machines is enough.
+  const names = new Intl.ListFormat(regionalLocale(), { type: 'disjunction' }).format(survival.values.machines ?? []);
+  return SURVIVAL[survival.code]?.({ ...inputsOf(survival.values), names }) ?? `${describeFinding(survival).title}.`;
 }
 
 /** The reason why it is safe to switch off a machine, or why it is not. */
@@ -94,4 +142,21 @@ export function formatMoment(rfc3339: string): string {
   const time = new Date(rfc3339);
   const dateStyle = daysBetween(time, new Date()) === 0 ? undefined : 'medium';
   return new Intl.DateTimeFormat(regionalLocale(), { dateStyle, timeStyle: 'short' }).format(time);
+}
+
+function textsOf(code: string, values: Finding['values']): [Text, Text] | undefined {
+  const texts = FINDINGS[code];
+  if (texts && values.missing_bytes && MENDED_BY_SPREAD.includes(code)) return [texts[0], m.machines_spread_no_room_hint];
+  return values.nodes?.length ? (DISK_FINDINGS[code] ?? texts) : texts;
+}
+
+function inputsOf(values: Finding['values']): Inputs {
+  return {
+    names: formatList(values.machines ?? []),
+    addresses: formatList((values.nodes ?? []).map(addressOf)),
+    count: values.count ?? 0,
+    moved: formatBytes(values.bytes_to_move ?? 0),
+    usable: formatBytes(values.usable_bytes ?? 0),
+    missing: formatBytes(values.missing_bytes ?? 0),
+  };
 }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { test as base, expect } from './support/fixtures.mjs';
 import { untilLoaded } from './support/playback.mjs';
 
-const [A, B, C, D] = ['127.0.0.2', '127.0.0.3', '127.0.0.4', '127.0.0.5'];
+const [A, B, C, D, E] = ['127.0.0.2', '127.0.0.3', '127.0.0.4', '127.0.0.5', '127.0.0.6'];
 const YES = /Yes\s*At least two other machines have each of its videos/;
 const STOPS_PLAYING = /No\s*Videos would stop playing/;
 /** Moves and repairs take longer than a step of the page. */
@@ -167,6 +167,36 @@ test('a fourth machine joins, dies, and is removed', async ({ installation, open
     await expect(page.getByText('This machine cannot be removed now')).toBeVisible();
     await expect(page.getByRole('button', { name: `Remove ${A}` })).toBeDisabled();
     await page.getByRole('button', { name: 'Keep it' }).click();
+  });
+});
+
+test('two nodes turn out to be disks of one machine', async ({ installation, openCluster }) => {
+  const cluster = await openCluster([A, B, C, D, E]);
+  const { session, page } = cluster;
+
+  await test.step('the page lists the disks under their machine', async () => {
+    await Promise.all([D, E].map((host) => installation.switchOff(host, 'SIGTERM')));
+    installation.variables.TRITON_MACHINE = 'garage';
+    await cluster.bringBack(D, E);
+    await expect(page.getByRole('list', { name: 'Disks of garage' }).getByRole('listitem')).toHaveCount(2);
+    await expect(page.getByRole('button', { name: 'Spread the copies' })).toBeVisible();
+    await cluster.picture('machines-disks');
+    await session.audit('a machine with two disks');
+  });
+
+  await test.step('after spreading the copies, any machine may fail', async () => {
+    await page.getByRole('button', { name: 'Spread the copies' }).click();
+    await expect(page.getByRole('dialog').getByText(/fullest disk then \d+%/)).toBeVisible();
+    await cluster.picture('machines-spread');
+    await page.getByRole('button', { name: 'Start the move' }).click();
+    await cluster.expectAnswer(['garage'], YES);
+    await expect(page.getByText('Any one machine may fail, and the others have room for its copies.')).toBeVisible(SETTLED);
+  });
+
+  await test.step('removing the machine removes both nodes', async () => {
+    await cluster.pick('garage', 'Remove for good');
+    await page.getByRole('button', { name: 'Remove garage' }).click();
+    await expect.poll(() => cluster.nodes(), SETTLED).toHaveLength(3);
   });
 });
 

@@ -17,6 +17,8 @@
 
   const attempt = new Attempt();
   const isPaused = $derived(rebalance.phase === 'paused');
+  /** Such a move continues by itself. */
+  const lacksRoom = $derived(isPaused && Boolean(rebalance.full_nodes?.length));
   /** After the last partition, the server commits the move, and refuses to undo it. */
   const isCopying = $derived(rebalance.partitions_done < rebalance.partitions_total);
   /** Undoing a repair would bring back a dead machine, and undoing an undo would start the move again. */
@@ -40,7 +42,8 @@
     const { bytes_done, bytes_total, bytes_per_second, eta_seconds } = rebalance;
     const rate = bytes_per_second > 0 && `${formatBytes(bytes_per_second)}/s`;
     const left = typeof eta_seconds === 'number' && m.shell_left({ time: formatAbout(eta_seconds * 1000) });
-    return [formatBytesOf(bytes_done, bytes_total), ...(isPaused ? [m.machines_move_paused()] : [rate, left])].filter(Boolean).join(' · ');
+    const paused = lacksRoom ? m.machines_move_paused_for_room() : m.machines_move_paused();
+    return [formatBytesOf(bytes_done, bytes_total), ...(isPaused ? [paused] : [rate, left])].filter(Boolean).join(' · ');
   });
 
   function control(action: 'pause' | 'resume'): void {
@@ -54,12 +57,14 @@
     <p class="muted number">{figures}. {isPaused ? '' : m.machines_move_hint()}</p>
   </div>
   <div class="actions">
-    <button class="button" type="button" disabled={attempt.busy} onclick={() => control(isPaused ? 'resume' : 'pause')}>
-      <Icon icon={isPaused ? Play : Pause} />{isPaused ? m.machines_resume() : m.machines_pause()}
-    </button>
+    {#if !lacksRoom}
+      <button class="button" type="button" disabled={attempt.busy} onclick={() => control(isPaused ? 'resume' : 'pause')}>
+        <Icon icon={isPaused ? Play : Pause} />{isPaused ? m.machines_resume() : m.machines_pause()}
+      </button>
+    {/if}
     {#if canUndo}
       <button
-        class="button quiet"
+        class={['button', { quiet: !lacksRoom }]}
         type="button"
         disabled={attempt.busy || !isCopying}
         onclick={() => void attempt.run(() => abort(rebalance), explainChange)}

@@ -1,10 +1,11 @@
 <script lang="ts">
   import { TriangleAlert } from 'lucide';
   import Icon from '../../components/Icon.svelte';
-  import { formatBytes, formatList } from '../../lib/format';
+  import { formatBytes, formatList, regionalLocale } from '../../lib/format';
   import { m } from '../../paraglide/messages';
   import type { Health } from '../health.svelte';
   import type { Plan } from './machine-changes';
+  import { planRows, type PlanRow } from './plan-rows';
 
   interface Props {
     plan: Plan;
@@ -16,19 +17,7 @@
 
   const PARTITIONS = 1024;
 
-  const rows = $derived.by(() => {
-    const known = current.machines.map(({ name, nodes, capacity_bytes, free_bytes }) => ({
-      name,
-      room_bytes: capacity_bytes > 0 ? free_bytes : Infinity,
-      nodes: plan.nodes.filter(({ id }) => nodes.some((node) => node.id === id)),
-    }));
-    const added = plan.nodes.filter((node) => !known.some(({ nodes }) => nodes.includes(node)));
-    const machines = added.length > 0 ? [...known, { name: newName, room_bytes: Infinity, nodes: added }] : known;
-    return machines.map(({ name, room_bytes, nodes }) => {
-      const sum = (field: 'partitions_before' | 'partitions_after' | 'bytes_in') => nodes.reduce((total, node) => total + node[field], 0);
-      return { name, before: sum('partitions_before'), after: sum('partitions_after'), fits: sum('bytes_in') <= room_bytes };
-    });
-  });
+  const rows = $derived(planRows(plan, current.machines, newName));
   const most = $derived(Math.max(1, ...rows.flatMap(({ before, after }) => [before, after])));
   const crowded = $derived(rows.filter(({ fits }) => !fits).map(({ name }) => name));
   const same = $derived(current.machines.find(({ nodes }) => nodes.some(({ url }) => new URL(url).hostname === newName)));
@@ -36,6 +25,13 @@
 
   /** Partitions have about the same size. */
   const size = (partitions: number): string => formatBytes((current.space.used_bytes * partitions) / PARTITIONS);
+
+  /** The share is above 100 % if the videos do not fit. */
+  function fullness({ fullShare, nodeCount }: PlanRow): string {
+    if (fullShare === null) return '';
+    const share = fullShare.toLocaleString(regionalLocale(), { style: 'percent' });
+    return nodeCount > 1 ? m.machines_plan_fullest({ share }) : m.machines_plan_full({ share });
+  }
 </script>
 
 {#snippet warning(title: string, text: string)}
@@ -60,17 +56,28 @@
         <strong>{row.name}</strong>
         <span class="bars">
           <span class="progress now" style:--value={row.before / most}></span>
-          <span class="progress" style:--value={row.after / most}></span>
+          <span class={['progress', { warning: !row.fits }]} style:--value={row.after / most}></span>
         </span>
-        <span class="number muted">{size(row.before)} → <b>{size(row.after)}</b></span>
+        <span class="number muted">
+          {size(row.before)} → <b>{size(row.after)}</b>
+          <small class={{ crowded: !row.fits }}>{fullness(row)}</small>
+        </span>
       </li>
     {/each}
   </ul>
 </div>
 {#if plan.partitions_lost > 0}{@render warning(m.machines_plan_loss(), m.machines_plan_loss_hint())}{/if}
-{#if crowded.length > 0}{@render warning(m.machines_plan_no_room(), m.machines_plan_no_room_hint({ names: formatList(crowded) }))}{/if}
-{#if same}{@render warning(m.machines_plan_same({ name: same.name }), m.machines_plan_same_hint())}{/if}
-{#if plan.changes.length > 1}{@render warning(m.machines_plan_others(), plan.changes.join('; '))}{/if}
+{#if crowded.length > 0}
+  {@render warning(m.machines_plan_no_room(), m.machines_plan_no_room_hint({ names: formatList(crowded) }))}
+{:else if plan.warnings?.length}
+  {@render warning(m.machines_plan_waits(), plan.warnings.join(' '))}
+{/if}
+<!-- With enough machines, a further disk gets no second copy of a video. -->
+{#if same && current.machines.length < after}{@render warning(m.machines_plan_same({ name: same.name }), m.machines_plan_same_hint())}{/if}
+{#if plan.changes.length > 1 && current.rebalance.staged.length > 0}{@render warning(
+    m.machines_plan_others(),
+    plan.changes.join('; '),
+  )}{/if}
 <dl>
   <div>
     <dt>{m.machines_plan_moves()}</dt>
@@ -81,7 +88,10 @@
     <dd>{before === after ? m.machines_plan_still({ count: after }) : m.machines_plan_instead({ before, after })}</dd>
   </div>
 </dl>
-<p class="muted">{m.machines_plan_hint()}</p>
+<p class="muted">
+  {#if plan.usable_bytes_after}{m.machines_plan_usable({ usable: formatBytes(plan.usable_bytes_after) })}{/if}
+  {m.machines_plan_hint()}
+</p>
 
 <style>
   .head {
@@ -123,7 +133,7 @@
 
   li {
     display: grid;
-    grid-template-columns: 6rem 1fr 8.5rem;
+    grid-template-columns: 6rem 1fr 10.5rem;
     align-items: center;
     gap: var(--space-1) var(--space-3);
   }
@@ -135,6 +145,15 @@
 
   .number {
     text-align: right;
+  }
+
+  small {
+    display: block;
+    font-size: var(--text-s);
+  }
+
+  .crowded {
+    color: var(--warning);
   }
 
   b {

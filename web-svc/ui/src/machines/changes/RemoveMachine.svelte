@@ -4,35 +4,34 @@
   import Notice from '../../components/Notice.svelte';
   import { Attempt } from '../../lib/attempt.svelte';
   import { m } from '../../paraglide/messages';
-  import type { Health, StorageNode } from '../health.svelte';
-  import { explainRefusal, planRemoval, removeNode, type Plan } from './machine-changes';
+  import type { Health } from '../health.svelte';
+  import { explainRefusal, planRemoval, startRemoval, type Plan, type Removal } from './machine-changes';
   import PlanPreview from './PlanPreview.svelte';
 
   interface Props {
-    node: StorageNode;
-    name: string;
+    removal: Removal;
     current: Health;
     onClose(): void;
   }
-  const { node, name, current, onClose }: Props = $props();
+  const { removal, current, onClose }: Props = $props();
 
   const attempt = new Attempt();
   let open = $state(true);
   let plan: Plan | null = $state.raw(null);
-  const isDead = $derived(node.health === 'down');
+  const { name, isDead } = $derived(removal);
   /** Only `tritonctl` accepts a loss, because it can list the videos first. */
   const mayRemove = $derived.by(() => plan?.partitions_lost === 0 && !attempt.busy);
 
   const explainError = (error: unknown) => explainRefusal(error, m.machines_remove_refused(), m.machines_remove_refused_hint());
 
-  onMount(() => void attempt.run(async () => void (plan = await planRemoval(node, isDead)), explainError));
+  onMount(() => void attempt.run(async () => void (plan = await planRemoval(removal)), explainError));
 
   $effect(() => {
     if (!open) onClose();
   });
 
   async function remove(): Promise<void> {
-    if (plan) await removeNode(node, isDead, plan);
+    if (plan) await startRemoval(removal, plan);
     open = false;
   }
 </script>

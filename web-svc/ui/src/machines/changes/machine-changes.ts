@@ -4,11 +4,25 @@ import { api, bodyOf } from '../../api/operations';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import type { components } from '../../api/schema';
 import { m } from '../../paraglide/messages';
-import { health, type Health, type StorageNode } from '../health.svelte';
+import { addressOf, health, type Health, type Machine, type StorageNode } from '../health.svelte';
 
 export type Plan = components['schemas']['RebalancePlan'];
 
+/** A node or a whole machine that can be removed. */
+export interface Removal {
+  name: string;
+  nodeId: string;
+  /** True for all nodes on the machine of this node. */
+  isMachine: boolean;
+  /** True if none of these nodes answers. */
+  isDead: boolean;
+  /** True if some do not answer. The server reads nothing from those, and empties the others. */
+  force: boolean;
+}
+
 const DEFAULT_PORT = 8090;
+const NODE_ROUTE = '/api/v1/admin/nodes/{node_id}';
+const MACHINE_ROUTE = '/api/v1/admin/nodes/{node_id}/machine';
 
 /** The request would do something else than the page has shown. */
 class Overtaken extends Error {}
@@ -29,16 +43,45 @@ export async function addNode(url: string, plan: Plan): Promise<void> {
   await apply(plan);
 }
 
-/** With `force`, nothing is read from the node. */
-export async function planRemoval({ id }: StorageNode, force: boolean): Promise<Plan> {
-  const params = { path: { node_id: id }, query: { force, dry_run: true } };
-  return (await bodyOf(api.DELETE('/api/v1/admin/nodes/{node_id}', { params }))) as Plan;
+/** The removal of the machine, followed by that of each node if it has several. */
+export function removalsOf({ name, nodes }: Machine): Removal[] {
+  const [first] = nodes;
+  if (!first) return [];
+  const isDown = (node: StorageNode): boolean => node.health === 'down';
+  const each = nodes.map((node) => ({
+    name: addressOf(node.url),
+    nodeId: node.id,
+    isMachine: false,
+    isDead: isDown(node),
+    force: isDown(node),
+  }));
+  // During an upgrade, an older web service may answer, which removes only single nodes.
+  const isMachine = Boolean(first.machine);
+  const whole = { name, nodeId: first.id, isMachine, isDead: nodes.every(isDown), force: nodes.some(isDown) };
+  if (nodes.length === 1) return [whole];
+  return isMachine ? [whole, ...each] : each;
 }
 
-export async function removeNode({ id }: StorageNode, force: boolean, plan: Plan): Promise<void> {
-  const { response } = await api.DELETE('/api/v1/admin/nodes/{node_id}', { params: { path: { node_id: id }, query: { force } } });
-  // An empty node leaves at once.
-  await (response.status === 204 ? health.load() : apply(plan));
+export async function planRemoval({ nodeId, isMachine, force }: Removal): Promise<Plan> {
+  const params = { path: { node_id: nodeId }, query: { force, dry_run: true } };
+  return (await bodyOf(api.DELETE(isMachine ? MACHINE_ROUTE : NODE_ROUTE, { params }))) as Plan;
+}
+
+export async function startRemoval({ nodeId, isMachine, force }: Removal, plan: Plan): Promise<void> {
+  const params = { path: { node_id: nodeId }, query: { force } };
+  const { response } = await api.DELETE(isMachine ? MACHINE_ROUTE : NODE_ROUTE, { params });
+  // An empty node leaves at once, and so does a machine whose addition was only staged.
+  await (response.status === 204 || plan.changes.length === 0 ? health.load() : apply(plan));
+}
+
+export async function planSpread(): Promise<Plan> {
+  return (await bodyOf(
+    api.POST('/api/v1/admin/rebalance/apply', { params: { query: { dry_run: true } }, body: { spread: true } }),
+  )) as Plan;
+}
+
+export async function spreadCopies(plan: Plan): Promise<void> {
+  await apply(plan, { spread: true });
 }
 
 export async function nameMachine({ id }: StorageNode, name: string): Promise<void> {
@@ -75,11 +118,11 @@ export function explainRefusal(error: unknown, what: string, todo: string): Expl
 }
 
 /** The server checks that the layout is still that of the plan, but it applies whatever anybody has staged since. */
-async function apply({ epoch, changes }: Plan): Promise<void> {
+async function apply({ epoch, changes }: Plan, options: { spread?: true } = {}): Promise<void> {
   try {
-    const staged = await bodyOf(api.POST('/api/v1/admin/rebalance/plan'));
+    const staged = options.spread ? await planSpread() : await bodyOf(api.POST('/api/v1/admin/rebalance/plan'));
     if (staged.changes.join() !== changes.join()) throw new Overtaken();
-    await api.POST('/api/v1/admin/rebalance/apply', { body: { epoch } });
+    await api.POST('/api/v1/admin/rebalance/apply', { body: { epoch, ...options } });
   } finally {
     // After a failure, the page shows that the change is still staged.
     await health.load();
