@@ -77,6 +77,24 @@ start_storage_node() {
   runs_as_its_user "$(process_of tritontube-storage)"
 }
 
+# Follows docs/run/install.md, with a bind mount as the disk.
+node_for_a_disk() {
+  local disk=/var/lib/tritontube/disks/a
+  step "The node of a disk starts only with that disk, and knows its machine"
+  mkdir -p "$disk" /srv/disk
+  echo TRITON_LISTEN=127.0.0.1:8092 >"$SETTINGS/storage@a.env"
+  if systemctl start tritontube-storage@a; then fail "the node starts without its disk"; fi
+  mount --bind /srv/disk "$disk"
+  systemctl enable --now tritontube-storage@a
+  curl -sf -o /dev/null --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:8092/readyz
+  runs_as_its_user "$(process_of tritontube-storage@a)"
+  [ -n "$(ls /srv/disk/storage)" ] || fail "the node does not use its disk"
+  tritonctl node add http://127.0.0.1:8092 --stage
+  tritonctl --json node list | jq --exit-status '[.items[].machine] | unique | length == 1 and (.[0] | contains("+"))' ||
+    fail "the three units do not report the same machine"
+  tritonctl rebalance abort
+}
+
 nightly_backup() {
   step "The nightly backup is off until it has a destination"
   systemctl --quiet is-active tritontube-backup.timer || fail "the timer does not run"
@@ -99,9 +117,10 @@ recovery() {
 }
 
 upgrade() {
-  local settings web storage
+  local settings web storage disk
   step "An upgrade keeps the settings and restarts the services"
   settings=$(checksums "$SETTINGS") web=$(process_of tritontube-web) storage=$(process_of tritontube-storage)
+  disk=$(process_of tritontube-storage@a)
   chown root:root "$SETTINGS/web.env"
   chmod 0644 "$SETTINGS/web.env"
   install_package newer
@@ -110,6 +129,8 @@ upgrade() {
   [ "$(process_of tritontube-web)" != "$web" ] || fail "the older web-svc still runs"
   [ "$(process_of tritontube-storage)" != "$storage" ] || fail "the older storage-svc still runs"
   systemctl --quiet is-active tritontube-storage || fail "storage-svc has not started again"
+  [ "$(process_of tritontube-storage@a)" != "$disk" ] || fail "the older node of the disk still runs"
+  systemctl --quiet is-active tritontube-storage@a || fail "the node of the disk has not started again"
   grep -q '^TritonTube runs at' /tmp/output || fail "the upgrade does not report the start"
   if grep -q token /tmp/output; then fail "the upgrade asks for a first administrator"; fi
 }
@@ -119,6 +140,7 @@ removal() {
   step "Removing and purging keep all data"
   apt_get remove tritontube
   if curl -s -o /dev/null "$SERVER"; then fail "web-svc still runs"; fi
+  if curl -s -o /dev/null http://127.0.0.1:8092; then fail "the node of the disk still runs"; fi
   data=$(checksums /var/lib/tritontube)
   apt_get purge tritontube
   [ "$(checksums /var/lib/tritontube)" = "$data" ] || fail "the purge has changed the data"
@@ -156,6 +178,7 @@ with_systemd() {
   step "A storage node gets a replica"
   start_storage_node
   timeout 120 tritonctl node add http://127.0.0.1:8091
+  node_for_a_disk
   upgrade
   plays "$video"
   removal
