@@ -63,6 +63,9 @@ x-storage: &storage
     args: *build-args
   environment:
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
+    TRITON_SECOND_SECRET_FILE: ${TRITON_SECOND_SECRET_FILE:-}
+    # Without it, each container would count as a machine of its own.
+    TRITON_MACHINE: ${TRITON_MACHINE:-compose}
     TRITON_REQUIRE_TLS: ${TRITON_REQUIRE_TLS:-false}
     RUST_LOG: ${RUST_LOG:-info}
   depends_on:
@@ -95,6 +98,7 @@ x-web: &web
   environment: &web-environment
     TRITON_METADATA: etcd://etcd-1:2379,etcd-2:2379,etcd-3:2379
     TRITON_STORAGE: http://storage-1:8090,http://storage-2:8090,http://storage-3:8090,http://storage-4:8090
+    TRITON_MACHINE: ${TRITON_MACHINE:-compose}
     TRITON_REPLICAS: ${TRITON_REPLICAS:-3}
     # The sandbox of ffmpeg is complete with Linux 6.7 or newer. `required` refuses to start without a complete one.
     TRITON_SANDBOX: ${TRITON_SANDBOX:-auto}
@@ -121,6 +125,7 @@ x-web: &web
     TRITON_OIDC_ALLOW: ${TRITON_OIDC_ALLOW:-}
     TRITON_OIDC_ALLOW_CLAIM: ${TRITON_OIDC_ALLOW_CLAIM:-}
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
+    TRITON_SECOND_SECRET_FILE: ${TRITON_SECOND_SECRET_FILE:-}
     # These networks contain the proxy below, whose address Docker chooses, and your own proxy in front of it.
     TRITON_TRUSTED_PROXY: ${TRITON_TRUSTED_PROXY:-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fd00::/8}
     RUST_LOG: ${RUST_LOG:-info}
