@@ -197,3 +197,30 @@ tests:
           - exp_labels: { severity: warning, job: triton, instance: old }
             exp_annotations:
               summary: "The certificate of old is missing, or ends soon. Run `tritonctl doctor`."
+
+  - name: a machine is vital, and after the remedy the room for healing is missing
+    interval: 5m
+    input_series:
+      - { series: 'triton_leads{job="triton", instance="leader"}', values: "1x15" }
+      - { series: 'triton_leads{job="triton", instance="former"}', values: "0x15" }
+      - { series: 'triton_cluster_survival{job="triton", instance="leader", verdict="machine-is-vital"}', values: "1x7 0x7" }
+      - { series: 'triton_cluster_survival{job="triton", instance="leader", verdict="no-room-to-heal"}', values: "0x7 1x7" }
+      - { series: 'triton_cluster_survival{job="triton", instance="former", verdict="machine-is-vital"}', values: "1x15" }
+      - { series: 'triton_cluster_survival{job="triton", instance="former", verdict="no-room-to-heal"}', values: "1x15" }
+    alert_rule_test:
+      - { alertname: TritonTubeMachineIsVital, eval_time: 25m, exp_alerts: [] }
+      - { alertname: TritonTubeMachineIsVital, eval_time: 75m, exp_alerts: [] }
+      - alertname: TritonTubeMachineIsVital
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader, verdict: machine-is-vital }
+            exp_annotations:
+              summary: Videos would be lost if one machine failed. `tritonctl doctor` names it, and the remedy.
+      - { alertname: TritonTubeNoRoomToHeal, eval_time: 35m, exp_alerts: [] }
+      - { alertname: TritonTubeNoRoomToHeal, eval_time: 65m, exp_alerts: [] }
+      - alertname: TritonTubeNoRoomToHeal
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: leader, verdict: no-room-to-heal }
+            exp_annotations:
+              summary: If a machine or a disk fails, the others lack the room for its copies. Add a machine, or delete videos.

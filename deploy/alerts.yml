@@ -42,6 +42,20 @@ groups:
         annotations:
           summary: Some videos have fewer copies than they should, because a storage node does not answer.
 
+      - alert: TritonTubeMachineIsVital
+        expr: triton_cluster_survival{verdict="machine-is-vital"} == 1 and on (job, instance) triton_leads == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: Videos would be lost if one machine failed. `tritonctl doctor` names it, and the remedy.
+
+      - alert: TritonTubeNoRoomToHeal
+        expr: triton_cluster_survival{verdict="no-room-to-heal"} == 1 and on (job, instance) triton_leads == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: If a machine or a disk fails, the others lack the room for its copies. Add a machine, or delete videos.
+
       - alert: TritonTubeDiskFailing
         expr: triton_disk_read_only == 1
         labels: { severity: critical }
