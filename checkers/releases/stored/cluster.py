@@ -3,10 +3,14 @@
 import contextlib
 import socket
 from collections.abc import Iterator
+from urllib.parse import urlsplit
 
 from findings import Findings
-from programs import Client, Programs, wait_for
+from programs import Client, Programs, output_of, wait_for
 from stored.contents import check_video
+
+# This release has placed the copies without regard to machines.
+RELEASE_WITH_SHARED_MACHINES = "b0412ed2"
 
 
 def check_cluster(findings: Findings, programs: Programs, expected: dict) -> None:
@@ -17,6 +21,36 @@ def check_cluster(findings: Findings, programs: Programs, expected: dict) -> Non
         wait_until_settled(web, nodes)
         for node in nodes:
             findings.expect_kept(cluster["layout"], layout_of(node), f"cluster: layout of {node.address}")
+        if expected["release"] != RELEASE_WITH_SHARED_MACHINES:
+            return
+        check_spread(findings, programs, web, nodes)
+    # The restart empties the caches, which would hide a lost segment.
+    with running_cluster(programs, cluster["addresses"]) as (web, _):
+        check_video(findings, web, cluster["video"], "cluster: video after spreading", is_encoded_again=False)
+
+
+def check_spread(findings: Findings, programs: Programs, web: Client, nodes: list[Client]) -> None:
+    """The operator is warned of copies that share a machine, and the advised command separates them."""
+
+    def find_warning() -> dict | None:
+        health = web.json("/api/v1/admin/health")
+        return next((one for one in health["findings"] if one["code"] == "copies-share-machine"), None)
+
+    what = "cluster: copies-share-machine"
+    warning = wait_for("the finding copies-share-machine", find_warning)
+    findings.expect(warning["severity"] == "warning", f"{what} has the severity {warning['severity']}")
+    findings.expect("tritonctl rebalance spread" in warning["advice"], f"{what} advises: {warning['advice']}")
+    output_of(programs.tritonctl(web, "rebalance", "spread"))
+    phase = web.json("/api/v1/admin/rebalance")["phase"]
+    findings.expect(phase == "stable", f"cluster: `rebalance spread` ends while the phase is {phase}")
+    wait_for("the end of copies-share-machine", lambda: not find_warning())
+    wait_for("three machines for each partition", lambda: is_spread(nodes[0]))
+
+
+def is_spread(node: Client) -> bool:
+    layout = node.json("/v1/layout")["current"]
+    hosts = [urlsplit(member["url"]).hostname for member in layout["nodes"]]
+    return all(len({hosts[index] for index in row}) == layout["replicas"] for row in layout["table"])
 
 
 @contextlib.contextmanager
@@ -27,7 +61,9 @@ def running_cluster(programs: Programs, addresses: dict[str, str]) -> Iterator[t
         wait_for("the end of another check of a cluster", lambda: try_lock(lock))
         nodes = []
         for folder, address in addresses.items():
-            nodes.append(stack.enter_context(programs.serve("storage-svc", folder, listen=address, env=env)))
+            host = address.partition(":")[0]
+            node_env = {**env, "TRITON_MACHINE": f"machine-{host.replace('.', '-')}"}
+            nodes.append(stack.enter_context(programs.serve("storage-svc", folder, listen=address, env=node_env)))
         urls = ",".join(f"http://{node.address}" for node in nodes)
         web = stack.enter_context(programs.web("data", "--storage", urls, env=env))
         wait_until_settled(web, nodes)
