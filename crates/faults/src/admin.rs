@@ -53,6 +53,14 @@ impl<R> Admin<R> {
         let rebalance = self.request(move |web| async move { web.rebalance().await }).await?;
         match rebalance.phase {
             RebalancePhase::Paused => {
+                // This gives the migration a new target.
+                let nodes = self.request(move |web| async move { web.nodes().await }).await?.items;
+                if let Some(node) = self.absent(&nodes).first()
+                    && self.add(node).await.is_ok()
+                {
+                    let apply = |web: WebClient| async move { web.rebalance_apply(ApplyRequest::default()).await };
+                    self.perform("apply during a migration", apply).await?;
+                }
                 return self.perform("resume", move |web| async move { web.rebalance_resume().await }).await;
             }
             RebalancePhase::Migrating | RebalancePhase::Unknown => return self.follow().await,
@@ -86,9 +94,7 @@ impl<R> Admin<R> {
                 return Ok(());
             }
         }
-        let storage = &self.run.fleet.storage;
-        let is_absent = |node: &&StorageAddress| nodes.iter().all(|known| known.url != node.cluster_url);
-        let absent: Vec<_> = storage.iter().filter(is_absent).collect();
+        let absent = self.absent(nodes);
         // One more than the number of replicas, so that one node may be down.
         let active_min = usize::from(self.run.fleet.replicas) + 1;
         let can_drain = active.len() > active_min && (absent.is_empty() || self.rng.random_bool(0.5));
@@ -97,6 +103,15 @@ impl<R> Admin<R> {
             return self.perform("drain", move |web| async move { web.drain_node(id).await }).await;
         }
         let Some(node) = absent.choose(&mut self.rng) else { return Ok(()) };
+        self.add(node).await
+    }
+
+    fn absent(&self, nodes: &[Node]) -> Vec<StorageAddress> {
+        let is_absent = |node: &&StorageAddress| nodes.iter().all(|known| known.url != node.cluster_url);
+        self.run.fleet.storage.iter().filter(is_absent).cloned().collect()
+    }
+
+    async fn add(&mut self, node: &StorageAddress) -> Result<(), ClientError> {
         let new = NewNode { url: node.cluster_url.clone(), zone: Some(node.zone.clone()), weight: None, tls: None };
         self.perform("add", move |web| {
             let new = new.clone();

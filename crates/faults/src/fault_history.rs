@@ -53,9 +53,10 @@ impl FaultHistory {
         self.max_since(since, |affected| usize::from(affected.contains(&part))) > 0
     }
 
-    /// The highest number of storage nodes on which clients could not rely at the same time since this moment.
+    /// The highest number of storage nodes on which clients could not rely at the same time since this moment. A
+    /// whole machine counts as one, because its failure must do no more harm.
     pub(crate) fn affected_nodes(&self, since: Instant) -> usize {
-        let is_node = |part: &&Part| matches!(part, Part::Storage(_) | Part::AnyStorage);
+        let is_node = |part: &&Part| matches!(part, Part::Storage(_) | Part::Machine(_) | Part::AnyStorage);
         self.max_since(since, |affected| affected.iter().filter(is_node).count())
     }
 

@@ -32,7 +32,7 @@ struct Cli {
     /// Run many seeds, each in its own process
     #[arg(long, value_name = "FIRST..=LAST")]
     seeds: Option<Seeds>,
-    /// Kinds of faults: letters of c, p, d, r, f, or `all` (default: chosen by the seed)
+    /// Kinds of faults: letters of c, p, d, r, f and m, or `all` for the first five (default: chosen by the seed)
     #[arg(long, value_name = "LETTERS")]
     scenario: Option<Scenario>,
     /// Duration of the faults, in seconds

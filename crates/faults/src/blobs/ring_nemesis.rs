@@ -73,9 +73,7 @@ fn record_abort((step, part): (MigrationStep, Part), run: &BlobRun, recoveries: 
 /// Waits until an affected node serves its copies again: it answers, and knows the deletes that it missed. Permanent
 /// damage counts as a fault until the end of the run.
 async fn end_when_recovered(run: BlobRun, fault: Fault) {
-    if let Part::Storage(number) = fault.part
-        && fault.affects_clients()
-    {
+    for number in fault.part.nodes().filter(|_| fault.affects_clients()) {
         let (nodes, began) = (run.nodes(), Instant::now());
         while !matches!(timeout(HEALTH_TIMEOUT, nodes[number].info()).await, Ok(Ok(info)) if !info.reconciling) {
             if began.elapsed() > RECOVERY_MAX {

@@ -19,6 +19,8 @@ pub(super) enum FaultKind {
     Reconfigure,
     /// `f`: disks are full, fail, have flipped bits or are replaced.
     Disk,
+    /// `m`: all nodes of a machine are killed or stopped. It needs a larger fleet, so `all` leaves it out.
+    Machine,
 }
 
 impl FaultKind {
@@ -31,6 +33,7 @@ impl FaultKind {
             Self::Clock => 'd',
             Self::Reconfigure => 'r',
             Self::Disk => 'f',
+            Self::Machine => 'm',
         }
     }
 }
@@ -39,10 +42,10 @@ impl FaultKind {
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Scenario(Vec<FaultKind>);
 
-/// The scenarios in the order in which seeds use them. Crashes alone appear more than once, because the guarantees for
-/// reads matter most there.
+/// The scenarios in the order in which seeds use them. Crashes of nodes and of machines also appear alone, because the
+/// guarantees for reads matter most there.
 const SEED_SCENARIOS: [&str; 16] =
-    ["c", "r", "cr", "p", "cpr", "f", "c", "cp", "d", "pr", "cdp", "fr", "all", "cdpr", "cf", "r"];
+    ["c", "r", "cr", "p", "cpr", "f", "m", "cp", "d", "pr", "cdp", "fr", "all", "cdpr", "cf", "mr"];
 
 impl Scenario {
     /// The scenario of a seed.
@@ -85,21 +88,29 @@ impl FromStr for Scenario {
         if text == "all" {
             return Ok(Self(FaultKind::ALL.to_vec()));
         }
-        let is_known = |letter| FaultKind::ALL.iter().any(|kind| kind.letter() == letter);
+        let kinds = || FaultKind::ALL.into_iter().chain([FaultKind::Machine]);
+        let is_known = |letter| kinds().any(|kind| kind.letter() == letter);
         if text.is_empty() || !text.chars().all(is_known) {
-            bail!("`{text}` is not a scenario: use some of the letters c, p, d, r and f, or `all`");
+            bail!("`{text}` is not a scenario: use some of the letters c, p, d, r, f and m, or `all`");
         }
-        Ok(Self(FaultKind::ALL.into_iter().filter(|kind| text.contains(kind.letter())).collect()))
+        Ok(Self(kinds().filter(|kind| text.contains(kind.letter())).collect()))
     }
 }
 
 impl fmt::Display for Scenario {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.0.len() == FaultKind::ALL.len() {
+        if self.0 == FaultKind::ALL {
             return f.write_str("all");
         }
         // In the order that Garage uses.
-        let order = [FaultKind::Crash, FaultKind::Clock, FaultKind::Partition, FaultKind::Disk, FaultKind::Reconfigure];
+        let order = [
+            FaultKind::Machine,
+            FaultKind::Crash,
+            FaultKind::Clock,
+            FaultKind::Partition,
+            FaultKind::Disk,
+            FaultKind::Reconfigure,
+        ];
         order.iter().filter(|kind| self.has(**kind)).try_for_each(|kind| write!(f, "{}", kind.letter()))
     }
 }

@@ -47,7 +47,9 @@ impl Script {
     /// Creates the script of a seed for this many nodes.
     pub(super) fn of(seed: u64, scenario: &Scenario, nodes: usize, duration: Duration) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
-        let overlapping = scenario.kinds().len() > 1 && rng.random_bool(OVERLAP_PROBABILITY);
+        // Parallel sequences have their own nodes, but would share machines.
+        let may_overlap = scenario.kinds().len() > 1 && !scenario.has(FaultKind::Machine);
+        let overlapping = may_overlap && rng.random_bool(OVERLAP_PROBABILITY);
         let (damaged_node, loses_disk) = (rng.random_range(0..nodes), rng.random_bool(0.5));
         let mut generator = FaultGenerator { damaged_node, loses_disk, has_damage: false, nodes };
         let kinds: Vec<FaultKind> =
@@ -114,6 +116,10 @@ impl FaultGenerator {
         let effect = match kind {
             FaultKind::Crash | FaultKind::Reconfigure if rng.random_bool(0.6) => Effect::Killed,
             FaultKind::Crash | FaultKind::Reconfigure => Effect::Suspended,
+            FaultKind::Machine => {
+                let effect = if rng.random_bool(0.7) { Effect::Killed } else { Effect::Suspended };
+                return Fault::new(Part::machine_of(number), effect);
+            }
             FaultKind::Partition => match rng.random_range(0..7) {
                 0 => Effect::Isolated(cut),
                 1 => Effect::CutFrom(Part::Clients, cut),

@@ -78,12 +78,10 @@ impl Plan {
 pub async fn run(plan: &Plan) -> anyhow::Result<SeedResult> {
     let (scenario, left_out) = plan.scenario.supported();
     let began = Instant::now();
-    let options = ProcessesOptions {
-        web_args: WEB_ARGS,
-        clocks: scenario.has(FaultKind::Clock),
-        small_disks: true,
-        ..ProcessesOptions::sqlite()
-    };
+    let fleet =
+        if scenario.has(FaultKind::Machine) { ProcessesOptions::machines() } else { ProcessesOptions::sqlite() };
+    let options =
+        ProcessesOptions { web_args: WEB_ARGS, clocks: scenario.has(FaultKind::Clock), small_disks: true, ..fleet };
     let mut processes = Processes::start(&options).await?;
     // Without layout changes, no fault affects the spare node.
     let faulty_nodes = options.storage + if scenario.has(FaultKind::Reconfigure) { options.spares } else { 0 };

@@ -122,7 +122,7 @@ impl Compose {
             Part::Worker(number) => self.workers.get(number),
             Part::Etcd(number) | Part::EtcdLeader(number) => self.etcd.get(number),
             Part::AllEtcd => return Ok(self.etcd.iter().collect()),
-            Part::AnyStorage | Part::Clients => None,
+            Part::Machine(_) | Part::AnyStorage | Part::Clients => None,
         };
         Ok(vec![found.with_context(|| format!("{part:?} is not a container"))?])
     }
@@ -238,7 +238,7 @@ impl Fleet for Compose {
                 let Some(endpoint) = self.etcd_endpoint(number).await else { return false };
                 return self.gateway.takes_writes(&endpoint).await;
             }
-            Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
+            Part::Machine(_) | Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
         };
         match url {
             Some(url) => self.health.answers(&url).await,

@@ -1,15 +1,20 @@
 //! The faults of a fleet. Each one consists of a part and of the effect on it.
 
-use std::fmt;
+use std::{fmt, ops::Range};
 
 use triton_http::MigrationStep;
 use triton_testkit::{Cut, Fault as LinkFault};
+
+/// The storage nodes of each machine, in a fleet with machines.
+pub(super) const NODES_PER_MACHINE: usize = 2;
 
 /// A part of a fleet, numbered from 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Part {
     /// A storage node.
     Storage(usize),
+    /// All storage nodes of a machine.
+    Machine(usize),
     /// The storage node that reaches a migration step first.
     AnyStorage,
     /// A web service.
@@ -120,9 +125,24 @@ impl Fault {
 }
 
 impl Part {
+    /// The machine of a storage node.
+    pub const fn machine_of(node: usize) -> Self {
+        Self::Machine(node / NODES_PER_MACHINE)
+    }
+
+    /// The numbers of its storage nodes.
+    pub const fn nodes(self) -> Range<usize> {
+        match self {
+            Self::Storage(number) => number..number + 1,
+            Self::Machine(number) => number * NODES_PER_MACHINE..(number + 1) * NODES_PER_MACHINE,
+            _ => 0..0,
+        }
+    }
+
     const fn noun(self) -> &'static str {
         match self {
             Self::Storage(_) | Self::AnyStorage => "storage node",
+            Self::Machine(_) => "machine",
             Self::Web(_) => "web service",
             Self::Worker(_) => "worker",
             Self::Etcd(_) => "etcd member",
@@ -137,7 +157,7 @@ impl Parts {
     /// Returns true if the fleet has a part of this kind. Faults of a single member of etcd must leave a quorum.
     pub const fn include(self, part: Part) -> bool {
         match part {
-            Part::Storage(_) | Part::AnyStorage => self.storage > 0,
+            Part::Storage(_) | Part::AnyStorage | Part::Machine(_) => self.storage > 0,
             Part::Web(_) => self.webs > 0,
             Part::Worker(_) => self.workers > 0,
             Part::Etcd(_) | Part::EtcdLeader(_) => self.etcd >= 3,
@@ -152,6 +172,7 @@ impl fmt::Debug for Part {
         // Numbered from one, like in compose.yaml.
         match self {
             Self::Storage(number) => write!(f, "storage-{}", number + 1),
+            Self::Machine(number) => write!(f, "machine-{}", number + 1),
             Self::Web(number) => write!(f, "web-{}", number + 1),
             Self::Worker(number) => write!(f, "worker-{}", number + 1),
             Self::Etcd(number) | Self::EtcdLeader(number) => write!(f, "etcd-{}", number + 1),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use triton_api::rest::storage::DiskState;
-use triton_testkit::{Cut, Etcd, Fault as LinkFault};
+use triton_testkit::{Cut, Etcd, Fault as LinkFault, Process};
 
 use super::{
     Effect, Fault, Fleet, FleetInfo, Part, Parts, Processes, StorageAddress, node_disk::Tracer, wall_clock::Clock,
@@ -24,7 +24,8 @@ impl Fleet for Processes {
     fn info(&self) -> FleetInfo {
         let storage = self.nodes.iter().enumerate().filter_map(|(number, node)| {
             let (cluster_url, direct_url) = (node.cluster_url().parse().ok()?, node.service.url.clone());
-            Some(StorageAddress { cluster_url, direct_url, zone: format!("zone-{}", number + 1) })
+            let zone = if self.has_machines { "default".to_owned() } else { format!("zone-{}", number + 1) };
+            Some(StorageAddress { cluster_url, direct_url, zone })
         });
         FleetInfo {
             webs: self.webs.iter().map(|web| web.origin.clone()).collect(),
@@ -38,6 +39,8 @@ impl Fleet for Processes {
         let part = fault.part;
         match (part, fault.effect) {
             (Part::AllEtcd, Effect::Killed) => self.etcd.iter_mut().for_each(Etcd::stop_all),
+            (Part::Machine(_), Effect::Killed) => self.nodes_of(part).for_each(Process::kill),
+            (Part::Machine(_), Effect::Suspended) => self.nodes_of(part).for_each(|node| node.suspend()),
             (_, Effect::Killed) => self.process(part)?.kill(),
             (_, Effect::Terminated) => {
                 let process = self.process(part)?;
@@ -82,6 +85,8 @@ impl Fleet for Processes {
                     self.process(Part::Etcd(member))?.restart();
                 }
             }
+            (Part::Machine(_), Effect::Killed) => self.nodes_of(part).for_each(Process::restart),
+            (Part::Machine(_), Effect::Suspended) => self.nodes_of(part).for_each(|node| node.resume()),
             (_, Effect::Killed | Effect::Terminated | Effect::LostDisk) => self.process(part)?.restart(),
             (_, Effect::Suspended) => self.process(part)?.resume(),
             (Part::Etcd(_), Effect::Isolated(_)) => self.etcd.iter().for_each(Etcd::reconnect),
@@ -116,7 +121,7 @@ impl Fleet for Processes {
                 let Some(etcd) = &self.etcd else { return false };
                 return etcd.member_takes_writes(number).await;
             }
-            Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
+            Part::Machine(_) | Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
         };
         match url {
             Some(url) => self.health.answers(&url).await,
@@ -130,6 +135,10 @@ impl Fleet for Processes {
 }
 
 impl Processes {
+    fn nodes_of(&mut self, machine: Part) -> impl Iterator<Item = &mut Process> {
+        self.nodes[machine.nodes()].iter_mut().map(|node| &mut node.service.process)
+    }
+
     fn clock(&mut self, part: Part) -> anyhow::Result<&Clock> {
         if matches!(part, Part::Web(_)) {
             return Ok(&self.web_clock);

@@ -10,6 +10,7 @@ use triton_testkit::{Etcd, EtcdOptions, Process, Program, Proxy, StorageNode, We
 use super::{
     Fault, HealthClient, Part,
     armed_step::fail_file,
+    fleet_fault::NODES_PER_MACHINE,
     node_disk::{Disk, Tracer},
     wall_clock::Clock,
 };
@@ -38,6 +39,8 @@ pub struct ProcessesOptions {
     pub clocks: bool,
     /// Gives each storage node a small disk. It can only be filled if this process may mount file systems.
     pub small_disks: bool,
+    /// Puts the storage nodes on several machines, without zones.
+    pub machines: bool,
 }
 
 impl ProcessesOptions {
@@ -53,7 +56,13 @@ impl ProcessesOptions {
             web_args: &["--x264-preset", "ultrafast", "--transcode-slots", "1"],
             clocks: false,
             small_disks: false,
+            machines: false,
         }
+    }
+
+    /// Four machines with several storage nodes each, and a spare machine.
+    pub fn machines() -> Self {
+        Self { storage: 4 * NODES_PER_MACHINE, spares: NODES_PER_MACHINE, machines: true, ..Self::sqlite() }
     }
 
     /// At least two instances of most services, with etcd.
@@ -79,6 +88,7 @@ pub struct Processes {
     pub(super) armed: Option<MigrationStep>,
     pub(super) step_dir: TempDir,
     pub(super) replicas: u8,
+    pub(super) has_machines: bool,
     pub(super) health: HealthClient,
 }
 
@@ -137,8 +147,11 @@ impl Processes {
         // failures are tested elsewhere.
         let mounts = options.small_disks && Disk::can_be_mounted();
         let mut nodes = Vec::new();
-        for _ in 0..options.storage + options.spares {
-            nodes.push(Node::start(mounts, adapt_node).await?);
+        for number in 0..options.storage + options.spares {
+            let machine = format!("{:?}", Part::machine_of(if options.machines { number } else { 0 }));
+            nodes.push(
+                Node::start(mounts, |program, clock| adapt_node(program, clock).args(["--machine", &machine])).await?,
+            );
         }
         let (etcd, etcd_proxies) = start_etcd(options.etcd).await?;
         let endpoints: Vec<_> = etcd_proxies.iter().map(|proxy| proxy.addr.to_string()).collect();
@@ -160,7 +173,21 @@ impl Processes {
         }
         let (replicas, health) = (options.replicas, HealthClient::new()?);
         let (cuts, armed) = (Vec::new(), None);
-        Ok(Self { webs, workers, nodes, etcd, etcd_proxies, web_clock, cuts, armed, step_dir, replicas, health })
+        let has_machines = options.machines;
+        Ok(Self {
+            webs,
+            workers,
+            nodes,
+            etcd,
+            etcd_proxies,
+            web_clock,
+            cuts,
+            armed,
+            step_dir,
+            replicas,
+            has_machines,
+            health,
+        })
     }
 
     /// Returns true if this machine can make wall clocks jump.
@@ -179,7 +206,7 @@ impl Processes {
             Part::Web(number) => self.webs.get_mut(number).map(|web| &mut web.process),
             Part::Worker(number) => self.workers.get_mut(number).map(|worker| &mut worker.process),
             Part::Etcd(number) | Part::EtcdLeader(number) => self.etcd.as_mut().map(|etcd| etcd.member(number)),
-            Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
+            Part::Machine(_) | Part::AnyStorage | Part::AllEtcd | Part::Clients => None,
         };
         process.with_context(|| format!("{part:?} is not a process of this fleet"))
     }

@@ -29,12 +29,17 @@ pub(crate) struct Fixture {
 
 /// Starts four nodes with a ready video.
 pub(crate) async fn four_nodes(args: &[&str]) -> Fixture {
-    let dir = tempfile::tempdir().unwrap();
-    let clip = clips::clip(dir.path(), "clip.mp4", 14, "640x360");
     let mut nodes = Vec::new();
     for _ in 0..4 {
         nodes.push(StorageNode::start(None).await);
     }
+    with_video(nodes, args).await
+}
+
+/// Starts a web service with a ready video on these nodes.
+pub(crate) async fn with_video(nodes: Vec<StorageNode>, args: &[&str]) -> Fixture {
+    let dir = tempfile::tempdir().unwrap();
+    let clip = clips::clip(dir.path(), "clip.mp4", 14, "640x360");
     let urls: Vec<NodeUrl> = nodes.iter().map(|node| node.url.clone()).collect();
     let args: Vec<&str> = ["--reclaim-grace-seconds", "1"].into_iter().chain(args.iter().copied()).collect();
     let web = WebService::start_on(&urls, &args).await;

@@ -5,6 +5,7 @@ mod changing_cluster;
 mod documented_proxies;
 mod encrypted_nodes;
 mod host_names;
+mod machine_loss;
 mod node_replacement;
 mod restored_catalog;
 mod secret_change;

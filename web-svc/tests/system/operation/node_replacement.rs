@@ -26,7 +26,7 @@ fn node(cluster: &Cluster, id: NodeId) -> &Node {
 }
 
 /// Waits until a node has this state, no migration is running, and every partition has all replicas.
-async fn wait_until_stable(web: &WebService, id: NodeId, state: NodeState) -> Cluster {
+pub(super) async fn wait_until_stable(web: &WebService, id: NodeId, state: NodeState) -> Cluster {
     let client = web.client();
     let is_stable = |cluster: &Cluster| {
         let is_complete = cluster.phase == RebalancePhase::Stable && cluster.partitions_degraded == 0;
@@ -45,7 +45,7 @@ async fn wait_until_stable(web: &WebService, id: NodeId, state: NodeState) -> Cl
 }
 
 /// The key of the blob for a media path.
-fn key_of(path: &str) -> BlobKey {
+pub(super) fn key_of(path: &str) -> BlobKey {
     path.replacen("/media/", "v/", 1).parse().unwrap()
 }
 
