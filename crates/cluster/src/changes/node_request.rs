@@ -13,8 +13,11 @@ use triton_placement::PlacementError;
 
 use super::staged::{StagedLayout, StagedNode, WEIGHT_DEFAULT, ZONE_DEFAULT, check_weight, check_zone};
 use crate::{
-    Cluster, cluster_records::State, error::ClusterError, migration::control::remove_nodes,
-    nodes::reachability::check_reachable,
+    Cluster,
+    cluster_records::State,
+    error::ClusterError,
+    migration::control::remove_nodes,
+    nodes::{machines, reachability::check_reachable},
 };
 
 /// A change of one node.
@@ -159,13 +162,16 @@ impl Cluster {
         let (info, is_encrypted) = self.greet(&new.url, tls).await?;
         let known = state.staged().wanted(layout, info.id).or(at_same_address);
         let tls = new.tls.unwrap_or(is_encrypted || known.as_ref().is_some_and(|known| known.tls));
-        let machine = layout.node(info.id).map_or(info.machine, |member| member.machine.clone());
         let (zone, weight) =
             known.map_or_else(|| (ZONE_DEFAULT.to_owned(), WEIGHT_DEFAULT), |known| (known.zone, known.weight));
         let (zone, weight) = (new.zone.unwrap_or(zone), new.weight.unwrap_or(weight));
         check_weight(weight).and_then(|()| check_zone(&zone)).map_err(ClusterError::Invalid)?;
-        let node = LayoutNode { tls, machine, ..LayoutNode::active(info.id, new.url, zone, weight) };
+        let mut node = LayoutNode { tls, ..LayoutNode::active(info.id, new.url, zone, weight) };
         check_is_new(state, &node, info.epoch)?;
+        node.machine = match layout.node(node.id) {
+            Some(member) => member.machine.clone(),
+            None => machines::locate(&[&node], &[(node.id, info)].into()).remove(&node.id),
+        };
         Ok(node)
     }
 
