@@ -57,13 +57,28 @@ pub(crate) async fn apply(
         return Ok(begun);
     }
     let ended = follow(session).await?;
-    outcome(plan, &session.client.nodes().await?.items)?;
+    let nodes = session.client.nodes().await?.items;
+    match ended.last.as_ref().and_then(|last| last.reason.as_ref()) {
+        Some(reason) if have_joined_and_left(plan, &nodes) => {
+            session.output.note(&format!("The cluster has adapted the plan, because {reason}."));
+        }
+        _ => outcome(plan, &nodes)?,
+    }
     Ok(ended)
 }
 
 fn announce(plan: &RebalancePlan) -> String {
     let changes = plan.changes.join("; ");
     format!("{changes}: {} replicas, {} to move.", plan.replicas_to_move, bytes(plan.bytes_to_move))
+}
+
+/// Returns true if the plan adds or empties nodes, and all of that has happened. An automatic replacement may have
+/// changed the shares meanwhile.
+fn have_joined_and_left(plan: &RebalancePlan, nodes: &[Node]) -> bool {
+    let stores = |id| nodes.iter().any(|node| node.id == id && node.partitions > 0);
+    let changed: Vec<_> =
+        plan.nodes.iter().filter(|node| (node.partitions_before > 0) != (node.partitions_after > 0)).collect();
+    !changed.is_empty() && changed.iter().all(|node| stores(node.id) == (node.partitions_after > 0))
 }
 
 /// Returns an error unless every node stores what the plan announced. After an abort, the nodes store what they stored
