@@ -59,7 +59,8 @@ class Installation:
 
     def _start(self, programs: Path):
         node = [str(programs / "storage-svc"), "--listen", "127.0.0.1:0"]
-        self.nodes = [self._service(f"node-{number}", *node, str(self.folder / f"node-{number}")) for number in range(4)]
+        names = [f"node-{number}" for number in range(4)]
+        self.nodes = [self._service(name, *node, "--machine", name, str(self.folder / name)) for name in names]
         self._break_ffmpeg()
         options = {
             "--listen": "127.0.0.1:0",

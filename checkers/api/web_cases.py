@@ -126,7 +126,7 @@ def existing(operation: str) -> dict[str, str]:
         case "showUpload" | "appendUpload" | "deleteUpload" | "describeUpload":
             headers = {**TUS, "Upload-Defer-Length": "1"}
             return {"id": api.send("POST", "/api/v1/uploads", headers=headers).headers["Location"].rsplit("/", 1)[1]}
-        case "changeNode" | "drainNode" | "removeNode" | "nameMachine":
+        case "changeNode" | "drainNode" | "removeNode" | "nameMachine" | "drainMachine" | "removeMachine":
             # Otherwise, the staged changes would add up to an impossible layout.
             api.send("POST", "/api/v1/admin/rebalance/abort")
             return {"node_id": api.get("/api/v1/admin/nodes")["items"][-1]["id"]}

@@ -91,7 +91,7 @@ async fn network_shows_no_video_after_tls_is_turned_on_during_playback() {
     let watching = BackgroundViewer::start(&fixture);
     for (node, tls) in [(&first, "on"), (&first, "off"), (&first, "on"), (&second, "on")] {
         let shown = node_command(&fixture.web, &format!("set {} --tls {tls}", node.url)).await.unwrap();
-        assert!(shown.trim_end().ends_with(tls), "{shown}");
+        assert_eq!(shown.split_whitespace().nth_back(1), Some(tls), "{shown}");
         watching.wait_rounds(0).await;
     }
     assert_eq!(watching.end().await, Vec::<String>::new());
