@@ -33,6 +33,8 @@ prebuilt() {
   rm -rf "${SCRATCH:?}/$name"
   mkdir "$SCRATCH/$name"
   for program; do strip --strip-debug -o "$SCRATCH/$name/$program" "${PROGRAMS:-$TARGET/debug}/$program"; done
+  # The test of upgrades also builds earlier releases, which always have hooks.
+  [ "$TRITON_TAG" = earlier ] || scripts/no-hooks.sh "$SCRATCH/$name"/*
   docker build --quiet --tag "tritontube/$name:$TRITON_TAG" --file - "$SCRATCH/$name" >/dev/null <<END
 FROM tritontube/$name-runtime:$TRITON_TAG
 COPY . /usr/local/bin/

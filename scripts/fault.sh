@@ -9,7 +9,8 @@ scripts/install.sh system
 say "Building"
 # This build keeps its debug assertions. Without optimisation, two processors are so busy that reads take too long.
 BUILD="$TARGET/optimized-debug"
-CARGO_PROFILE_DEV_OPT_LEVEL=1 cargo build --target-dir "$BUILD" --no-default-features --locked -p storage-svc -p web-svc -p triton-faults --bins
+CARGO_PROFILE_DEV_OPT_LEVEL=1 cargo build --target-dir "$BUILD" --no-default-features --locked --features system-tests \
+  -p storage-svc -p web-svc -p triton-faults --bins
 say "Seeds ${SEEDS:=1..=100}"
 exec "$BUILD/debug/fault" --seeds "$SEEDS" --jobs "${JOBS:-$((($(nproc) + 1) / 2))}" ${SECONDS_EACH:+--seconds "$SECONDS_EACH"} \
   --dir "$TARGET/fault" --report "${REPORT:-$TARGET/fault-report.md}"

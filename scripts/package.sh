@@ -28,6 +28,7 @@ common_files() {
     strip --remove-section .comment -o "$1/bin/$program" "$PROGRAMS/$program"
     chmod 0755 "$1/bin/$program"
   done
+  scripts/no-hooks.sh "$1"/bin/*
   "$PROGRAMS/xtask" manuals "$1/share"
   install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1" "$FILES/triton-parakeet.1"
   # The manual links to the last three files.

@@ -98,8 +98,13 @@ stage_checkers() {
 stage_build_release() {
   stage_install_system
   scripts/ui.sh
-  # These programs get jemalloc, as those of users do. With a test among the targets, the dependencies keep their features.
-  cargo build --workspace --locked --test media --bin={web-svc,storage-svc,tritonctl,triton-speech,xtask,fault,chaos}
+  compile build --bins --tests
+}
+
+# Like those of users, these programs have jemalloc and no hooks. They replace the programs of the other stages.
+build_for_users() {
+  cargo build --workspace --locked --features triton-parakeet/engine --test media \
+    --bin={web-svc,storage-svc,tritonctl,triton-speech,triton-parakeet,xtask}
 }
 
 # No other build includes this program, because its engine takes minutes to compile.
@@ -114,12 +119,12 @@ stage_translations() {
 }
 
 stage_containers() {
-  build_parakeet
+  build_for_users
   scripts/compose.sh smoke
 }
 
 stage_package() {
-  build_parakeet
+  build_for_users
   scripts/package-test.sh
 }
 
@@ -136,6 +141,7 @@ stage_parakeet() {
 stage_schemathesis() { scripts/checkers.sh long; }
 
 stage_faults() {
+  stage_build_system
   use_memory_for_files
   # These seeds have every kind of fault. Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
   "$TARGET/debug/fault" --seeds "${SEEDS:-5..=13}" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report.md"

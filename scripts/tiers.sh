@@ -9,7 +9,7 @@ export TRITON_TEST_KEEP_FRAMES=1
 
 # With a list of packages, cargo would choose other features of the dependencies, and compile them again. The only default
 # feature is jemalloc, which takes minutes to build.
-readonly WORKSPACE=(--workspace --locked --no-default-features)
+readonly WORKSPACE=(--workspace --locked --no-default-features --features system-tests)
 # The targets of `make test`.
 readonly TARGETS_WITHOUT_PAGE=(--test cli --test http)
 readonly FAST_TARGETS=("${TARGETS_WITHOUT_PAGE[@]}" --lib --bin xtask --test web)

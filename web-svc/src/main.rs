@@ -7,11 +7,9 @@ use std::{io::Write as _, process::ExitCode};
 use anyhow::Context as _;
 use clap::{CommandFactory as _, FromArgMatches as _};
 use triton_http::{
-    migration_step::FAIL_FILE,
     monitoring::{metrics, telemetry},
     private,
     server::shutdown,
-    test_clock,
 };
 use triton_media::sandbox;
 use web_svc::{
@@ -46,6 +44,10 @@ fn parse_arguments() -> Config {
     let mut config = Config::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     config.commit = triton_version::commit!();
     config.page_files = embedded_page::EmbeddedPage::get;
+    #[cfg(feature = "system-tests")]
+    {
+        config.keeps_live_frames = std::env::var_os("TRITON_TEST_KEEP_FRAMES").is_some_and(|value| value == "1");
+    }
     config
 }
 
@@ -54,9 +56,11 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     telemetry::init(&config.log_args())?;
     metrics::init();
     warn_about_test_variables();
-    let socket = std::env::var_os(test_clock::SOCKET_VARIABLE);
-    let _test_clock =
-        socket.map(|path| test_clock::listen(path.as_ref())).transpose().context("cannot open the clock for tests")?;
+    #[cfg(feature = "system-tests")]
+    let _test_clock = std::env::var_os(triton_http::test_clock::SOCKET_VARIABLE)
+        .map(|socket| triton_http::test_clock::listen(socket.as_ref()))
+        .transpose()
+        .context("cannot open the clock for tests")?;
     if let Some(report) = service::run_command(config).await? {
         return Ok(write!(std::io::stdout(), "{report}")?);
     }
@@ -82,11 +86,10 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The clock for tests has a warning of its own.
 fn warn_about_test_variables() {
     for (name, _) in std::env::vars_os() {
         let name = name.to_string_lossy();
-        if name == FAIL_FILE || (name.starts_with("TRITON_TEST_") && name != test_clock::SOCKET_VARIABLE) {
+        if name.starts_with("TRITON_TEST_") {
             tracing::warn!("{name} is only for tests: remove it from the environment of a real site");
         }
     }

@@ -31,8 +31,9 @@ pub(crate) struct BackupArguments {
     /// File with the key of encrypted backups: an age identity, as `backup keygen` makes it
     #[arg(long, global = true, env = "TRITON_BACKUP_KEY_FILE", value_name = "FILE")]
     key_file: Option<PathBuf>,
-    /// For tests, because the clock of an S3 server cannot be moved. All commands on a destination need the same value
-    #[arg(long, global = true, hide = true, env = "TRITON_TEST_LOCK_SECONDS", default_value_t = lock::STALE_AFTER_SECONDS)]
+    /// For tests, because the clock of an S3 server cannot be moved. Builds without `system-tests` ignore it
+    #[arg(long, global = true, hide = true, default_value_t = lock::STALE_AFTER_SECONDS)]
+    #[cfg_attr(feature = "system-tests", arg(env = "TRITON_TEST_LOCK_SECONDS"))]
     #[arg(value_parser = clap::value_parser!(u64).range(15..))]
     test_lock_seconds: u64,
 }
@@ -94,7 +95,9 @@ pub(crate) async fn run(session: &Session, arguments: BackupArguments) -> Result
     // A backup contains private videos and the hashes of passwords.
     umask(Mode::RWXG | Mode::RWXO);
     let (instance_credentials, key_file) = (arguments.instance_credentials, arguments.key_file.as_deref());
-    let lock_stale_after = Duration::from_secs(arguments.test_lock_seconds);
+    let lock_seconds =
+        if cfg!(feature = "system-tests") { arguments.test_lock_seconds } else { lock::STALE_AFTER_SECONDS };
+    let lock_stale_after = Duration::from_secs(lock_seconds);
     let open = |place: Place, create: bool| async move {
         let key = key_file.map(Key::read).transpose()?;
         Box::pin(Destination::open(&place.destination, key, instance_credentials, create, lock_stale_after)).await

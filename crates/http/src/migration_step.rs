@@ -1,7 +1,8 @@
 //! The numbered steps of a migration, at which tests can kill a service.
 //!
 //! [`MigrationStep`] lists all steps: those of the leader, which is a web service, and those of the nodes. Each service
-//! calls [`MigrationStep::reached`] when it reaches a step. That does nothing, unless a test *arms* the step:
+//! calls [`MigrationStep::reached`] when it reaches a step. That does nothing, unless the build has the feature
+//! `system-tests` and a test *arms* the step:
 //!
 //! 1. The test starts the service with the environment variable [`FAIL_FILE`] (`TRITON_FAIL_FILE`). Its value is the
 //!    path of a file that does not exist yet. Several services may share it.
@@ -13,7 +14,7 @@
 //!    file aborts, and only once: after a restart with the same environment, it continues.
 //!
 //! So a test waits until the file disappears and the process ends. Then it starts the process again and checks the
-//! state of the migration. `web-svc/tests/migration_steps` does this for every step.
+//! state of the migration. `web-svc/tests/system/migration_steps` does this for every step.
 
 use std::fmt;
 
@@ -94,7 +95,9 @@ impl MigrationStep {
 
     /// Reports that this process has reached the step. Aborts the process if a test has armed the step.
     pub fn reached(self) {
-        armed::fail_at(self);
+        if cfg!(feature = "system-tests") {
+            armed::fail_at(self);
+        }
     }
 }
 

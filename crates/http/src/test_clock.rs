@@ -19,7 +19,7 @@ use triton_api::clock;
 
 use crate::background;
 
-/// The environment variable with the path of the socket. Without it, a service opens none.
+/// The environment variable with the path of the socket. Only a program with the feature `system-tests` reads it.
 pub const SOCKET_VARIABLE: &str = "TRITON_TEST_CLOCK";
 
 const LINE_BYTES_MAX: u64 = 256;
@@ -31,9 +31,6 @@ pub fn listen(socket: &Path) -> io::Result<AbortOnDropHandle<()>> {
         fs::remove_file(socket)?;
     }
     let listener = UnixListener::bind(socket)?;
-    tracing::warn!(
-        "{SOCKET_VARIABLE} is set, so a test can move the clock and end the trash early: never set it on a real site"
-    );
     Ok(AbortOnDropHandle::new(tokio::spawn(async move {
         let mut connections = JoinSet::new();
         while let Ok((connection, _)) = listener.accept().await {

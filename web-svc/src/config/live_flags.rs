@@ -69,7 +69,7 @@ impl LiveArgs {
     }
 
     /// The settings of a service that listens on `bound`.
-    pub(crate) fn settings(&self, bound: RtmpAddresses) -> Settings {
+    pub(crate) fn settings(&self, bound: RtmpAddresses, keeps_frames: bool) -> Settings {
         let [mut rtmp, mut rtmps] =
             [bound.plain, bound.encrypted].map(|address| address.as_ref().map(SocketAddr::port));
         let published = self.rtmp_host.as_ref().and_then(|host| host.port);
@@ -82,6 +82,7 @@ impl LiveArgs {
             broadcasts_max: self.broadcasts_max.map_or(cores.max(2), usize::from),
             bitrate_bps_max: self.broadcast_bitrate_max,
             duration_max: Duration::from_mins(self.broadcast_minutes_max.into()),
+            keeps_frames,
         }
     }
 }
@@ -114,7 +115,7 @@ mod tests {
 
     fn ports(flags: &str) -> (Option<u16>, Option<u16>, Option<String>) {
         let config = parse(flags).unwrap();
-        let Ports { rtmp, rtmps, host } = config.live.settings(config.rtmp().unwrap()).ports;
+        let Ports { rtmp, rtmps, host } = config.live.settings(config.rtmp().unwrap(), false).ports;
         (rtmp, rtmps, host)
     }
 

@@ -76,6 +76,9 @@ pub struct Config {
     /// The program that confines ffmpeg. A test that runs the service in its own process names `web-svc` here.
     #[arg(skip = triton_media::sandbox::Sandbox::own_launcher())]
     pub launcher: PathBuf,
+    /// If true, a slow machine keeps all frames of a broadcast, so that a test can count them.
+    #[arg(skip)]
+    pub keeps_live_frames: bool,
     /// Address of the REST API and the page [default: 127.0.0.1:8080; of a worker: any free port of 127.0.0.1]
     #[arg(long, global = true, env = "TRITON_LISTEN", value_name = "ADDR")]
     listen: Option<SocketAddr>,

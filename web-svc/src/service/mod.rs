@@ -137,7 +137,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
-    let live = Live::new(config.live.settings(rtmp_addresses));
+    let live = Live::new(config.live.settings(rtmp_addresses, config.keeps_live_frames));
     let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), live, &tasks, stop.clone()).await?;
     app.smtp = smtp;
     if let Some(renewer) = renewer {

@@ -98,6 +98,7 @@ impl TestApp {
         let mut config = Config::from_arg_matches(&command.try_get_matches_from(&self.arguments).unwrap()).unwrap();
         config.launcher = env!("CARGO_BIN_EXE_web-svc").into();
         config.page_files = super::embedded_page::EmbeddedPage::get;
+        config.keeps_live_frames = true;
         config
     }
 }

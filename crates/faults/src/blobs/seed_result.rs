@@ -75,7 +75,7 @@ impl SeedResult {
 
     /// The command that repeats this run.
     pub fn command(&self) -> String {
-        format!("cargo run -p triton-faults --bin fault -- --seed {} --scenario {}", self.seed, self.scenario)
+        format!("target/debug/fault --seed {} --scenario {}", self.seed, self.scenario)
     }
 }
 

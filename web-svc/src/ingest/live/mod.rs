@@ -74,6 +74,8 @@ pub(crate) struct Settings {
     pub(crate) broadcasts_max: usize,
     pub(crate) bitrate_bps_max: u64,
     pub(crate) duration_max: Duration,
+    /// If true, an encoder that falls behind keeps its frame rate.
+    pub(crate) keeps_frames: bool,
 }
 
 /// The place to which encoders send.

@@ -48,8 +48,6 @@ const PACE_WINDOW_MAX: Duration = Duration::from_secs(6);
 const PACE_POLL: Duration = Duration::from_millis(50);
 /// An encoder that is behind must catch up at least as fast as a player does.
 const CATCH_UP_SPEED_MIN: f64 = 1.1;
-/// With the value 1, a slow machine keeps all frames, so that a test can count them.
-const KEEP_FRAMES: &str = "TRITON_TEST_KEEP_FRAMES";
 /// The time after which more frames are tried again. It doubles with each drop.
 const FIRST_RETRY: Duration = Duration::from_secs(60);
 
@@ -235,7 +233,7 @@ fn input<'a>(
 /// Halves the frame rate if the encoder has work all the time, and still does not catch up.
 async fn watch_pace<T>(run: &Run, attempt: &Attempt, task: LiveTask<'_>, retry_after: Duration) -> T {
     let started = Instant::now();
-    let keeps_frames = std::env::var_os(KEEP_FRAMES).is_some_and(|value| value == "1");
+    let keeps_frames = run.app.live.settings().keeps_frames;
     let lacks_frames = task.pictures == Pictures::Sent && task.frame_step > 1;
     // The start includes the search for a keyframe.
     while run.figures().place.recorded == task.skipped_segments {
