@@ -1,6 +1,11 @@
 # Sourced by the other scripts. Turns on strict mode, changes to the repository and defines common paths.
 # shellcheck shell=bash
 set -euo pipefail
+# The scripts for containers only need Docker.
+if [ "$(uname -s)" != Linux ] && [[ ! "${0##*/} ${1:-}" =~ ^((all-in-one|compose|images).sh|install.sh\ compose) ]]; then
+  echo "error: TritonTube needs Linux: on this system, run its container, as docs/run/install.md explains." >&2
+  exit 1
+fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # scripts/install.sh installs Node.js here if the version of the system is too old.
