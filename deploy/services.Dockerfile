@@ -109,6 +109,7 @@ RUN cargo chef cook --release --locked --recipe-path /recipe.json \
       --package triton-parakeet --features triton-parakeet/engine
 COPY --from=source /src/ ./
 COPY --from=ui /src/web-svc/ui/dist/ web-svc/ui/dist/
+ENV TRITON_PAGE_IS_BUILT=1
 # The programs name this commit. The build has no .git from which to read it.
 ARG TRITON_BUILD_COMMIT
 RUN cargo build --release --locked --package web-svc --package storage-svc --package admin-cli --package triton-speech \

@@ -8,6 +8,8 @@ if [ "$(uname -s)" != Linux ] && [[ ! "${0##*/} ${1:-}" =~ ^((all-in-one|compose
 fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
+# The oldest version that Vite 8 supports. Debian 12 has Node.js 18.
+readonly NODE_OLDEST=20.19.0
 # scripts/install.sh installs Node.js here if the version of the system is too old.
 readonly NODE_PREFIX="$PWD/.run/node"
 # scripts/install.sh installs the Python packages of checkers/ here.
@@ -33,6 +35,8 @@ if [ ! -t 2 ]; then
 fi
 # With huge pages, the allocator of the compiler causes fewer page faults. The allocator of our programs ignores this variable.
 export MALLOC_CONF=thp:always,metadata_thp:always
+# The scripts call scripts/ui.sh, so web-svc/build.rs need not.
+export TRITON_PAGE_IS_BUILT=1
 export npm_config_audit=false npm_config_fund=false npm_config_progress=false npm_config_update_notifier=false
 
 say() { printf '\n== %s\n' "$*"; }
@@ -40,6 +44,14 @@ say() { printf '\n== %s\n' "$*"; }
 fail() {
   printf 'error: %s\n' "$*" >&2
   exit 1
+}
+
+node_is_new_enough() {
+  local version
+  version=$(node --version 2>/dev/null) || return 1
+  # Vite does not support the versions from 21.0 to 22.11 either.
+  [[ ! "$version" =~ ^v(21|22\.([0-9]|1[01]))\. ]] || return 1
+  [ "$(printf '%s\n' "$NODE_OLDEST" "${version#v}" | sort -V | head -n1)" = "$NODE_OLDEST" ]
 }
 
 # Succeeds if Compose works, as a part of `docker` or as the older program.

@@ -14,8 +14,6 @@
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
-# The oldest version that Vite 8 supports. Debian 12 has Node.js 18.
-readonly NODE_OLDEST=20.19.0
 readonly NODE_FALLBACK=22.23.3
 RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 readonly RUST_OLDEST
@@ -146,14 +144,6 @@ install_packages() {
     sleep 5
   done
   fail "these packages cannot be installed: ${missing[*]}"
-}
-
-node_is_new_enough() {
-  local version
-  version=$(node --version 2>/dev/null) || return 1
-  # Vite does not support the versions from 21.0 to 22.11 either.
-  [[ ! "$version" =~ ^v(21|22\.([0-9]|1[01]))\. ]] || return 1
-  [ "$(printf '%s\n' "$NODE_OLDEST" "${version#v}" | sort -V | head -n1)" = "$NODE_OLDEST" ]
 }
 
 # The npm packages `node-linux-*` contain the official binary. It needs a newer npm than the one of Debian 12.

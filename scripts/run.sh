@@ -7,9 +7,6 @@ say "Building the server (the first time takes some minutes)"
 build() {
   cargo build --profile quick --no-default-features --locked --package web-svc --package storage-svc --package admin-cli "$@"
 }
-# Without this folder, cargo would build the page itself.
-mkdir -p web-svc/ui/dist
-trap 'rmdir --ignore-fail-on-non-empty web-svc/ui/dist' EXIT
 # Only the binary needs the page. The largest library leaves processors idle, and the page gets those, unless other programs do.
 build_page() {
   if [ "$(cut -d . -f 1 /proc/loadavg)" -ge "$(nproc)" ]; then exec scripts/ui.sh; fi
