@@ -12,6 +12,7 @@ fn main() {
     println!("cargo::rerun-if-changed={}", package.join("build.rs").display());
     // The compiler notices a change of an embedded file, but not a new one.
     println!("cargo::rerun-if-changed={}", package.join("languages").display());
+    println!("cargo::rustc-env=OPT_LEVEL={}", env::var("OPT_LEVEL").unwrap_or_default());
     println!("cargo::rerun-if-env-changed={PAGE_IS_BUILT}");
     // On another system, triton-api stops the build.
     if env::var_os(PAGE_IS_BUILT).is_some() || !cfg!(target_os = "linux") {

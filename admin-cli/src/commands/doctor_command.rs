@@ -16,6 +16,8 @@ use crate::{
 
 const BLIND_SPOTS: &str = "Each node reports its machine. A node in a container needs --machine for that. Virtual \
                            machines on one computer stop together.";
+const UNOPTIMISED: &str =
+    "not optimised, and so several times slower. Install the package, or use `PROFILE=release make run`";
 
 pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
     let health = session.client.health().await.map_err(|error| match Failure::from(error) {
@@ -50,6 +52,7 @@ fn render(health: &Health) -> String {
         ("Authority", certificate.and_then(|own| own.authority_fingerprint.clone()).unwrap_or_default()),
         ("Last backup", backup),
         ("Version", health.version.clone()),
+        ("Build", if health.needs_optimised_build { UNOPTIMISED.to_owned() } else { String::new() }),
     ]);
     let mut parts = vec![findings.join("\n"), figures];
     if health.bucket.is_none() {

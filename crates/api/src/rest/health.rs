@@ -67,6 +67,9 @@ pub struct Health {
     pub certificate: Option<CertificateStatus>,
     /// The version of the web service that answers.
     pub version: String,
+    /// True if the site has accounts, and the web service that answers was built without optimisation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_optimised_build: bool,
 }
 
 /// The urgency of a finding.

@@ -52,6 +52,7 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
         lost_originals: lost.map_or(0, |lost| lost.videos),
         unfinished,
         mail_trouble: Trouble::shown(&app.store).await?,
+        needs_optimised_build: env!("OPT_LEVEL") == "0" && app.accounts.is_protected().await?,
     })
 }
 

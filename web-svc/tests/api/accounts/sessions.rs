@@ -290,3 +290,19 @@ async fn tritonctl_acts_for_the_person_who_has_signed_in() {
     ok("logout");
     assert_eq!(ok("whoami"), "Nobody is signed in.");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn doctor_mentions_an_unoptimised_build_only_on_a_site_with_accounts() {
+    let home = tempfile::tempdir().unwrap();
+    let web = TestApp::start(NO_ENCODING).await;
+    let run = |line: &str| tritonctl(home.path(), &web, line).1;
+    let trial = run("doctor");
+    assert!(trial.contains("Version") && !trial.contains("not optimised"), "{trial}");
+
+    let password = home.path().join("password");
+    std::fs::write(&password, PASSWORD).unwrap();
+    run(&format!("user add anna --role admin --password-file {}", password.display()));
+    run(&format!("login anna --password-file {}", password.display()));
+    let site = run("doctor");
+    assert_eq!(site.contains("not optimised"), env!("OPT_LEVEL") == "0", "{site}");
+}

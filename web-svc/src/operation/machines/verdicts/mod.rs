@@ -57,6 +57,8 @@ pub(super) struct Facts {
     pub(super) unfinished: Vec<(WorkKind, Option<Timestamp>)>,
     /// The reason why mails are waiting, and their number.
     pub(super) mail_trouble: Option<(Trouble, u32)>,
+    /// True if this process was built without optimisation, and the site has accounts. Other sites are only trials.
+    pub(super) needs_optimised_build: bool,
 }
 
 /// The machine on which a node runs.
@@ -126,5 +128,6 @@ pub(super) fn judge(facts: &Facts) -> Health {
         slides: Some(facts.services.slides),
         certificate: facts.services.certificate.clone(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
+        needs_optimised_build: facts.needs_optimised_build,
     }
 }

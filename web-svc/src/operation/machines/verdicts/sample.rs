@@ -73,6 +73,7 @@ pub(super) fn installation(machines: &[&str], replicas: usize) -> Facts {
         lost_originals: 0,
         unfinished: Vec::new(),
         mail_trouble: None,
+        needs_optimised_build: false,
     }
 }
 
