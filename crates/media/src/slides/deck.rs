@@ -23,9 +23,11 @@ pub struct StoredSlide {
     pub picture_bytes: Range<usize>,
 }
 
-/// The slides in a stored list.
+/// The slides in a stored list. An unreadable list has none, so that the video still plays and is found.
 pub fn stored_slides(blob: &[u8]) -> Vec<StoredSlide> {
-    serde_json::from_slice(blob).unwrap_or_default()
+    serde_json::from_slice(blob)
+        .inspect_err(|error| tracing::warn!(%error, "cannot read a stored list of slides"))
+        .unwrap_or_default()
 }
 
 /// The slides in a stored list as sentences for the search, each on one line.
