@@ -5,10 +5,10 @@
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-run: ## Install what is missing, build, and run the all-in-one server on http://127.0.0.1:8080
+run: ## Install what is missing, build, and run the all-in-one server on http://127.0.0.1:8080 (PROFILE=release optimises)
 	@scripts/run.sh
 
-test: ## Install what is missing; run the linters, the unit tests, the API tests and one journey in the browser
+test: ## Install what is missing; run the unit tests, the API tests and one journey in the browser
 	@scripts/test.sh test
 
 test-system: ## Test with real processes, etcd, S3, speech, the browser, other people's clients and earlier releases
@@ -17,8 +17,8 @@ test-system: ## Test with real processes, etcd, S3, speech, the browser, other p
 test-release: ## Test the package, the images, compose and the containers' ffmpeg, and run long fault tests (needs Docker)
 	@scripts/test.sh test-release
 
-test-all: ## Run all three tiers of tests
-	@scripts/test.sh test test-system test-release
+test-all: ## Run the checks and all three tiers of tests
+	@scripts/test.sh check test test-system test-release
 
 test-changed: ## Run only the checks and tests that your changes affect (BASE=COMMIT compares with that commit)
 	@scripts/test-changed.sh
@@ -29,8 +29,8 @@ test-ffmpeg7: ## Run the media tests with the ffmpeg 7.1 of the containers, in a
 fault: ## Run the fault suite on the storage nodes with a hundred seeds, about 50 minutes on two processors (SEEDS=1..=10 for fewer)
 	@scripts/fault.sh
 
-check: ## The fast checks: format, linters, types, unit tests of the page, clippy
-	@scripts/check.sh
+check: ## Install what is missing; check the format and the types, and run the linters and clippy
+	@scripts/test.sh check
 
 check-deps: ## Licences, duplicates and sources of the dependencies (compiles cargo-deny the first time)
 	@cargo deny --version >/dev/null 2>&1 || cargo install cargo-deny --locked
@@ -49,7 +49,7 @@ package: ## Write a Debian package and a tarball of the optimised programs into 
 image: ## Build the image tritontube/all-in-one:local, a server in one container (PROGRAMS=FOLDER uses built programs)
 	@scripts/all-in-one.sh
 
-cluster: ## Install what is missing, and run one web-svc and four storage-svc in the background (PROFILE=dev builds faster)
+cluster: ## Install what is missing, and run one web-svc and four storage-svc in the background (PROFILE=release optimises)
 	@scripts/cluster.sh start
 
 stop: ## Stop the cluster

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the fast checks, which need no server. `--without-clippy` leaves clippy to the build of the tests.
+# Runs the parts of `make check` that compile no Rust: the format, the linters and the types.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh check
@@ -7,8 +7,6 @@ scripts/ui.sh
 say "Format and linters"
 cargo fmt --all -- --check
 scripts/lint.sh
-say "Types and unit tests of the page"
-npm --prefix web-svc/ui test
-[ "${1:-}" != --without-clippy ] || exit 0
-say "Clippy"
-cargo clippy --workspace --all-targets --locked -- -D warnings
+scripts/one-build.sh
+say "Types of the page"
+npm --prefix web-svc/ui run check

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs a cluster on this machine. `cluster.sh start` starts one web-svc and four storage-svc, `cluster.sh stop` stops them. Data is
-# in data/cluster, process ids and logs are in .run. PROGRAMS=FOLDER uses built programs.
+# in data/cluster, process ids and logs are in .run. PROFILE=release optimises the programs, and PROGRAMS=FOLDER uses built ones.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+source scripts/programs.sh
 
 WEB_PORT="${WEB_PORT:-8080}"
 read -ra NODE_PORTS <<<"${NODE_PORTS:-8091 8092 8093 8094}"
@@ -40,17 +41,11 @@ await() {
   fail "$1 is not ready on port $2; its log is $PIDS/$1.log"
 }
 
-build() {
-  scripts/install.sh run
-  scripts/ui.sh
-  say "Building ($1)"
-  cargo build --locked --profile "$1" --package web-svc --package storage-svc --package admin-cli
-}
-
 start() {
-  local profile="${PROFILE:-release}" urls=() port
-  BIN="${PROGRAMS:-$TARGET/$([ "$profile" = release ] && echo release || echo debug)}"
-  [ -n "${PROGRAMS:-}" ] || build "$profile"
+  local urls=() port
+  choose_profile
+  BIN="${PROGRAMS:-$BIN}"
+  [ -n "${PROGRAMS:-}" ] || build_server
   mkdir -p "$CLUSTER_DIR" "$PIDS"
   for port in "${NODE_PORTS[@]}"; do
     launch "storage-svc-$port" storage-svc --listen "127.0.0.1:$port" "$CLUSTER_DIR/node-$port"
@@ -63,8 +58,9 @@ start() {
   say "The cluster runs; make stop ends it"
   printf 'web-svc      http://127.0.0.1:%s\n' "$WEB_PORT"
   printf 'storage-svc  %s\n' "${urls[@]}"
+  printf 'tritonctl    %s/tritonctl\n' "${BIN#"$PWD"/}"
   printf 'logs         %s/*.log\n' "$PIDS"
-  [ "${TRITON_SPEECH_MODEL:-}" = off ] || [ -n "${PROGRAMS:-}" ] || build_speech "$profile"
+  [ "${TRITON_SPEECH_MODEL:-}" = off ] || [ -n "${PROGRAMS:-}" ] || build_speech "$BUILD_PROFILE"
 }
 
 # build_speech PROFILE: the build continues after this script, and ends with web-svc.

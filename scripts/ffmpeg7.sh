@@ -5,6 +5,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 source scripts/tiers.sh
 
 scripts/install.sh test
+scripts/install.sh nextest
 scripts/images.sh
 scripts/ui.sh
 say "Building the media tests"

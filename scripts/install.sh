@@ -2,9 +2,10 @@
 # Installs missing programs, only from Debian, npm, PyPI, crates.io and conda-forge, and the tests' model from Hugging Face:
 #   install.sh run      for building and running the server
 #   install.sh speech   only for building the speech engines
-#   install.sh check    also for the fast checks
+#   install.sh check    also for `make check`
 #   install.sh test     also for `make test`
 #   install.sh system   also for `make test-system`
+#   install.sh nextest  only the runner of the system tests
 #   install.sh bench    also for the benchmarks
 #   install.sh parakeet only Parakeet and the model `base` (2.8 GB), for the tests of a release and the benchmarks
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
@@ -66,7 +67,7 @@ packages() {
   need pkg-config pkg-config
   need_file /usr/include/openssl/ssl.h libssl-dev
   # `make run` installs these later, in the background. Nobody can enter a password there.
-  if [ "$1" != run ] || needs_password; then speech_packages; fi
+  if [[ ! "$1" =~ ^(run|test)$ ]] || { [ "$1" = run ] && needs_password; }; then speech_packages; fi
   if [ "$1" = bench ] || [ "$1" = system ]; then slide_packages; fi
   if [ "$1" = bench ]; then
     need nginx nginx-light
@@ -81,9 +82,12 @@ packages() {
   [[ "$1" =~ ^(check|test|system)$ ]] || return 0
   # scripts/lint.sh gets its list of files from git.
   need git git
-  need shellcheck shellcheck
-  # Debian's Python needs a separate package for virtual environments.
-  python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
+  need python3 python3
+  if [ "$1" != test ]; then
+    need shellcheck shellcheck
+    # Debian's Python needs a separate package for virtual environments.
+    python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
+  fi
   [ "$1" != check ] || return 0
   need chromium chromium
   need jq jq
@@ -126,21 +130,21 @@ compose_packages() {
   need curl curl
 }
 
+# Without a terminal, nobody could answer if sudo asked for a password.
+can_be_root() { [ "$(id -u)" -eq 0 ] || { command -v sudo >/dev/null && { [ -t 0 ] || sudo -n true 2>/dev/null; }; }; }
+
+as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else can_be_root && sudo "$@"; fi; }
+
 install_packages() {
   [ ${#missing[@]} -gt 0 ] || return 0
-  local as_root=()
-  if [ "$(id -u)" -ne 0 ]; then
-    # Without a terminal, nobody could answer if sudo asked for a password.
-    if command -v sudo >/dev/null && { [ -t 0 ] || sudo -n true 2>/dev/null; }; then as_root=(sudo); fi
-  fi
-  if ! command -v apt-get >/dev/null || { [ "$(id -u)" -ne 0 ] && [ ${#as_root[@]} -eq 0 ]; }; then
+  if ! command -v apt-get >/dev/null || ! can_be_root; then
     fail "please install these packages (Debian's names) and run this again: ${missing[*]}"
   fi
   say "Installing ${missing[*]}"
   # A mirror can fail for a moment.
   for _ in 1 2 3; do
-    "${as_root[@]}" apt-get update -q || true
-    if "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"; then return 0; fi
+    as_root apt-get update -q || true
+    if as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"; then return 0; fi
     sleep 5
   done
   fail "these packages cannot be installed: ${missing[*]}"
@@ -192,7 +196,7 @@ install_promtool() {
   mkdir -p "$folder" "$TOOLS"
   # Since Debian 13, promtool is a separate package.
   download() { (cd "$folder" && { apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus; }); }
-  download || { apt-get update -q && download; } || fail "please install promtool, a part of Prometheus, and run this again"
+  download || { as_root apt-get update -q && download; } || fail "please install promtool, a part of Prometheus, and run this again"
   dpkg-deb --fsys-tarfile "$folder"/*.deb | tar -x -C "$folder" ./usr/bin/promtool
   mv "$folder/usr/bin/promtool" "$TOOLS/"
   rm -r "$folder"
@@ -261,6 +265,10 @@ if [ "${1:-}" = compose ]; then
   install_packages
   exit
 fi
+if [ "${1:-}" = nextest ]; then
+  install_nextest
+  exit
+fi
 if [ "${1:-}" = speech ]; then
   speech_packages
   install_packages
@@ -304,13 +312,13 @@ if [ "$1" = run ] && [ "${TRITON_SLIDES:-}" != off ]; then
   (install_packages) || say "Everything works without these packages, except reading the text of slides"
 fi
 install_node
-[[ "$1" =~ ^(check|test|system)$ ]] || exit 0
 if [ "$1" = check ]; then
   install_python scripts/linters/requirements.txt "$LINTERS_PYTHON"
   exit
 fi
-install_nextest
 [ "$1" = system ] || exit 0
+install_nextest
+scripts/unused-libraries.sh install >/dev/null
 install_promtool
 install_seaweedfs
 install_ffmpeg7

@@ -19,7 +19,7 @@ quoted() { printf "'%s'" "$(sed "s/'/'\\\\''/g")"; }
 write_script() {
   local program stamp unused query words script=$FOLDER/$1
   program=$(command -v "$1")
-  stamp="# $(stat -L -c '%n %Z' "$program" "${BASH_SOURCE[0]}" "$UNUSED_LIBRARIES" | xargs)"
+  stamp="# $(stat -L -c '%n %Z' "$program" "${BASH_SOURCE[0]}" "$UNUSED_LIBRARIES" /usr/local/lib/tritontube-tests 2>/dev/null | xargs || true)"
   if grep -qsxF "$stamp" "$script"; then return; fi
   unused=$("$UNUSED_LIBRARIES")
   {

@@ -43,7 +43,7 @@ fi
 source scripts/server.sh
 start_server
 # Prepare what a reader has: the programs, a clip and a server at the documented address.
-export PATH="$TARGET/debug:$PATH" TRITON_SERVER="http://$ADDRESS"
+export PATH="$TRITON_PROGRAMS:$PATH" TRITON_SERVER="http://$ADDRESS"
 check_flags
 cd "$SCRATCH" || exit
 printf '%s\n' "${commands//127.0.0.1:8080/$ADDRESS}" >commands.sh

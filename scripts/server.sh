@@ -1,6 +1,7 @@
 # Sourced by test scripts. Starts a server on free ports with a temporary directory, and removes both when the script ends.
 # shellcheck shell=bash
 
+TRITON_PROGRAMS="${TRITON_PROGRAMS:-$TARGET/debug}"
 # The clip has real motion and sound, and is long enough to seek in.
 readonly CLIP_SECONDS=20 CLIP_FPS=30
 # No test may download a speech model. `TRITON_SPEECH_MODEL=$TEST_SPEECH_MODEL start_server` turns automatic captions on.
@@ -22,7 +23,7 @@ start_server() {
   trap stop_server EXIT
   # The smallest usual size with two qualities and a small copy of the poster.
   clip 512x288 "$SCRATCH/clip.mp4"
-  "$TARGET/debug/web-svc" --listen 127.0.0.1:0 --node-listen 127.0.0.1:0 --data-dir "$SCRATCH/data" \
+  "$TRITON_PROGRAMS/web-svc" --listen 127.0.0.1:0 --node-listen 127.0.0.1:0 --data-dir "$SCRATCH/data" \
     >"$SCRATCH/server.out" 2>"$SERVER_LOG" &
   SERVER_PID=$!
   wait_until 120 announced || fail "the server did not start: $(tail -n 20 "$SERVER_LOG")"

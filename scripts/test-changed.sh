@@ -16,13 +16,13 @@ changed_paths() {
 
 # rust_tests FILTER
 rust_tests() {
-  stages+=(check build unit api integration short-faults long-tests)
+  stages+=(lint clippy build hooks unit api integration short-faults long-tests)
   filters+=("$1")
 }
 
 everything() {
   rust_tests 'all()'
-  stages+=(openapi promises commands journey browser checkers)
+  stages+=(openapi page promises commands journey browser checkers)
 }
 
 # crate_changed FOLDER PATH
@@ -79,19 +79,19 @@ path_changed() {
     docs/run/etcd.md) rust_tests 'test(etcd_operation::)' ;;
     # A test runs the compose file of this guide.
     docs/run/install.md) stages+=(build package) ;;
-    README.md | scripts/cluster.sh | scripts/readme-cluster.sh) stages+=(check build cluster-commands) ;;
+    README.md | scripts/cluster.sh | scripts/readme-cluster.sh) stages+=(lint build cluster-commands) ;;
     docs/*) stages+=(build commands) ;;
     *.md | bench/*.svg | LICENSE-*) ;;
-    web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | scripts/pictures.sh) stages+=(check) ;;
-    web-svc/ui/tests/browser/*) stages+=(check build journey browser checkers) ;;
-    web-svc/ui/*) stages+=(check build journey browser) ;;
-    checkers/releases/* | scripts/promises.sh) stages+=(check build promises) ;;
-    checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(check build checkers) ;;
-    deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(check build package) ;;
-    compose.yaml | scripts/compose.sh) stages+=(check build containers) ;;
-    deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(check build containers package) ;;
-    scripts/check.sh | scripts/lint.sh | scripts/linters/*) stages+=(check) ;;
-    scripts/bench.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh | scripts/speech.sh) stages+=(check) ;;
+    web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | scripts/pictures.sh) stages+=(lint page) ;;
+    web-svc/ui/tests/browser/*) stages+=(lint build journey browser checkers) ;;
+    web-svc/ui/*) stages+=(lint page build journey browser) ;;
+    checkers/releases/* | scripts/promises.sh) stages+=(lint build promises) ;;
+    checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(lint build checkers) ;;
+    deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(lint build package) ;;
+    compose.yaml | scripts/compose.sh) stages+=(lint build containers) ;;
+    deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(lint build containers package) ;;
+    scripts/check.sh | scripts/lint.sh | scripts/linters/*) stages+=(lint) ;;
+    scripts/bench.sh | scripts/fault.sh | scripts/ffmpeg7.sh | scripts/run.sh | scripts/speech.sh) stages+=(lint) ;;
     openapi/*)
       rust_tests 'package(xtask)'
       stages+=(openapi promises checkers)
@@ -119,4 +119,4 @@ mapfile -t stages < <(printf '%s\n' "${stages[@]}" | sort -u)
 RUST_TESTS=$(printf '%s\n' "${filters[@]:-none()}" | sort -u | paste -s -d '|')
 export RUST_TESTS
 printf 'Changes since %s affect\n  the stages: %s\n  the Rust tests: %s\n' "${base:0:8}" "${stages[*]}" "$RUST_TESTS"
-[ "${1:-}" = --print ] || exec scripts/test.sh install "${stages[@]}"
+[ "${1:-}" = --print ] || exec scripts/test.sh install-check install "${stages[@]}"

@@ -1,18 +1,22 @@
 #!/usr/bin/env bash
 # Runs tiers or single stages, and ends with their times and the slowest tests. Time never fails a run.
-#   test.sh [test|test-system|test-release|STAGE]...  the default is `test`
+#   test.sh [check|test|test-system|test-release|STAGE]...  the default is `test`
 # RUST_TESTS is a filter of nextest. If TEST_REPORTS names a folder, the summary includes the earlier runs in it.
+# Alone, the tier `test` reuses the build of `make run`. With TEST_PROFILE=dev, it shares that of the other tiers.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
-source scripts/tiers.sh
 
 # The tier, the stage, and its budget in seconds on two cores with an empty build cache.
 readonly STAGES=(
+  'check install-check 60'
+  'check lint 480 beside'
+  'check openapi 90 beside'
+  'check clippy 1080'
   'test install 60'
-  'test check 480 beside'
-  'test openapi 90 beside'
+  'test page 60 beside'
   'test build 870'
   'test unit 120'
   'test api 135'
+  'test hooks 5'
   'test commands 20'
   'test journey 30'
   'test-system install-system 180 beside'
@@ -34,27 +38,50 @@ readonly STAGES=(
   'test-release long-tests 0'
   'test-release parakeet 0'
 )
-# A selection may have no test in some stages.
-[ -z "${RUST_TESTS:-}" ] || export NEXTEST_NO_TESTS=warn
-readonly RUST_TESTS="${RUST_TESTS:-all()}"
 readonly JUNIT=target/nextest/default/junit.xml
 
-stage_install() { scripts/install.sh test; }
+stage_install_check() { scripts/install.sh check; }
 
-stage_check() { scripts/check.sh --without-clippy; }
+stage_lint() { scripts/check.sh; }
 
 stage_openapi() { scripts/lint-openapi.sh; }
 
-stage_build() {
-  # Meanwhile, the stage `check` builds the page.
-  compile test --no-run "${TARGETS_WITHOUT_PAGE[@]}"
-  scripts/ui.sh
-  compile test --no-run "${FAST_TARGETS[@]}"
+# Cargo repeats the warnings of crates that are already compiled.
+stage_clippy() {
+  build_everything 2>&1 | tee "$TEST_REPORTS/cargo.log"
+  ! grep -E '^warning: .* generated [0-9]+ warning' "$TEST_REPORTS/cargo.log" || fail "clippy has found something: see above"
 }
 
-stage_unit() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($UNIT_TESTS)" "${FAST_TARGETS[@]}"; }
+stage_install() { scripts/install.sh test; }
 
-stage_api() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($API_TESTS)" "${FAST_TARGETS[@]}"; }
+stage_page() {
+  scripts/ui.sh
+  npm --prefix web-svc/ui run test:unit
+}
+
+stage_build() {
+  build_page
+  compile test --no-run "${UNIT_TARGETS[@]}" "${API_TARGETS[@]}"
+}
+
+stage_unit() {
+  python3 -B -m unittest discover --start-directory scripts
+  fast_tests unit "${UNIT_TARGETS[@]}"
+}
+
+stage_api() { fast_tests api "${API_TARGETS[@]}"; }
+
+# The programs of the system tests show that the check can find hooks.
+stage_hooks() {
+  local program
+  for program in "$TRITON_PROGRAMS"/{web-svc,storage-svc,tritonctl}; do
+    if [ "$TEST_PROFILE" = quick ]; then
+      scripts/no-hooks.sh "$program"
+    else
+      [[ "$(scripts/no-hooks.sh "$program" 2>&1)" == *'has hooks'* ]] || fail "scripts/no-hooks.sh misses the hooks of $program"
+    fi
+  done
+}
 
 stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
 
@@ -62,10 +89,7 @@ stage_journey() { playwright_test journey --project journey; }
 
 stage_install_system() { scripts/install.sh system; }
 
-stage_build_system() {
-  scripts/ui.sh
-  compile build --bins --tests
-}
+stage_build_system() { build_everything; }
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
@@ -97,8 +121,7 @@ stage_checkers() {
 
 stage_build_release() {
   stage_install_system
-  scripts/ui.sh
-  compile build --bins --tests
+  build_everything
 }
 
 # Like those of users, these programs have jemalloc and no hooks. They replace the programs of the other stages.
@@ -141,7 +164,7 @@ stage_parakeet() {
 stage_schemathesis() { scripts/checkers.sh long; }
 
 stage_faults() {
-  stage_build_system
+  build_everything
   use_memory_for_files
   # These seeds have every kind of fault. Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
   "$TARGET/debug/fault" --seeds "${SEEDS:-5..=13}" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report.md"
@@ -150,16 +173,35 @@ stage_faults() {
 
 # playwright_test STAGE OPTION...
 playwright_test() {
-  TRITON_PROGRAMS=$(realpath "$TARGET/debug")
   PLAYWRIGHT_JUNIT_OUTPUT_FILE=$(realpath "$TEST_REPORTS")/$1.xml
-  export TRITON_PROGRAMS PLAYWRIGHT_JUNIT_OUTPUT_FILE
+  export PLAYWRIGHT_JUNIT_OUTPUT_FILE
   with_one_priority npm --prefix web-svc/ui run test:browser -- --output "$PWD/test-output/$1" "${@:2}"
 }
 
-# compile COMMAND OPTION...: runs cargo, and fails if it prints a warning. It repeats those of crates that are already compiled.
-compile() {
-  cargo "$@" "${WORKSPACE[@]}" --color never 2>&1 | tee "$TEST_REPORTS/cargo.log"
-  ! grep -E '^warning: .* generated [0-9]+ warning' "$TEST_REPORTS/cargo.log" || fail "clippy has found something: see above"
+# fast_tests STAGE TARGET...
+fast_tests() {
+  if [ "$RUST_TESTS" != 'all()' ]; then
+    with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $FAST_TESTS" "${@:2}"
+    return
+  fi
+  compile test --no-run --quiet --message-format json-render-diagnostics "${@:2}" >"$TEST_REPORTS/$1.json"
+  prepare_rust_tests
+  with_quick_ffmpeg with_one_priority python3 scripts/isolated_tests.py \
+    --artifacts "$TEST_REPORTS/$1.json" --without "$SYSTEM_MODULES" --junit "$TEST_REPORTS/$1.xml"
+}
+
+# compile COMMAND OPTION...
+compile() { cargo "$@" "${WORKSPACE[@]}" --color never; }
+
+# A first page takes minutes, so the targets that do not need it are compiled meanwhile.
+build_page() {
+  scripts/ui.sh >&2 | { [ -e web-svc/ui/dist/index.html ] || compile test --no-run --test cli --test http; }
+}
+
+build_everything() {
+  build_page
+  compile test --no-run "${ALL_TARGETS[@]}"
+  compile build "${ALL_TARGETS[@]}"
 }
 
 # run_stage TIER STAGE BUDGET [beside]
@@ -193,6 +235,18 @@ names=$(printf '%s\n' "${STAGES[@]}" | awk '!seen[$1]++ { printf "%s ", $1 } { p
 for name; do
   [[ " $names" == *" $name "* ]] || fail "there is no tier or stage '$name'. These exist: $names"
 done
+for row in "${STAGES[@]}"; do
+  read -r tier stage _ <<<"$row"
+  if [[ "$tier" != test && (" $* " == *" $tier "* || " $* " == *" $stage "*) ]]; then TEST_PROFILE=dev; fi
+done
+if [ -n "${RUST_TESTS:-}" ]; then
+  TEST_PROFILE=dev
+  # A selection may have no test in some stages.
+  export NEXTEST_NO_TESTS=warn
+fi
+readonly RUST_TESTS="${RUST_TESTS:-all()}"
+export TEST_PROFILE="${TEST_PROFILE:-quick}"
+source scripts/tiers.sh
 if [ -z "${TEST_REPORTS:-}" ]; then
   export TEST_REPORTS="$PWD/test-output/reports"
   rm -rf "$TEST_REPORTS"
@@ -211,7 +265,7 @@ for row in "${STAGES[@]}"; do
   if [ "$manner" = beside ]; then
     beside+=("$row")
     continue
-  elif [[ "$stage" == build || "$stage" == build-system ]]; then
+  elif [[ "$stage" =~ ^(clippy|build|build-system)$ ]]; then
     # Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
     run_beside >&2 | run_stage "$tier" "$stage" "$budget"
   else

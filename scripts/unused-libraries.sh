@@ -2,7 +2,8 @@
 # Prints a folder for LD_LIBRARY_PATH, with which the installed ffmpeg does not load the libraries that no test needs.
 #
 # One small library takes their names. Each of its functions prints its own name and aborts, so a test that needs one fails.
-# The sandbox reads libraries only below /usr. Without the right to write there, this prints nothing.
+# The sandbox reads libraries only below /usr. Only the argument `install` writes there, for `make test-system` as root.
+# Without that library, this prints nothing.
 set -euo pipefail
 export LC_ALL=C
 
@@ -29,13 +30,13 @@ write_versions() {
   awk -F @ '$2 { names[$2] = names[$2] $1 "; " } END { for (version in names) print version " { " names[version] "};" }'
 }
 
-[ -w /usr/local/lib ] || exit 0
 # A static build has no libraries.
 libraries=$(ldd "$(command -v ffmpeg)" | awk '$3 ~ /^\// { print $3 }') || exit 0
 unused=$(grep -E "$UNUSED" <<<"$libraries") || exit 0
 needed=$(comm -12 <(symbols --defined-only <<<"$unused") <(grep -vE "$UNUSED" <<<"$libraries" | symbols --undefined-only))
 folder=/usr/local/lib/tritontube-tests/$(cksum <<<"$unused $needed" | cut -d ' ' -f 1)
 if [ ! -e "$folder/unused.so" ]; then
+  [[ "${1:-}" == install && -w /usr/local/lib ]] || exit 0
   mkdir -p "$folder"
   write_versions <<<"$needed" >"$folder/versions"
   write_source <<<"$needed" | cc -shared -fPIC -x c - "-Wl,--version-script=$folder/versions" -o "$folder/draft.$$"

@@ -2,9 +2,11 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![allow(clippy::case_sensitive_file_extension_comparisons, reason = "the service writes its names in lower case")]
 #![allow(clippy::cast_precision_loss, reason = "frame numbers and times are small")]
+#![cfg_attr(not(feature = "system-tests"), allow(dead_code, reason = "the system tests use more of the helpers"))]
 
 mod api;
 mod support;
+#[cfg(feature = "system-tests")]
 mod system;
 
 use std::time::Duration;

@@ -44,7 +44,8 @@ fn encoded_clip(dir: &Path, name: &str, seconds: u32, size: &str, options: &str)
     let picture = format!("testsrc2=size={size}:rate=30:duration={seconds}");
     // The AAC encoder needs more time for a tone than x264 for a small picture, so most clips end in silence.
     // Benchmarks and the clips of five minutes or more are about this time.
-    let tone_seconds = if cfg!(debug_assertions) && seconds < 300 { seconds.min(2) } else { seconds };
+    let is_benchmark = std::env::current_exe().unwrap().ends_with("triton-bench");
+    let tone_seconds = if !is_benchmark && seconds < 300 { seconds.min(2) } else { seconds };
     let tone = format!("sine=frequency=440:duration={tone_seconds},apad=whole_dur={seconds}");
     let mut arguments = vec!["-f", "lavfi", "-i", &picture, "-f", "lavfi", "-i", &tone];
     arguments.extend("-c:v libx264 -pix_fmt yuv420p -c:a aac -shortest".split(' '));

@@ -13,7 +13,7 @@ pub fn cannot_test(reason: &str) {
     assert!(std::env::var_os("CI").is_none_or(|value| value.is_empty()), "CI must run this test, but {reason}");
     let line = format!("NOT TESTED: {}: {reason}\n", std::panic::Location::caller());
     eprint!("{line}");
-    // nextest hides the output of a test that passes, so scripts/test.sh prints this file at its end.
+    // The runner hides the output of a test that passes, so scripts/test.sh prints this file at its end.
     if let Some(folder) = std::env::var_os("TEST_REPORTS") {
         let file = File::options().create(true).append(true).open(Path::new(&folder).join("not-tested.txt"));
         file.unwrap().write_all(line.as_bytes()).unwrap();

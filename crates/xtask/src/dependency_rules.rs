@@ -5,9 +5,10 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate, without the prefix `triton-`, and the crates that it may use outside of its tests.
-const ALLOWED: [(&str, &[&str]); 21] = [
+const ALLOWED: [(&str, &[&str]); 22] = [
     ("api", &[]),
     ("version", &[]),
+    ("shared-features", &[]),
     ("speech-core", &[]),
     ("speech", &["speech-core"]),
     ("parakeet", &["speech-core"]),

@@ -9,6 +9,7 @@ mod embedded_page;
 #[path = "../../../crates/media/tests/media/fixture.rs"]
 pub(crate) mod fixture;
 pub(crate) mod hls_viewer;
+#[cfg(feature = "system-tests")]
 #[allow(dead_code, unreachable_pub, reason = "the tests of the ring use more of it")]
 #[path = "../../../crates/ring/tests/ring/ring_fixture.rs"]
 pub(crate) mod ring_fixture;

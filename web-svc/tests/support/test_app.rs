@@ -1,7 +1,7 @@
 //! The real web service, with its router, SQLite and storage node, in the process of the test.
 //!
-//! The clock, the log and the metrics belong to the whole process, so these tests need nextest, which starts one
-//! process for each test.
+//! The clock, the log and the metrics belong to the whole process, so each test needs its own. Under `cargo test`,
+//! `scripts/isolated_tests.py` starts it.
 
 use std::{fs::File, ops::Deref, os::unix::fs::FileExt as _, sync::OnceLock, time::Duration};
 
@@ -37,7 +37,8 @@ pub(crate) struct TestApp {
 impl TestApp {
     /// Starts an all-in-one service with these arguments of `web-svc`.
     pub(crate) async fn start(arguments: &[&str]) -> Self {
-        assert!(std::env::var_os("NEXTEST").is_some(), "this test needs its own process: use scripts/rust-tests.sh");
+        let is_alone = std::env::args().any(|argument| argument == "--exact");
+        assert!(is_alone, "this test needs its own process: run `cargo test` inside the checkout, or add --exact");
         let site = Site::reserve();
         let given = DEFAULTS.iter().chain(arguments).map(ToString::to_string);
         let arguments = given.chain(site.arguments()).chain([site.node_argument()]).collect();

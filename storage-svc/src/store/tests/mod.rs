@@ -1,5 +1,6 @@
 //! The store on a real disk.
 
+#[cfg(feature = "system-tests")]
 mod crash;
 mod damaged_files;
 mod faults;
@@ -9,6 +10,7 @@ mod model;
 mod open;
 mod orphan_tests;
 mod restart_counts;
+#[cfg_attr(not(feature = "system-tests"), allow(dead_code, reason = "the crash tests use more of it"))]
 mod scripted;
 mod unreadable;
 
