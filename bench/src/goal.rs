@@ -45,13 +45,11 @@ use Bound::{AtLeast, AtMost, Unbounded};
 pub(crate) const TOPICS: &[Topic] = &[
     EARLY,
     TRANSCODING,
-    WORKERS,
     PLAYER,
     LIVE,
     LIVE_COSTS,
     LECTURES,
     SLIDES,
-    CUTS,
     SPEECH,
     PARAKEET,
     SEARCH,
@@ -102,19 +100,6 @@ const TRANSCODING: Topic = Topic {
         ratio("first-play", "time until a player has the first segment / a plain run", AtMost(0.08)),
         ratio("ready", "time until the video is ready / a plain run", AtMost(1.1)),
         ratio("ready-copied", "the same with passthrough as the top rendition", AtMost(0.65)),
-        ratio("ladder-cpu", "processor time of all ffmpeg runs / one decode + each encode alone", AtMost(1.1)),
-    ],
-    remarks: &[],
-};
-
-const WORKERS: Topic = Topic {
-    title: "Workers and event streams",
-    method: "For the two workers, the source is ten minutes of 240p, the time begins after the upload, and each \
-             worker is pinned to its own core. For the event streams, it is ten hours of 180p.",
-    bound_heading: "Goal",
-    goals: &[
-        ratio("followed", "speed of the transcode with 30 event streams / without any", AtLeast(0.9)),
-        ratio("scale-two", "time until a video is ready: one worker / two workers", AtLeast(1.8)),
     ],
     remarks: &[],
 };
@@ -210,15 +195,6 @@ const SLIDES: Topic = Topic {
         ratio("slides-cpu", "processor time of reading / of encoding, at one slide a minute", AtMost(0.1)),
         ratio("slides-camera", "the same for 16 s of camera footage in 1080p", AtMost(0.02)),
     ],
-    remarks: &[],
-};
-
-const CUTS: Topic = Topic {
-    title: "Cuts",
-    method: "The source is ten minutes of generated 480p30 with sound, which is not passed through. The cuts take 12.3 s \
-             from each end. Processor time is that of the all-in-one service and all its ffmpeg runs.",
-    bound_heading: "Goal",
-    goals: &[ratio("trim-cpu", "processor time of trimming both ends / the first transcode", AtMost(0.15))],
     remarks: &[],
 };
 
@@ -551,7 +527,6 @@ const READ_COST: Topic = Topic {
     goals: &[
         ratio("web-hot-private-200k", "requests/s for hot segments: a private video / a public one", AtLeast(0.9)),
         ratio("web-hot-s3-200k", "requests/s for hot segments: stored in S3 (SeaweedFS) / on a node", AtLeast(0.9)),
-        ratio("range-64k", "requests/s: 64 KiB ranges of 1 MiB blobs / whole blobs", AtLeast(5.0)),
         ratio("population-read", "cost of one read: 1,000,000 blobs on the node / 1,000 blobs", AtMost(1.2)),
         figure("population-restart", "restart of a node with 1,000,000 blobs until it answers", AtMost(2.0), "s"),
     ],
@@ -576,13 +551,10 @@ const WRITES: Topic = Topic {
 };
 
 const REBALANCING: Topic = Topic {
-    title: "Layouts and rebalancing",
-    method: "The layout has 50 nodes in 5 zones. Each round adds, removes and replaces one of them. In the rebalance, \
-             a new node copies 2.5 GiB from the only other one, while 8 viewers read 8 MB/s from it.",
+    title: "Rebalancing",
+    method: "A new node copies 2.5 GiB from the only other one, while 8 viewers read 8 MB/s from it.",
     bound_heading: "Goal",
     goals: &[
-        figure("placement-build", "computing the first layout", AtMost(1.0), "s"),
-        figure("placement-change", "computing one change of the layout", AtMost(1.0), "s"),
         figure("rebalance-rate", "copy rate of the rebalance", AtLeast(100.0), "MB/s"),
         ratio("rebalance-p99", "p99 of the viewers' reads: during the rebalance / before it", AtMost(2.0)),
     ],

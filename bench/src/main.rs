@@ -10,7 +10,6 @@ mod harness;
 mod library;
 mod nginx;
 mod process_usage;
-mod replay;
 mod result_tables;
 mod spread;
 mod viewer;

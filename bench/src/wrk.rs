@@ -23,14 +23,12 @@ pub(crate) struct Wrk {
     pub(crate) connections: u32,
     /// The expected length of a response.
     pub(crate) response_bytes: u64,
-    /// The length of the whole content if ranges of `response_bytes` are requested.
-    pub(crate) content_bytes: Option<u64>,
 }
 
 impl Wrk {
     /// Requests whole contents with numbers below `count`.
     pub(crate) fn whole(prefix: String, count: u32, connections: u32, response_bytes: u64) -> Self {
-        Self { prefix, count, step: 1, connections, response_bytes, content_bytes: None }
+        Self { prefix, count, step: 1, connections, response_bytes }
     }
 
     /// Creates the load generator.
@@ -50,7 +48,6 @@ impl Wrk {
             .arg(&self.prefix)
             .arg("--")
             .args([self.count.to_string(), self.step.to_string()])
-            .args([self.response_bytes.to_string(), self.content_bytes.unwrap_or(0).to_string()])
             .output()
             .context("cannot run wrk: scripts/install.sh bench")?;
         let text = String::from_utf8_lossy(&output.stdout);

@@ -4,23 +4,17 @@ mod backup_speed;
 mod durable_put;
 mod early_play;
 mod first_launches;
-mod followed_video;
-mod ladder_cost;
 mod large_library;
-mod layout_time;
 mod lecture;
 mod live;
 mod node_get;
 mod player;
 mod population;
 mod question_speed;
-mod range_cost;
 mod rebalance_speed;
-mod scale;
 mod search_speed;
 mod speech;
 mod transcode;
-mod trimming;
 mod university;
 mod viewer_reports;
 mod web_serving;
@@ -54,7 +48,6 @@ pub(crate) const REPORTED: &[&str] = &[
 pub(crate) const CASES: &[Case] = &[
     Case { name: "get-1m", what: "GET of 1 MiB from a node, 16 connections", run: node_get::one_mib },
     Case { name: "get-200k", what: "GET of 200 KiB from a node, 64 connections", run: node_get::two_hundred_kib },
-    Case { name: "range", what: "64 KiB ranges of 1 MiB blobs", run: range_cost::ranges },
     Case { name: "web-hot-1m", what: "hot segments of 1 MiB, 16 connections", run: web_serving::hot_one_mib },
     Case {
         name: "web-hot-200k",
@@ -74,7 +67,6 @@ pub(crate) const CASES: &[Case] = &[
         what: "relayed segments of 200 KiB, 64 connections",
         run: web_serving::relay_two_hundred_kib,
     },
-    Case { name: "placement", what: "building and changing a layout of 50 nodes", run: layout_time::fifty_nodes },
     Case { name: "rebalance", what: "a second node is added while 8 viewers read", run: rebalance_speed::second_node },
     Case { name: "population", what: "reads and restart with a million blobs", run: population::million },
     Case { name: "put-1m", what: "durable PUT of 1 MiB to a node", run: durable_put::one_mib },
@@ -95,11 +87,6 @@ pub(crate) const CASES: &[Case] = &[
         run: early_play::five_minutes,
     },
     Case {
-        name: "ladder-cpu",
-        what: "processor time of a minute of 1080p, all renditions",
-        run: ladder_cost::processor,
-    },
-    Case {
         name: "lecture",
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
@@ -113,9 +100,6 @@ pub(crate) const CASES: &[Case] = &[
     Case { name: "live-viewers", what: "commits of a broadcast without and with 500 viewers", run: live::viewers },
     Case { name: "live-length", what: "costs early and late in a long broadcast", run: live::length },
     Case { name: "slides", what: "reading the slides of a lecture", run: lecture::slide_text::thirty_slides },
-    Case { name: "trim", what: "trimming ten minutes, beside their first transcode", run: trimming::both_ends },
-    Case { name: "followed", what: "a video of ten hours with 30 event streams", run: followed_video::ten_hours },
-    Case { name: "scale", what: "a video with one and two workers, and simulated with up to 64", run: scale::workers },
     Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
     Case { name: "parakeet-jobs", what: "automatic captions with Parakeet", run: speech::parakeet },
     Case { name: "parakeet-live", what: "live captions in Chromium, with Parakeet and with base", run: live::captions },

@@ -19,12 +19,12 @@ use crate::{
 };
 
 /// The clip: a minute of 1080p at 30 frames per second.
-pub(super) const SECONDS: u32 = 60;
-pub(super) const WIDTH: u32 = 1920;
-pub(super) const HEIGHT: u32 = 1080;
-pub(super) const FRAME_RATE: &str = "30";
+const SECONDS: u32 = 60;
+const WIDTH: u32 = 1920;
+const HEIGHT: u32 = 1080;
+const FRAME_RATE: &str = "30";
 const GOP_FRAMES: u32 = 60;
-pub(super) const AUDIO_OPTIONS: &str = "-c:a aac -b:a 128k";
+const AUDIO_OPTIONS: &str = "-c:a aac -b:a 128k";
 pub(super) const DEADLINE: Duration = Duration::from_secs(900);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -89,7 +89,7 @@ fn plain(bench: &Bench, clip: &Path) -> anyhow::Result<Duration> {
 }
 
 /// An ffmpeg command that reads a clip.
-pub(super) fn ffmpeg(clip: &Path) -> Command {
+fn ffmpeg(clip: &Path) -> Command {
     let mut command = Command::new("ffmpeg");
     command.args(["-hide_banner", "-nostdin", "-v", "error", "-y", "-i"]).arg(clip);
     command
@@ -101,7 +101,7 @@ pub(super) fn default_preset() -> String {
 }
 
 /// The encoder options of a rendition.
-pub(super) fn options(rung: &Rung) -> String {
+fn options(rung: &Rung) -> String {
     format!(
         "-c:v libx264 -profile:v high -sc_threshold 0 -flags +cgop -bf 3 -preset {} -crf 23 -maxrate {} -bufsize {} \
          -g {GOP_FRAMES} -keyint_min {GOP_FRAMES}",
