@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the benchmarks. `bench.sh` runs the reported cases and writes bench/RESULTS.md. `bench.sh --only NAME` prints
+# Runs the benchmarks. `bench.sh` runs all cases and writes bench/RESULTS.md. `bench.sh --only NAME` prints
 # the results of one, `--list --only=` all names, and `--help` all options. WHAT="storage-svc" builds only this program.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
@@ -16,6 +16,7 @@ if grep --quiet '^parakeet' <<<"$cases"; then
   cargo build --release --locked "${packages[@]}" --package triton-parakeet --features triton-parakeet/engine
   scripts/install.sh parakeet
 fi
+if grep --quiet '^web-hot-s3 ' <<<"$cases"; then scripts/install.sh bench-s3; fi
 if grep --quiet '^live-latency ' <<<"$cases"; then scripts/install.sh bench-live; fi
 if grep --quiet --extended-regexp '^(player|early-play|parakeet-live) ' <<<"$cases"; then scripts/install.sh bench-player; fi
 # Debian installs nginx in /usr/sbin, which is not in the PATH of every user.

@@ -11,6 +11,7 @@
 #   install.sh bench-speech  only faster-whisper and the model `base`, for the benchmark of captions
 #   install.sh bench-live    only the browser, the player and the other servers, for the benchmark of live streams
 #   install.sh bench-player  only the browser and the other players, for the benchmark of the player
+#   install.sh bench-s3      only SeaweedFS, for the benchmark of S3
 #   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -288,6 +289,11 @@ if [ "${1:-}" = bench-speech ]; then
   install_packages
   install_python bench/faster-whisper/requirements.txt "$PWD/.run/faster-whisper"
   .run/faster-whisper/bin/python bench/faster-whisper/reference.py prepare .run/whisper-base
+  exit
+fi
+if [ "${1:-}" = bench-s3 ]; then
+  install_seaweedfs
+  command -v weed >/dev/null || fail "please install SeaweedFS or micromamba, and run this again"
   exit
 fi
 if [ "${1:-}" = bench-live ]; then

@@ -1,8 +1,9 @@
 //! The benchmarks. All sides of a comparison are measured in turn on the same machine.
 //!
-//! `make bench` runs the reported cases and writes `bench/RESULTS.md`. `bench/README.md` explains how to add a case.
+//! `make bench` runs the cases and writes `bench/RESULTS.md`. `bench/README.md` explains how to add a case.
 #![expect(clippy::print_stdout, reason = "a command-line tool")]
 
+mod case_outcome;
 mod cases;
 mod corpus;
 mod goal;
@@ -10,7 +11,7 @@ mod harness;
 mod library;
 mod nginx;
 mod process_usage;
-mod result_tables;
+mod results_page;
 mod spread;
 mod viewer;
 mod wrk;
@@ -21,10 +22,10 @@ use anyhow::{Context as _, ensure};
 use clap::Parser;
 
 use crate::{
-    cases::{CASES, Case, LiveOptions, REPORTED, SpeechOptions},
+    cases::{CASES, Case, LiveOptions, SpeechOptions, UNREPORTED},
     harness::Bench,
     library::Library,
-    result_tables::Outcome,
+    results_page::Report,
 };
 
 /// Measures the services against nginx and plain loops, side by side
@@ -36,9 +37,15 @@ struct Cli {
     /// Duration of one measurement, in seconds
     #[arg(long, default_value_t = 1, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     seconds: u64,
-    /// Run the cases whose name contains this text, or all with `--only=`; print the results without writing a file
-    #[arg(long, value_name = "NAME")]
+    /// Run the cases whose name contains one of these texts, or all with `--only=`; print the results without writing a file
+    #[arg(long, value_name = "NAME,...")]
     only: Option<String>,
+    /// With --only, also replace the figures of these cases in the report
+    #[arg(long)]
+    record: bool,
+    /// Instead of measuring, write RESULTS.md again from the recorded figures
+    #[arg(long)]
+    rewrite: bool,
     /// Directory for RESULTS.md
     #[arg(long, default_value = "bench", value_name = "DIR")]
     out: PathBuf,
@@ -57,20 +64,27 @@ struct Cli {
 impl Cli {
     /// The cases to run. Fails if they would put figures of a debug build into the report.
     fn cases(&self, is_debug_build: bool) -> anyhow::Result<Vec<&'static Case>> {
-        if let Some(part) = &self.only {
-            return Ok(CASES.iter().filter(|case| case.name.contains(part.as_str())).collect());
-        }
-        let writes_report = !self.list && self.fill.is_none();
         ensure!(
-            !(writes_report && is_debug_build),
-            "RESULTS.md needs a release build: run `make bench`, or add --only"
+            !(self.writes_report() && is_debug_build),
+            "RESULTS.md needs a release build: run `make bench`, or use --only without --record"
         );
-        Ok(CASES.iter().filter(|case| REPORTED.contains(&case.name)).collect())
+        let is_chosen = |name: &str| match &self.only {
+            Some(parts) => parts.split(',').any(|part| name.contains(part)),
+            None => name != UNREPORTED,
+        };
+        Ok(CASES.iter().filter(|case| is_chosen(case.name)).collect())
+    }
+
+    fn writes_report(&self) -> bool {
+        (self.only.is_none() || self.record) && !self.list && self.fill.is_none()
     }
 }
 
 fn main() -> anyhow::Result<()> {
     let cli = Cli::parse();
+    if cli.rewrite {
+        return Report::read(&cli.out)?.write(&cli.out);
+    }
     // The profile `quick` has no debug assertions either. The services come from the folder of this program.
     let is_in_release = std::env::current_exe()?.parent().is_some_and(|dir| dir.ends_with("release"));
     let chosen = cli.cases(cfg!(debug_assertions) || !is_in_release)?;
@@ -80,20 +94,25 @@ fn main() -> anyhow::Result<()> {
         }
         return Ok(());
     }
+    let mut recorded = cli.writes_report().then(|| Report::read(&cli.out)).transpose()?;
     let bench = Bench::new(cli.rounds, cli.seconds, cli.speech, cli.live)?;
     if let Some(origin) = cli.fill {
         return bench.runtime.block_on(Library::LARGE.fill(&origin)).map(drop);
     }
-    let mut outcome = Outcome::default();
+    let run = results_page::describe_run(&bench);
     for case in chosen {
         println!("\n== {}: {}", case.name, case.what);
-        let more = (case.run)(&bench).with_context(|| format!("the case {}", case.name))?;
-        println!("{}", result_tables::comparisons(&more.comparisons));
-        println!("{}", result_tables::topics(&more.findings));
-        outcome.extend(more);
-    }
-    if cli.only.is_none() {
-        result_tables::write(&cli.out, &bench, &outcome)?;
+        let outcome = (case.run)(&bench).with_context(|| format!("the case {}", case.name))?;
+        let mut own = Report::default();
+        own.record(&run, &outcome);
+        println!("{}", own.excerpt());
+        // A later case may fail.
+        if let Some(report) = &mut recorded
+            && case.name != UNREPORTED
+        {
+            report.record(&run, &outcome);
+            report.write(&cli.out)?;
+        }
     }
     Ok(())
 }
@@ -109,7 +128,12 @@ mod tests {
     }
 
     #[test]
-    fn every_reported_case_exists() {
-        assert_eq!(Cli::parse_from(["bench"]).cases(false).unwrap().len(), REPORTED.len());
+    fn a_debug_build_cannot_record_single_cases() {
+        assert!(Cli::parse_from(["bench", "--only=zip", "--record"]).cases(true).is_err());
+    }
+
+    #[test]
+    fn a_whole_run_has_every_case_with_goals_of_its_own() {
+        assert_eq!(Cli::parse_from(["bench"]).cases(false).unwrap().len(), CASES.len() - 1);
     }
 }

@@ -13,9 +13,9 @@ use triton_testkit::{Program, WebService, clips};
 
 use super::transcode::run;
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     process_usage::peak_resident_bytes,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -25,9 +25,9 @@ use triton_ring::{Ring, RingLimits};
 use triton_testkit::{StorageNode, content};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::{Bench, Load, Sample, Side, compare},
     process_usage,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

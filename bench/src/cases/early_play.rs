@@ -11,8 +11,8 @@ use triton_testkit::{WebService, clips};
 
 use super::transcode::{DEADLINE, default_preset};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
     viewer::{Line, Player, Seen, Viewer, Viewing},
 };

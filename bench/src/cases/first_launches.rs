@@ -9,8 +9,8 @@ use triton_api::rest::lti::route;
 use triton_testkit::{Dialect, Etcd, LearningPlatform, Visit, WebService};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

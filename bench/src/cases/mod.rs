@@ -20,7 +20,7 @@ mod viewer_reports;
 mod web_serving;
 
 pub(crate) use self::{live::LiveOptions, speech::SpeechOptions};
-use crate::{harness::Bench, result_tables::Outcome};
+use crate::{case_outcome::Outcome, harness::Bench};
 
 /// A case that compares several sides.
 pub(crate) struct Case {
@@ -29,20 +29,8 @@ pub(crate) struct Case {
     pub(crate) run: fn(&Bench) -> anyhow::Result<Outcome>,
 }
 
-/// The cases of `RESULTS.md`, which guard the README's figures and the captions. The others run only on request.
-pub(crate) const REPORTED: &[&str] = &[
-    "web-hot-200k",
-    "first-play",
-    "early-play",
-    "player",
-    "live-latency",
-    "speech",
-    "parakeet-jobs",
-    "parakeet-live",
-    "questions-1m",
-    "launches",
-    "etcd-university",
-];
+/// This case has the goals of `questions-1m`, but not its size. It runs only on request, and its figures are only printed.
+pub(crate) const UNREPORTED: &str = "questions-10m";
 
 /// All cases in the order in which they run.
 pub(crate) const CASES: &[Case] = &[

@@ -4,10 +4,10 @@ use anyhow::Context as _;
 use triton_testkit::StorageNode;
 
 use crate::{
+    case_outcome::Outcome,
     corpus::Corpus,
     harness::{Bench, Side, compare},
     nginx::Nginx,
-    result_tables::Outcome,
     wrk::Wrk,
 };
 

@@ -7,8 +7,8 @@ use triton_api::BlobKey;
 use triton_testkit::{StorageNode, content};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::{Bench, Side, compare},
-    result_tables::{Finding, Outcome},
     spread::Spread,
     wrk::Wrk,
 };

@@ -13,9 +13,9 @@ use super::{
     search_speed::{fill_and_index, percentiles},
 };
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     library::{LINE_SECONDS, Library, SHARED_STEP, bilingual::Question},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

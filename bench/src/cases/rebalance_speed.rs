@@ -23,9 +23,9 @@ use triton_api::{
 use triton_testkit::{StorageNode, WebService};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     corpus::Corpus,
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -9,9 +9,9 @@ use tokio::time::sleep;
 use triton_testkit::WebService;
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     library::{Library, speech},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

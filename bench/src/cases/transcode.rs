@@ -13,8 +13,8 @@ use triton_media::{FrameRate, Rung, Settings, ladder};
 use triton_testkit::{WebService, clips};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -18,9 +18,9 @@ use triton_api::{
 use triton_testkit::WebService;
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     library::{self, Library},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

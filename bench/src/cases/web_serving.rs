@@ -14,10 +14,10 @@ use triton_s3::S3Settings;
 use triton_testkit::{EtcdCertificates, Program, S3Server, StorageNode, WebService, clips, content, free_port};
 
 use crate::{
+    case_outcome::Outcome,
     corpus::Corpus,
     harness::{Bench, Side, compare},
     nginx::Nginx,
-    result_tables::Outcome,
     wrk::Wrk,
 };
 

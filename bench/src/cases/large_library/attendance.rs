@@ -12,8 +12,8 @@ use triton_testkit::WebService;
 
 use super::{NO_ENCODING, sign_up, video, write_records};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

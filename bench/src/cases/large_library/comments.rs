@@ -14,8 +14,8 @@ use triton_testkit::WebService;
 
 use super::{NO_ENCODING, sign_up, stored_bytes, video, write_records};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -15,9 +15,9 @@ use super::{
     write_records,
 };
 use crate::{
+    case_outcome::{Finding, Outcome},
     cases::search_speed::percentiles,
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -26,11 +26,11 @@ use triton_testkit::{Etcd, WebService, clips};
 
 use super::{search_speed::percentiles, transcode::run};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     library::speech,
     process_usage::cpu_time,
     process_usage::{peak_resident_bytes, resident_bytes},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -12,8 +12,8 @@ use triton_testkit::WebService;
 
 use super::{NO_ENCODING, PASSWORD, post, sign_up, stored_bytes, write_records};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

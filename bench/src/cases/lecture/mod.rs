@@ -15,9 +15,9 @@ use triton_testkit::{WebService, eventually};
 
 use super::transcode::{DEADLINE, default_preset, upload_until_it_plays};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     process_usage::{descendant_peak_bytes, ended_children_cpu_time},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 use sources::{LECTURE_SECONDS, SHORT_SECONDS};

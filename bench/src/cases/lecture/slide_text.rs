@@ -8,10 +8,10 @@ use triton_testkit::{SlideShow, WebService};
 
 use super::{name, sources};
 use crate::{
+    case_outcome::{Finding, Outcome},
     cases::transcode::{DEADLINE, default_preset},
     harness::Bench,
     process_usage::{cpu_time, ended_children_cpu_time},
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

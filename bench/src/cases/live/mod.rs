@@ -10,8 +10,8 @@ use triton_testkit::{WebService, rtmp_argument};
 
 use super::transcode::default_preset;
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

@@ -8,8 +8,8 @@ use anyhow::{Context as _, ensure};
 
 use self::served_video::{Round, ServedVideo};
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
-    result_tables::{Finding, Outcome},
     spread::Spread,
     viewer::{Line, Seen, Viewing},
 };

@@ -17,9 +17,9 @@ pub(crate) use self::material::{LECTURE, Material, PARAKEET, SpeechOptions};
 use self::material::{MODEL, reference};
 use super::transcode::DEADLINE;
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     process_usage,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 

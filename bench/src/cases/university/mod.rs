@@ -9,9 +9,9 @@ use anyhow::{Context as _, ensure};
 use triton_testkit::{Etcd, EtcdOptions, Program, free_port};
 
 use crate::{
+    case_outcome::{Finding, Outcome},
     harness::Bench,
     process_usage,
-    result_tables::{Finding, Outcome},
     spread::Spread,
 };
 
