@@ -7,6 +7,9 @@ use std::{
 
 use tempfile::TempDir;
 
+/// The encoder of audio reads two channels of 48,000 floats.
+const SAMPLE_BYTES_PER_S: u32 = 2 * 48_000 * 4;
+
 /// Runs the installed program, but waits while it is paused. The service needs `--sandbox off` and this `PATH`.
 #[derive(Debug)]
 pub struct PausableProgram {
@@ -18,22 +21,29 @@ pub struct PausableProgram {
 impl PausableProgram {
     /// Creates an ffprobe. It is not paused.
     pub fn ffprobe() -> Self {
-        Self::install("ffprobe", "*")
+        Self::install("ffprobe", "*", "hold;")
     }
 
     /// Creates an ffmpeg whose pauses affect only the chunks of ladders. It is not paused.
     pub fn ladder() -> Self {
-        Self::install("ffmpeg", "*-keyint_min*")
+        Self::install("ffmpeg", "*-keyint_min*", "hold;")
     }
 
-    /// Only runs whose arguments match the shell's `pattern` can pause.
-    fn install(name: &str, pattern: &str) -> Self {
+    /// Creates an ffmpeg whose pauses affect only the encoding of audio, after about this time of it. It is not paused.
+    pub fn audio_after(seconds: u32) -> Self {
+        let bytes = seconds * SAMPLE_BYTES_PER_S;
+        Self::install("ffmpeg", "*pipe:0*aac_low*", &format!("{{ head -c {bytes}; hold; cat; }} |"))
+    }
+
+    /// Only runs whose arguments match the shell's `pattern` can pause. Their command follows `prefix`, in which
+    /// `hold` waits for the end of the pause.
+    fn install(name: &str, pattern: &str, prefix: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let (program, installed) = (dir.path().join(name), std::env::var("PATH").unwrap());
         let script = format!(
             "#!/bin/sh\nPATH='{installed}' dir='{}'\ncase \"$*\" in {pattern}) ;; *) exec {name} \"$@\" ;; esac\n\
-             if [ -e \"$dir/paused\" ]; then : >\"$dir/runs/$$\"; fi\n\
-             while [ -e \"$dir/paused\" ]; do sleep 0.1; done\nexec {name} \"$@\"\n",
+             hold() {{ if [ -e \"$dir/paused\" ]; then : >\"$dir/runs/$$\"; fi\n\
+             while [ -e \"$dir/paused\" ]; do sleep 0.1; done; }}\n{prefix} exec {name} \"$@\"\n",
             dir.path().display()
         );
         fs::write(&program, script).unwrap();

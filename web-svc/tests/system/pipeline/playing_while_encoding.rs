@@ -2,7 +2,7 @@
 
 use triton_api::rest::video::{FailureCause, Video, VideoState};
 use triton_metadata::records::VideoRecord;
-use triton_testkit::{WebService, clips, eventually};
+use triton_testkit::{PausableProgram, WebService, clips, eventually};
 
 use crate::{READY_DEADLINE, support::hls_viewer::Viewer};
 
@@ -76,18 +76,28 @@ async fn video_plays_after_its_first_chunk_and_listed_segments_never_change() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn final_audio_of_a_long_video_answers_as_soon_as_that_is_playable() {
-    const LONG_SECONDS: u32 = 120;
+async fn long_video_plays_before_all_of_its_audio_is_encoded() {
+    const LONG_SECONDS: u32 = 60;
+    const ENCODED_SECONDS: u32 = 40;
     let dir = tempfile::tempdir().unwrap();
-    let clip = clips::clip(dir.path(), "long.mp4", LONG_SECONDS, "64x36");
-    let web = WebService::start(&["--transcode-slots", "1"]).await;
+    let clip = dir.path().join("long.mp4");
+    // Silence is so small that it would stay in the buffer of the paused encoder.
+    let input =
+        format!("-f lavfi -i testsrc2=size=64x36:rate=30 -f lavfi -i anoisesrc -t {LONG_SECONDS} -preset ultrafast");
+    clips::generate(&clip, &input.split(' ').collect::<Vec<_>>());
+    let encoder = PausableProgram::audio_after(ENCODED_SECONDS);
+    encoder.pause();
+    let arguments = ["--transcode-slots", "1", "--sandbox", "off"];
+    let web = WebService::start_with(&arguments, |program| program.env("PATH", &encoder.path)).await;
     let id = web.upload(&clip).await.id;
     eventually(READY_DEADLINE, || async { web.client().video(id).await.unwrap().playable }).await;
-    // Some audio segments are already listed.
     let audio = format!("/media/{id}/1/audio-0/index.m3u8");
     let started = web.text(&audio).await;
     let listed = segments(&started);
-    assert!(listed > 0, "{started}");
+    assert!((1..=(ENCODED_SECONDS / SEGMENT_SECONDS) as usize + 1).contains(&listed), "{started}");
+    assert!(started.contains("#EXT-X-PLAYLIST-TYPE:EVENT") && !started.contains("#EXT-X-ENDLIST"), "{started}");
+
+    encoder.resume();
     let ready = web.ready(id, READY_DEADLINE).await;
     assert_eq!(ready.state, VideoState::Ready, "{ready:?}");
     let complete = web.text(&audio).await;
