@@ -1,6 +1,7 @@
 /** Recording with Chromium's fake devices. */
 
 import { readFile } from 'node:fs/promises';
+import { controlTimes, recordControl } from './support/control-recording.mjs';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { expectStart, untilLoaded } from './support/playback.mjs';
@@ -136,7 +137,7 @@ test('the server ends a recording during a long outage, but not during a long pa
 
 test('the recording of a killed tab becomes a video that lacks at most the last three seconds', async ({ installation, openSession }) => {
   await installation.startWeb();
-  const { id, sent } = await recordUntilKilled(installation);
+  const { id, sent, recorded_ms } = await recordUntilKilled(installation);
   expect(sent.piece_ms).toBeLessThanOrEqual(LOSS_MAX_MS);
   const session = await openSession();
   expect((await getVideo(session, id)).state).toBe('uploading');
@@ -148,7 +149,9 @@ test('the recording of a killed tab becomes a video that lacks at most the last 
     await installation.round(JANITOR);
     expect((await getVideo(session, id)).state).not.toBe('uploading');
   }).toPass();
-  expect((await checkedVideo(session, id)).audience.withheld).toBe('draft');
+  const video = await checkedVideo(session, id);
+  expect(video.audience.withheld).toBe('draft');
+  expect(recorded_ms - video.duration_ms, `the loss of ${recorded_ms} ms`).toBeLessThanOrEqual(LOSS_MAX_MS);
   expect((await original(session, id)).length).toBeGreaterThanOrEqual(sent.confirmed_bytes);
   await session.visit(`/v/${id}`);
   await untilLoaded(session.page);
@@ -261,26 +264,41 @@ async function stop(page) {
   return page.url().split('/').pop();
 }
 
-/** Kills a recording tab after the server has confirmed two pieces. Returns the id of the video, and the counts of that moment. */
+/** Kills a tab in the middle of its third piece. Returns the id of the video, the counts, and the length of the control. */
 async function recordUntilKilled(installation) {
   const browser = await openPlainBrowser();
   try {
     const { page } = browser;
+    await recordControl(page);
     await countBytes(page);
+    await silenceInThirdPiece(page);
     await page.goto(`${installation.url}/record`);
     await preview(page, 'Camera');
     const id = await start(page);
-    let sent;
-    await expect(async () => {
-      sent = await counts(page);
-      expect(sent.pieces).toBeGreaterThanOrEqual(2);
-      expect(sent.confirmed_bytes).toBe(sent.recorded_bytes);
-    }).toPass();
+    const control_s = await controlTimes(page, installation.dir);
+    const sent = await counts(page);
     await browser.killTabs();
-    return { id, sent };
+    return { id, sent, recorded_ms: control_s.at(-1) * 1000 };
   } finally {
     await browser.close();
   }
+}
+
+/** On a busy machine, the kill comes late. So the tab itself ends the control, and from that moment sends no further request. */
+function silenceInThirdPiece(page) {
+  return page.addInitScript(() => {
+    const silence = () => {
+      window.fetch = () => new Promise(() => {});
+      window.endControl();
+    };
+    const { start } = MediaRecorder.prototype;
+    MediaRecorder.prototype.start = function (piece_ms) {
+      start.call(this, piece_ms);
+      this.addEventListener('dataavailable', () => {
+        if (window.recorderCounts.pieces === 2) setTimeout(silence, piece_ms / 2);
+      });
+    };
+  });
 }
 
 async function expectRefusal(session, source, text) {
