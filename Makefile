@@ -65,7 +65,7 @@ compose-test: ## Build the images, start the cluster, play a video through it, a
 	@scripts/compose.sh test
 
 openapi: ## Regenerate openapi/*.json from the code, and lint them
-	cargo xtask openapi
+	TRITON_PAGE_IS_BUILT=1 cargo xtask openapi
 	@scripts/lint-openapi.sh
 
 pictures: ## Make the pictures of the manual from the real product, with generated lessons

@@ -25,7 +25,7 @@ readonly TEST_SPEECH_MODEL="$PWD/.run/whisper-tiny"
 readonly TOOLS="$PWD/.run/bin"
 # The directories may not exist yet: a script can call scripts/install.sh first, and these programs afterwards.
 PATH="$NODE_PREFIX/node_modules/.bin:$PATH:$TOOLS"
-[ ! -d "$HOME/.cargo/bin" ] || PATH="$PATH:$HOME/.cargo/bin"
+[ ! -d "${HOME:-}/.cargo/bin" ] || PATH="$PATH:$HOME/.cargo/bin"
 export PATH
 
 # shellcheck disable=SC2034 # the scripts that source this use it

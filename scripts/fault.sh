@@ -5,6 +5,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 scripts/install.sh system
+scripts/ui.sh
 [ "$(id -u)" -eq 0 ] || say "Not root: cannot mount separate disks, so the faults that need them are skipped"
 say "Building"
 # This build keeps its debug assertions. Without optimisation, two processors are so busy that reads take too long.

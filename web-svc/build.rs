@@ -15,7 +15,7 @@ fn main() {
     println!("cargo::rustc-env=OPT_LEVEL={}", env::var("OPT_LEVEL").unwrap_or_default());
     println!("cargo::rerun-if-env-changed={PAGE_IS_BUILT}");
     // On another system, triton-api stops the build.
-    if env::var_os(PAGE_IS_BUILT).is_some() || !cfg!(target_os = "linux") {
+    if env::var_os(PAGE_IS_BUILT).is_some() || is_clippy() || !cfg!(target_os = "linux") {
         return;
     }
     if let Err(reason) = update_page() {
@@ -23,6 +23,10 @@ fn main() {
             println!("cargo::error={line}");
         }
     }
+}
+
+fn is_clippy() -> bool {
+    env::var_os("RUSTC_WORKSPACE_WRAPPER").is_some_and(|wrapper| PathBuf::from(wrapper).ends_with("clippy-driver"))
 }
 
 fn update_page() -> Result<(), String> {
@@ -40,7 +44,7 @@ fn update_page() -> Result<(), String> {
 fn run_script(arguments: &[&str]) -> Result<String, String> {
     match Command::new("bash").arg("../scripts/ui.sh").args(arguments).output() {
         Ok(output) if output.status.success() => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
-        Ok(output) => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
+        Ok(output) => Err(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()),
         Err(error) => Err(format!("cannot run scripts/ui.sh: {error}")),
     }
 }
