@@ -2,6 +2,7 @@
 # Runs the media tests with Debian 13's ffmpeg 7.1, which the containers ship: cargo builds the tests here, and a container
 # with that ffmpeg runs them. Arguments go to nextest, such as a part of a test's name.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+TEST_PROFILE=dev
 source scripts/tiers.sh
 
 scripts/install.sh test

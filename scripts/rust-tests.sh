@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # `rust-tests.sh FILTER [OPTION...]` builds and runs the Rust tests that a filter of nextest selects. Options go to nextest.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
+TEST_PROFILE=dev
 source scripts/tiers.sh
 
 [ $# -gt 0 ] || fail "usage: rust-tests.sh 'test(NAME)' [OPTION...]"
@@ -8,6 +9,7 @@ scripts/install.sh nextest
 scripts/ui.sh
 if [[ ! " ${*:2} " =~ \ --(lib|bins?|tests?)[\ =] ]]; then
   # Without a choice of targets, the tests may need any of our programs.
+  scripts/install.sh speech
   cargo build "${WORKSPACE[@]}" "${ALL_TARGETS[@]}"
   set -- "$@" "${ALL_TARGETS[@]}"
 fi

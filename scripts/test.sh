@@ -30,6 +30,7 @@ readonly STAGES=(
   'test-system checkers 120'
   'test-release build-release 0'
   'test-release translations 0'
+  'test-release first-commands 0'
   'test-release containers 0'
   'test-release package 0'
   'test-release schemathesis 0'
@@ -139,6 +140,13 @@ stage_translations() {
   npm --prefix web-svc/ui run --silent messages
   (cd web-svc/ui && npx vitest run languages)
   scripts/rust-tests.sh "($RUST_TESTS) & test(/^api::languages::/)" --test web
+}
+
+# The other stages have the feature `system-tests`, which the commands of a new user lack.
+stage_first_commands() {
+  unset TEST_PROFILE RUSTC_WORKSPACE_WRAPPER
+  TEST_REPORTS=$(mktemp -d -p "$PWD/test-output") make test
+  cargo test --locked
 }
 
 stage_containers() {
@@ -258,6 +266,8 @@ trap 'python3 scripts/run_summary.py "$TEST_REPORTS" || true' EXIT
 
 # The build needs its compilers, also if `make test` has not run before.
 [[ " $* " != *" test-system "* || " $* " == *" test "* ]] || scripts/install.sh test
+# whisper.cpp is compiled while the other packages are installed.
+[[ ! " $* " =~ \ (test|build)-system\  ]] || scripts/install.sh speech
 beside=()
 for row in "${STAGES[@]}"; do
   read -r tier stage budget manner <<<"$row"
