@@ -8,12 +8,17 @@ readonly LOG=.run/triton-speech.log
 # The first page comes first, even if the server needs this long to start.
 readonly START_SECONDS=120
 
+# Cargo locks its folder, and `make test` must not wait for a build that gets only idle processors.
+readonly BUILD=$TARGET/speech FOLDER=${PROFILE/dev/debug}
+
+ENGINES=("$BUILD/$FOLDER/triton-speech")
 PACKAGES=(--package triton-speech)
 # The second engine takes another five minutes, so it is built only if it is needed.
 if [ "${TRITON_SPEECH_MODEL:-}" = parakeet ] || grep -qs '"parakeet' "${TRITON_SPEECH_MODEL:-auto}/config.json"; then
   PACKAGES+=(--package triton-parakeet --features triton-parakeet/engine)
+  ENGINES+=("$BUILD/$FOLDER/triton-parakeet")
 fi
-readonly PACKAGES
+readonly PACKAGES ENGINES
 
 server_runs() { grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$SERVER_PID/status"; }
 
@@ -24,14 +29,14 @@ build() {
   # An interrupted installation would leave the package manager broken, so this short step may finish.
   nice -n 19 scripts/install.sh speech || return
   # `timeout` passes a signal on to all compilers.
-  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked "${PACKAGES[@]}" &
+  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked --target-dir "$BUILD" "${PACKAGES[@]}" &
   builder=$!
   trap 'kill "$builder"; exit' HUP TERM
   while kill -0 "$builder" 2>/dev/null; do
     server_runs || kill "$builder"
     sleep 0.1
   done
-  wait "$builder"
+  wait "$builder" && ln --force --target-directory "$TARGET/$FOLDER" "${ENGINES[@]}"
 }
 
 wait_until "$START_SECONDS" has_started_or_ended || true
