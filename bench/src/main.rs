@@ -110,6 +110,9 @@ fn main() -> anyhow::Result<()> {
         if let Some(report) = &mut recorded
             && case.name != UNREPORTED
         {
+            // JSON has no other numbers, so the file would become unreadable.
+            let is_finite = outcome.findings.iter().all(|one| one.value.low.is_finite() && one.value.high.is_finite());
+            ensure!(is_finite, "a figure of the case {} is not a finite number", case.name);
             report.record(&run, &outcome);
             report.write(&cli.out)?;
         }
