@@ -10,7 +10,7 @@ for program; do
     exit 1
   }
   if LC_ALL=C grep --quiet --extended-regexp "$HOOKS" "$program"; then
-    echo "error: $program has hooks for tests. Build it without the feature system-tests" >&2
+    echo "error: $program has hooks for tests. Build it without the feature system-tests, as 'make package' and 'scripts/test.sh package' do" >&2
     exit 1
   fi
 done

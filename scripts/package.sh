@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a Debian package and a tarball of the optimised programs. These variables change that:
-#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl, triton-speech, triton-parakeet and xtask to use, such as target/debug
+#   PROGRAMS           a folder with web-svc, storage-svc, tritonctl, triton-speech, triton-parakeet and xtask to use, such as target/release
 #   DIST               the folder for the two files; the default is dist
 #   SOURCE_DATE_EPOCH  the time in the version, which makes later packages upgrades; the default is that of the commit
 #   MAINTAINER         the name and the e-mail address in the package
