@@ -43,6 +43,11 @@ impl Program {
         Self::at(path, log)
     }
 
+    /// Returns true if the program's file has this text, such as the name of a variable.
+    pub fn contains(&self, text: &str) -> bool {
+        Command::new("grep").env("LC_ALL", "C").args(["-qF", text]).arg(&self.path).status().unwrap().success()
+    }
+
     /// Runs another file instead, such as a copy of the program.
     #[must_use]
     pub fn moved_to(self, path: impl Into<PathBuf>) -> Self {

@@ -75,7 +75,7 @@ impl SeedResult {
 
     /// The command that repeats this run.
     pub fn command(&self) -> String {
-        format!("target/debug/fault --seed {} --scenario {}", self.seed, self.scenario)
+        format!("scripts/test.sh build-system && target/debug/fault --seed {} --scenario {}", self.seed, self.scenario)
     }
 }
 

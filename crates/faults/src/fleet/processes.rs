@@ -133,6 +133,11 @@ async fn start_etcd(members: usize) -> anyhow::Result<(Option<Etcd>, Vec<Proxy>)
 impl Processes {
     /// Starts everything and waits until it is ready. The programs must have been built before.
     pub async fn start(options: &ProcessesOptions) -> anyhow::Result<Self> {
+        // Without the hook, no step would fail, and the run would prove less than its report says.
+        for name in ["web-svc", "storage-svc"] {
+            let has_hook = Program::ours(name, "/dev/null").contains(FAIL_FILE);
+            anyhow::ensure!(has_hook, "{name} lacks the feature system-tests: run `scripts/test.sh build-system`");
+        }
         let step_dir = tempfile::tempdir().context("no directory for migration steps")?;
         let fail_file = fail_file(&step_dir);
         let adapt = |program: Program, clock: &Clock| {
