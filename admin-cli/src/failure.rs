@@ -95,7 +95,8 @@ fn with_advice(problem: &Problem) -> String {
         }
         _ => return problem.detail.clone(),
     };
-    format!("{}. {advice}", problem.detail.trim_end_matches('.'))
+    let stop = if problem.detail.ends_with(['.', '?']) { "" } else { "." };
+    format!("{}{stop} {advice}", problem.detail)
 }
 
 #[cfg(test)]
