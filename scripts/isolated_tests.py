@@ -70,6 +70,8 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
 def read_programs(artifacts: Path) -> list[Program]:
     messages = [json.loads(line) for line in artifacts.read_text().splitlines()]
     tests = [message for message in messages if message.get("executable") and message["profile"]["test"]]
+    # `--lib` also builds the targets with `test = false`, which `cargo test` leaves out.
+    tests = [test for test in tests if test["target"]["test"]]
     programs = [Program(test["executable"], Path(test["manifest_path"]).parent) for test in tests]
     return sorted(programs, key=lambda program: program.file)
 
