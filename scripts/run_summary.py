@@ -43,7 +43,7 @@ def main(folder: Path) -> None:
     for tier in tiers:
         of_tier = [stage for stage in stages if stage.tier == tier]
         for stage in of_tier:
-            print_row(f"  {stage.name}", [stage], stage.budget_s, "beside the build" if stage.is_beside else "")
+            print_row(f"  {stage.name}", [stage], stage.budget_s, "in parallel" if stage.is_beside else "")
         print_row(tier, of_tier, budget_of(of_tier))
     if len(tiers) > 1:
         print_row("total", stages, budget_of(stages))

@@ -15,9 +15,9 @@ readonly STAGES=(
   'test page 60 beside'
   'test build 870'
   'test unit 120'
+  'test hooks 5 beside'
+  'test commands 90 beside'
   'test api 135'
-  'test hooks 5'
-  'test commands 20'
   'test journey 30'
   'test-system install-system 180 beside'
   'test-system build-system 210'
@@ -231,7 +231,7 @@ run_stage() {
   [[ "$2" != install* && "$2" != build* ]] || return "$status"
 }
 
-# Checks and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
+# Checks, commands and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
 run_beside() {
   local row
   # shellcheck disable=SC2086 # a row has several words
@@ -275,7 +275,7 @@ for row in "${STAGES[@]}"; do
   if [ "$manner" = beside ]; then
     beside+=("$row")
     continue
-  elif [[ "$stage" =~ ^(clippy|build|build-system)$ ]]; then
+  elif [[ "$stage" =~ ^(clippy|build|api|build-system)$ ]]; then
     # Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
     run_beside >&2 | run_stage "$tier" "$stage" "$budget"
   else
