@@ -10,6 +10,7 @@ say "Building"
 packages=(--package triton-bench)
 for service in "${services[@]}"; do packages+=(--package "$service"); done
 cargo build --release --locked "${packages[@]}"
+[[ ! " $* " =~ \ --(list|help|rewrite)\  ]] || exec "$TARGET/release/triton-bench" "$@"
 cases=$("$TARGET/release/triton-bench" --list "$@")
 if grep --quiet '^speech ' <<<"$cases"; then scripts/install.sh bench-speech; fi
 if grep --quiet '^parakeet' <<<"$cases"; then
