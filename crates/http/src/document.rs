@@ -1,8 +1,11 @@
 //! The common parts of the services' OpenAPI documents.
 
-use std::collections::HashSet;
+use std::{
+    collections::HashSet,
+    sync::{Arc, LazyLock},
+};
 
-use axum::{Router, routing::get};
+use axum::{Json, Router, response::IntoResponse as _, routing::get};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use serde_json::Value;
 use triton_api::{Problem, rest::problem::PROBLEM_JSON, secret::SIGNATURE_HEADER};
@@ -181,14 +184,21 @@ fn operations(item: &mut PathItem) -> impl Iterator<Item = &mut Operation> {
 }
 
 /// Serves Swagger UI at `/docs` and the document at `/openapi.json`. The page loads nothing from other hosts.
-pub fn docs(mut document: OpenApi) -> Router {
-    // Clients resolve this against the document's address, so it is right under every name and behind proxies.
-    document.servers = Some(vec![ServerBuilder::new().url("/").description(Some("This service.")).build()]);
+///
+/// The first request for the document calls `assemble`, because that would be a large part of every start.
+pub fn docs(assemble: impl FnOnce() -> OpenApi + Send + 'static) -> Router {
+    let document = Arc::new(LazyLock::new(|| {
+        let mut document = assemble();
+        // Clients resolve this against the document's address, so it is right under every name and behind proxies.
+        document.servers = Some(vec![ServerBuilder::new().url("/").description(Some("This service.")).build()]);
+        document
+    }));
     let script = |text: &'static str| {
         get(move || std::future::ready(([(CONTENT_TYPE, "text/javascript"), (CACHE_CONTROL, "no-cache")], text)))
     };
-    let page: Router = SwaggerUi::new("/docs").url("/openapi.json", document).into();
-    page.route("/docs/swagger-initializer.js", script(include_str!("../swagger/swagger-initializer.js")))
+    let page: Router = SwaggerUi::new("/docs").into();
+    page.route("/openapi.json", get(move || std::future::ready(Json(LazyLock::force(&document)).into_response())))
+        .route("/docs/swagger-initializer.js", script(include_str!("../swagger/swagger-initializer.js")))
         .route("/docs/sign-request.mjs", script(include_str!("../swagger/sign-request.mjs")))
         .route("/docs/blake3.mjs", script(include_str!("../swagger/blake3.mjs")))
 }

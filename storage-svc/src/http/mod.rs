@@ -78,8 +78,8 @@ fn router(node: Node, guard: Guard, site: &SiteGuard) -> Router {
     let (blobs, document) = signed_routes().with_state(node.clone()).split_for_parts();
     let blobs = blobs.route_layer(middleware::from_fn_with_state(node.clone(), track_request));
     let (public, public_document) = health_routes::routes(node_status::readiness(node)).split_for_parts();
-    let document = finish(document.merge_from(public_document));
-    let router = guard.protect(blobs).merge(public).merge(document::docs(document));
+    let docs = document::docs(|| finish(document.merge_from(public_document)));
+    let router = guard.protect(blobs).merge(public).merge(docs);
     layers::layers(site.protect(router), NAME)
 }
 

@@ -49,11 +49,11 @@ pub(crate) fn service(
     if let Some(https) = &https {
         service = https.guard_metrics(service, &accounts).merge(https.routes(player.store.clone()));
     }
-    let document = assemble(document, [media_document, admin_document, service_document]);
+    let docs = document::docs(|| assemble(document, [media_document, admin_document, service_document]));
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
     let page = site::routes::page::page.with_state(Arc::clone(&player));
-    let router = open.merge(admin).merge(service).merge(document::docs(document)).fallback_service(page);
+    let router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
     let service = Service::from(router).with_fast_path(guard, NAME, video::route::MEDIA_FILE, move |uri, headers| {

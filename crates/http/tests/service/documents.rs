@@ -12,7 +12,7 @@ async fn document_and_swagger_ui_need_no_other_server() {
     let readiness = Readiness::new(async || Ok(()));
     let (router, document) =
         OpenApiRouter::with_openapi(base).merge(health_routes::routes::<()>(readiness)).split_for_parts();
-    let service = Service::start(router.merge(document::docs(document::finish(document)))).await;
+    let service = Service::start(router.merge(document::docs(|| document::finish(document)))).await;
 
     let document: serde_json::Value = service.get("/openapi.json").await.json().await.unwrap();
     assert_eq!(document["openapi"], "3.1.0");
