@@ -84,7 +84,7 @@ stage_hooks() {
   done
 }
 
-stage_commands() { with_quick_ffmpeg scripts/readme.sh; }
+stage_commands() { with_quick_ffmpeg with_one_priority scripts/readme.sh; }
 
 stage_journey() { playwright_test journey --project journey; }
 
