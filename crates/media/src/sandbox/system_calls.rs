@@ -65,6 +65,9 @@ const REFUSED: &[i64] = &[
     libc::SYS_removexattr,
     libc::SYS_lremovexattr,
     libc::SYS_fremovexattr,
+    SETXATTRAT,
+    REMOVEXATTRAT,
+    FILE_SETATTR,
     // Listening for connections.
     libc::SYS_bind,
     libc::SYS_listen,
@@ -138,6 +141,11 @@ const REFUSED_LEGACY: &[i64] = &[];
 
 /// Added in Linux 6.6, with the same number on every processor. The `libc` crate lacks it for some of them.
 const FCHMODAT2: i64 = 452;
+/// The same for Linux 6.13.
+const SETXATTRAT: i64 = 463;
+const REMOVEXATTRAT: i64 = 466;
+/// The same for Linux 6.17.
+const FILE_SETATTR: i64 = 469;
 /// On x86-64, every call exists a second time with this bit in its number (the x32 ABI).
 const X32_BIT: u32 = 0x4000_0000;
 
