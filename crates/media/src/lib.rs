@@ -97,7 +97,7 @@ pub struct Settings {
     pub ffmpeg: PathBuf,
     /// The `ffprobe` program.
     pub ffprobe: PathBuf,
-    /// Threads of one ffmpeg run for decoding, and for each encoder; 0 lets ffmpeg take every core.
+    /// Threads of one ffmpeg run for decoding, and for each encoder; 0 takes every core. At most eight are used.
     pub threads: u32,
     /// The memory for all encodings of video together, in bytes. An encoding that does not fit waits for others to end.
     pub encoding_bytes_max: u64,
@@ -194,6 +194,8 @@ impl Default for Limits {
 
 /// The maximum number of chosen posters and logos that are made at the same time. One can need some hundred megabytes.
 const CHOSEN_POSTERS_MAX: usize = 2;
+/// The stacks and buffers of more threads would exceed [`Limits::memory_bytes_max`] for 4K.
+const THREADS_MAX: u32 = 8;
 /// The niceness of background work, which is the highest one.
 const NICENESS_MAX: i32 = 19;
 /// The niceness of early audio, which has little work but only one thread, and that of the early video after a jump.
@@ -211,7 +213,11 @@ impl Pipeline {
     /// # Errors
     /// [`PipelineError::Environment`] if ffmpeg or ffprobe is missing or too old, cannot encode H.264 and AAC, or cannot
     /// encode AV1 although [`Settings::av1`] asks for it.
-    pub async fn detect(settings: Settings) -> Result<Self, PipelineError> {
+    pub async fn detect(mut settings: Settings) -> Result<Self, PipelineError> {
+        if settings.threads == 0 {
+            settings.threads = u32::try_from(processors()).unwrap_or(THREADS_MAX);
+        }
+        settings.threads = settings.threads.min(THREADS_MAX);
         let tools = Toolchain::detect(&settings.ffmpeg, &settings.ffprobe, &settings.sandbox).await?;
         if settings.av1 && !tools.av1 {
             let message = format!(

@@ -203,6 +203,7 @@ fn spawn(input: Stdio, invocation: &Invocation) -> Result<Child, RunError> {
         .env("PATH", std::env::var_os("PATH").unwrap_or_else(|| "/usr/bin:/bin".into()))
         .envs([("LC_ALL", "C"), ("SVT_LOG", "1")]) // SVT-AV1 would fill the standard error with its settings.
         .env("OMP_THREAD_LIMIT", "1") // The threads of tesseract mostly wait for each other.
+        .env("MALLOC_ARENA_MAX", "8") // Each arena takes 64 MiB of address space, and the default is eight per core.
         .stdin(input)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
