@@ -14,11 +14,11 @@ use crate::{
     Chunk, Encoded, FrameRate, Grid, INIT_FILE, Pipeline, PipelineError, Plan, Presentation, RenditionName,
     RenditionOutput, Rung, Source,
     encode::{
-        segmenter::write_file,
+        segmenter::write_chunk,
         video_encoder::{EncodeTask, Encoder},
     },
     ffmpeg::runner::private_directory,
-    package::fragment::{FragmentError, FragmentedTrack, unexpected},
+    package::fragment::{FragmentError, FragmentedTrack, total_ticks, unexpected},
     segment_file,
 };
 
@@ -169,18 +169,13 @@ fn segments(
     rate: FrameRate,
 ) -> Result<RenditionOutput, FragmentError> {
     let mut track = FragmentedTrack::open(path)?;
-    if track.samples.len() as u64 != chunk.frames() {
-        return Err(unexpected(format!("{} frames instead of {}", track.samples.len(), chunk.frames())));
+    let frames = total_ticks(&track.samples) / u64::from(rate.frame_ticks());
+    if frames != chunk.frames() {
+        return Err(unexpected(format!("{frames} frames instead of {}", chunk.frames())));
     }
     let folder = path.with_extension("");
     std::fs::create_dir(&folder)?;
-    let (mut segments, mut first) = (Vec::new(), 0_usize);
-    for (number, frames) in (chunk.first_segment..).zip(&chunk.segments) {
-        let samples = first..first + *frames as usize;
-        let start_ticks = (chunk.start_frame + first as u64) * u64::from(rate.frame_ticks());
-        first = samples.end;
-        segments.push(write_file(&mut track, &folder, samples, number, start_ticks, rate.frame_ticks())?);
-    }
+    let segments = write_chunk(&mut track, &folder, chunk, rate)?;
     std::fs::remove_file(path)?;
     Ok(RenditionOutput {
         rendition: name,

@@ -43,7 +43,7 @@ pub struct Index {
 #[derive(Debug)]
 struct IndexedTrack {
     movie: Moov,
-    sample_ticks: u32,
+    durations: Vec<SttsEntry>,
     sizes: Vec<u32>,
     keyframes: Vec<u32>,
     composition: Vec<CttsEntry>,
@@ -72,7 +72,7 @@ impl Index {
         let (sizes, keyframes, composition, chunks) = Default::default();
         self.tracks.push(IndexedTrack {
             movie: movie.map_err(failed)?,
-            sample_ticks: 0,
+            durations: Vec::new(),
             sizes,
             keyframes,
             composition,
@@ -93,7 +93,6 @@ impl Index {
         let samples = samples_of(head, &track.movie).map_err(failed)?;
         let count = u32::try_from(samples.len()).map_err(failed)?;
         let (first, last) = samples.first().zip(samples.last()).ok_or_else(|| failed("an empty segment"))?;
-        track.sample_ticks = u32::try_from(segment.duration_ticks / u64::from(count)).map_err(failed)?;
         track.chunks.push((self.media_bytes, count));
         for sample in &samples {
             track.add_sample(sample);
@@ -149,6 +148,10 @@ impl IndexedTrack {
     fn add_sample(&mut self, sample: &Sample) {
         self.sizes.push(sample.size);
         self.keyframes.extend(u32::try_from(self.sizes.len()).ok().filter(|_| sample.is_sync));
+        match self.durations.last_mut() {
+            Some(last) if last.sample_delta == sample.duration_ticks => last.sample_count += 1,
+            _ => self.durations.push(SttsEntry { sample_count: 1, sample_delta: sample.duration_ticks }),
+        }
         match self.composition.last_mut() {
             Some(last) if last.sample_offset == sample.composition_offset => last.sample_count += 1,
             _ => self.composition.push(CttsEntry { sample_count: 1, sample_offset: sample.composition_offset }),
@@ -157,8 +160,8 @@ impl IndexedTrack {
 
     fn trak(&self, track_id: u32, media_start: u64) -> Option<Trak> {
         let mut trak = self.movie.trak.first()?.clone();
-        let sample_count = u32::try_from(self.sizes.len()).ok()?;
-        let ticks = u64::from(sample_count) * u64::from(self.sample_ticks);
+        let ticks: u64 =
+            self.durations.iter().map(|run| u64::from(run.sample_count) * u64::from(run.sample_delta)).sum();
         let duration = (ticks * u64::from(MOVIE_TIMESCALE)).div_ceil(u64::from(trak.mdia.mdhd.timescale.max(1)));
         (trak.tkhd.track_id, trak.tkhd.duration, trak.mdia.mdhd.duration) = (track_id, duration, ticks);
         // Old players do not know negative composition offsets. So all frames are delayed, and an edit skips the delay.
@@ -178,7 +181,7 @@ impl IndexedTrack {
         };
         trak.mdia.minf.stbl = Stbl {
             stsd: trak.mdia.minf.stbl.stsd,
-            stts: Stts { entries: vec![SttsEntry { sample_count, sample_delta: self.sample_ticks }] },
+            stts: Stts { entries: self.durations.clone() },
             ctts: is_reordered.then(|| Ctts { entries: self.composition.iter().map(delayed).collect() }),
             stss: (self.keyframes.len() < self.sizes.len()).then(|| Stss { entries: self.keyframes.clone() }),
             stsc: Stsc { entries: (1..).zip(&self.chunks).map(chunk).collect() },

@@ -121,7 +121,7 @@ impl Pipeline {
         }
         let ticks = plan.info.video.frame_rate.frame_ticks();
         let media_len: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
-        let head = segment_head(TRACK_ID, &samples, number, frames.start * u64::from(ticks), ticks, media_len);
+        let head = segment_head(TRACK_ID, &samples, number, frames.start * u64::from(ticks), media_len);
         let mut content = head.map_err(|error| failed(error.to_string()))?;
         for sample in &samples {
             let at = usize::try_from(sample.offset - span.start).unwrap_or(usize::MAX);

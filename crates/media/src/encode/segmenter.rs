@@ -1,6 +1,7 @@
 //! Cuts the encoder's output files into segments, each in its own file.
 
 use std::io::{BufWriter, Write};
+use std::ops::Range;
 use std::path::Path;
 
 use tempfile::TempDir;
@@ -12,7 +13,7 @@ use super::{
 };
 use crate::{
     error::PipelineError,
-    package::fragment::{FragmentError, FragmentedTrack},
+    package::fragment::{FragmentError, FragmentedTrack, total_ticks},
     plan::{frame_rate::FrameRate, grid::Chunk, ladder::Rung},
 };
 
@@ -56,66 +57,106 @@ fn cut(
     track.align_frames(rate.frame_ticks())?;
     let folder = directory.join(rung.name.as_str());
     std::fs::create_dir(&folder)?;
-    let lengths = segment_lengths(&chunk.segments, track.samples.len());
-    let (mut segments, mut frame) = (Vec::with_capacity(lengths.len()), 0_usize);
-    for (number, length) in (chunk.first_segment..).zip(lengths) {
-        let start_ticks = (chunk.start_frame + frame as u64) * u64::from(rate.frame_ticks());
-        let segment = write_file(&mut track, &folder, frame..frame + length, number, start_ticks, rate.frame_ticks())?;
-        segments.push(segment);
-        frame += length;
-    }
+    let segments = write_chunk(&mut track, &folder, chunk, rate)?;
     std::fs::remove_file(&path)?;
     Ok(RenditionOutput::of(&track, rung.name.clone(), segments))
 }
 
-/// Writes one segment to its own file.
+/// Writes the frames of a track as the segments of a chunk.
+pub(crate) fn write_chunk(
+    track: &mut FragmentedTrack,
+    folder: &Path,
+    chunk: &Chunk,
+    rate: FrameRate,
+) -> Result<Vec<Segment>, FragmentError> {
+    let durations = track.samples.iter().map(|sample| sample.duration_ticks / rate.frame_ticks());
+    let lengths = segment_lengths(&chunk.segments, durations);
+    let mut segments = Vec::with_capacity(lengths.len());
+    let mut first = 0;
+    let mut start_ticks = chunk.start_frame * u64::from(rate.frame_ticks());
+    for (number, length) in (chunk.first_segment..).zip(lengths) {
+        let segment = write_samples(track, folder, first..first + length, number, start_ticks)?;
+        first += length;
+        start_ticks += segment.duration_ticks;
+        segments.push(segment);
+    }
+    Ok(segments)
+}
+
+/// Writes one segment to its own file. Each sample lasts `sample_ticks`.
 pub(crate) fn write_file(
     track: &mut FragmentedTrack,
     folder: &Path,
-    samples: std::ops::Range<usize>,
+    samples: Range<usize>,
     number: u32,
     start_ticks: u64,
     sample_ticks: u32,
 ) -> Result<Segment, FragmentError> {
+    for sample in track.samples.get_mut(samples.clone()).unwrap_or_default() {
+        sample.duration_ticks = sample_ticks;
+    }
+    write_samples(track, folder, samples, number, start_ticks)
+}
+
+fn write_samples(
+    track: &mut FragmentedTrack,
+    folder: &Path,
+    samples: Range<usize>,
+    number: u32,
+    start_ticks: u64,
+) -> Result<Segment, FragmentError> {
     let path = folder.join(segment_file(number));
     let mut out = BufWriter::new(std::fs::File::create_new(&path)?);
-    let duration_ticks = samples.len() as u64 * u64::from(sample_ticks);
-    let bytes_len = track.write_segment(samples, number, start_ticks, sample_ticks, &mut out)?;
+    let duration_ticks = total_ticks(track.samples.get(samples.clone()).unwrap_or_default());
+    let bytes_len = track.write_segment(samples, number, start_ticks, &mut out)?;
     out.flush()?;
     Ok(Segment { number, path, bytes_len, duration_ticks })
 }
 
-/// Distributes `available` frames over the planned segments until they run out. Surplus frames go to the last segment.
-fn segment_lengths(planned: &[u32], available: usize) -> Vec<usize> {
-    let mut rest = available;
+/// Distributes samples over the planned segments until they run out. Both have their durations in frames. Surplus samples
+/// go to the last segment.
+fn segment_lengths(planned: &[u32], mut durations: impl Iterator<Item = u32>) -> Vec<usize> {
     let mut lengths = Vec::with_capacity(planned.len());
     for &frames in planned {
-        let length = rest.min(usize::try_from(frames).unwrap_or(usize::MAX));
+        let mut missing = frames;
+        let mut length = 0;
+        while missing > 0
+            && let Some(duration) = durations.next()
+        {
+            missing = missing.saturating_sub(duration);
+            length += 1;
+        }
         if length == 0 {
             break;
         }
         lengths.push(length);
-        rest -= length;
     }
     if let Some(last) = lengths.last_mut() {
-        *last += rest;
+        *last += durations.count();
     }
     lengths
 }
 
 #[cfg(test)]
 mod tests {
+    use std::iter::repeat_n;
+
     use super::*;
 
     #[test]
     fn source_that_ends_early_has_no_empty_segment() {
-        assert_eq!(segment_lengths(&[100, 100, 100], 200), [100, 100]);
-        assert_eq!(segment_lengths(&[100, 100, 100], 201), [100, 100, 1]);
-        assert_eq!(segment_lengths(&[100, 100], 0), [0_usize; 0]);
+        assert_eq!(segment_lengths(&[100, 100, 100], repeat_n(1, 200)), [100, 100]);
+        assert_eq!(segment_lengths(&[100, 100, 100], repeat_n(1, 201)), [100, 100, 1]);
+        assert_eq!(segment_lengths(&[100, 100], repeat_n(1, 0)), [0_usize; 0]);
     }
 
     #[test]
     fn surplus_frames_lengthen_the_last_segment() {
-        assert_eq!(segment_lengths(&[100, 30], 145), [100, 45]);
+        assert_eq!(segment_lengths(&[100, 30], repeat_n(1, 145)), [100, 45]);
+    }
+
+    #[test]
+    fn long_samples_fill_a_segment_sooner() {
+        assert_eq!(segment_lengths(&[20, 12], [10, 9, 1, 1, 1, 9, 1].into_iter()), [3, 4]);
     }
 }

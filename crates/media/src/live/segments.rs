@@ -72,7 +72,9 @@ impl LiveSegment {
         let mut files = Vec::new();
         for TrackPart { samples, sample_ticks, media } in &self.tracks {
             let start_ticks = u64::from(place.number - 1) * samples.len() as u64 * u64::from(*sample_ticks);
-            let head = segment_head(TRACK_ID, samples, place.number, start_ticks, *sample_ticks, media.len() as u64);
+            let even: Vec<_> =
+                samples.iter().map(|sample| Sample { duration_ticks: *sample_ticks, ..*sample }).collect();
+            let head = segment_head(TRACK_ID, &even, place.number, start_ticks, media.len() as u64);
             let mut file = head.map_err(|error| PipelineError::transient("write a live segment", error))?;
             file.extend_from_slice(media);
             files.push(file);

@@ -82,7 +82,6 @@ pub(crate) fn segment_head(
     samples: &[Sample],
     number: u32,
     start_ticks: u64,
-    sample_ticks: u32,
     media_len: u64,
 ) -> Result<Vec<u8>, FragmentError> {
     let mut head = Vec::with_capacity(160 + samples.len() * 12);
@@ -101,21 +100,16 @@ pub(crate) fn segment_head(
         let offset = i32::try_from(moof_bytes.len() + mdat_header.len())
             .map_err(|_| unexpected("a segment of too many samples"))?;
         moof_bytes.clear();
-        segment_moof(track_id, samples, number, start_ticks, sample_ticks, offset).encode(&mut moof_bytes)?;
+        segment_moof(track_id, samples, number, start_ticks, offset).encode(&mut moof_bytes)?;
     }
     head.extend_from_slice(&moof_bytes);
     head.extend_from_slice(&mdat_header);
     Ok(head)
 }
 
-fn segment_moof(
-    track_id: u32,
-    samples: &[Sample],
-    number: u32,
-    start_ticks: u64,
-    sample_ticks: u32,
-    data_offset: i32,
-) -> Moof {
+fn segment_moof(track_id: u32, samples: &[Sample], number: u32, start_ticks: u64, data_offset: i32) -> Moof {
+    let sample_ticks = samples.first().map_or(0, |sample| sample.duration_ticks);
+    let is_uneven = samples.iter().any(|sample| sample.duration_ticks != sample_ticks);
     let reordered = samples.iter().any(|sample| sample.composition_offset != 0);
     let all_sync = samples.iter().all(|sample| sample.is_sync);
     let keyframes = samples.iter().filter(|sample| sample.is_sync).count();
@@ -126,7 +120,7 @@ fn segment_moof(
         (false, _) => Some(NON_SYNC_FLAGS),
     };
     let entry = |sample: &Sample| TrunEntry {
-        duration: None,
+        duration: is_uneven.then_some(sample.duration_ticks),
         size: Some(sample.size),
         flags: if all_sync { None } else { flags(sample) },
         cts: reordered.then_some(sample.composition_offset),

@@ -41,6 +41,7 @@ pub(crate) struct Sample {
     pub(crate) size: u32,
     /// Decode time in its file.
     pub(crate) decode_ticks: u64,
+    pub(crate) duration_ticks: u32,
     /// Display time relative to `decode_ticks`.
     pub(crate) composition_offset: i64,
     pub(crate) is_sync: bool,
@@ -55,6 +56,11 @@ impl Sample {
     fn presentation_ticks(&self) -> i64 {
         i64::try_from(self.decode_ticks).unwrap_or(i64::MAX).saturating_add(self.composition_offset)
     }
+}
+
+/// The duration of these samples together.
+pub(crate) fn total_ticks(samples: &[Sample]) -> u64 {
+    samples.iter().map(|sample| u64::from(sample.duration_ticks)).sum()
 }
 
 /// A fragmented MP4 file with one track.
@@ -147,6 +153,7 @@ impl FragmentedTrack {
         for (sample, index) in self.samples.iter_mut().zip(0_u64..) {
             let shown = sample.presentation_ticks() - first;
             sample.decode_ticks = index * u64::from(frame_ticks);
+            sample.duration_ticks = frame_ticks;
             sample.composition_offset = shown - i64::try_from(sample.decode_ticks).unwrap_or(i64::MAX);
         }
         Ok(())
@@ -154,13 +161,12 @@ impl FragmentedTrack {
 
     /// Writes the samples in `range` as segment `number`, and returns its size in bytes.
     ///
-    /// `start_ticks` is the decode time of the first sample. Each sample lasts `sample_ticks`.
+    /// `start_ticks` is the decode time of the first sample.
     pub(crate) fn write_segment(
         &mut self,
         range: std::ops::Range<usize>,
         number: u32,
         start_ticks: u64,
-        sample_ticks: u32,
         out: &mut impl Write,
     ) -> Result<u64, FragmentError> {
         let samples = self.samples.get(range).ok_or_else(|| unexpected("fewer samples than the segment needs"))?;
@@ -168,7 +174,7 @@ impl FragmentedTrack {
             return Err(unexpected(format!("segment {number} does not begin with a keyframe")));
         }
         let media_len: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
-        let head = segment_head(self.track_id, samples, number, start_ticks, sample_ticks, media_len)?;
+        let head = segment_head(self.track_id, samples, number, start_ticks, media_len)?;
         out.write_all(&head)?;
         for run in contiguous_runs(samples) {
             self.file.seek(SeekFrom::Start(run.start))?;
@@ -265,15 +271,17 @@ pub(crate) fn append_samples(
         let mut offset = start + data_offset.ok_or_else(|| unexpected("a run without a data offset"))?;
         for entry in &trun.samples {
             let size = entry.size.unwrap_or(size);
+            let duration_ticks = entry.duration.unwrap_or(duration);
             samples.push(Sample {
                 offset,
                 size,
                 decode_ticks,
+                duration_ticks,
                 composition_offset: entry.cts.unwrap_or(0),
                 is_sync: entry.flags.unwrap_or(flags) & NON_SYNC_BIT == 0,
             });
             offset += u64::from(size);
-            decode_ticks += u64::from(entry.duration.unwrap_or(duration));
+            decode_ticks += u64::from(duration_ticks);
         }
     }
     Ok(())

@@ -69,6 +69,7 @@ impl PassthroughTrack {
                 offset,
                 size,
                 decode_ticks: u64::try_from(decoded * ticks).unwrap_or(0),
+                duration_ticks: rate.frame_ticks(),
                 composition_offset: (shown - decoded) * ticks,
                 is_sync: track.keyframes.is_none(),
             });
