@@ -143,8 +143,6 @@ pub struct Limits {
     pub pixels_max: u32,
     /// Longest time for one ffprobe run that reads parts of a file.
     pub probe_time_max: Duration,
-    /// Longest time for each of the two looks at the content: the one during the probe, and the one for the plan.
-    pub look_time_max: Duration,
     /// Longest time for reading a whole file while it is probed. Runs that hang end after `stall_time_max`.
     pub scan_time_max: Duration,
     /// The maximum number of concurrent ffprobe runs that read the beginning of a file. Further ones wait.
@@ -176,7 +174,6 @@ impl Default for Limits {
             streams_max: 64,
             pixels_max: 35_389_440,
             probe_time_max: Duration::from_secs(120),
-            look_time_max: Duration::from_secs(3),
             // 64 GiB at 10 MB per second.
             scan_time_max: Duration::from_secs(2 * 3600),
             probes_max: 16,

@@ -9,7 +9,7 @@
 //!    and the middle shows a screen, two more places are decoded. A screen may scroll or change at any of them, because
 //!    encoders put keyframes exactly there.
 //!
-//! A source counts as not quiet if any of this fails or takes too long.
+//! A source counts as not quiet if ffmpeg cannot decode these places. The time that it waits for a busy machine does not matter.
 //!
 //! A quiet source gets a shorter ladder, and one keyframe per segment.
 
@@ -18,7 +18,6 @@ pub(crate) mod frame_sizes;
 mod slide;
 
 use futures_util::future::join_all;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::{
@@ -26,7 +25,7 @@ use crate::{
     error::PipelineError,
     ffmpeg::{
         command::{Arguments, add_input_restrictions},
-        runner::capture,
+        runner::{RunError, capture},
     },
     probe::{
         ffprobe::Probe,
@@ -61,27 +60,37 @@ pub(crate) struct Quiet {
 
 impl Pipeline {
     /// The content in the middle of a source. If the container states no duration, the beginning counts.
-    pub(crate) async fn look_at_middle(&self, probe: Probe<'_>, report: &Report, stream: &Stream) -> Sight {
+    pub(crate) async fn look_at_middle(
+        &self,
+        probe: Probe<'_>,
+        report: &Report,
+        stream: &Stream,
+    ) -> Result<Sight, PipelineError> {
         let seconds = |text: &Option<String>| text.as_deref()?.parse::<f64>().ok().filter(|time| time.is_finite());
         let duration = seconds(&report.format.duration);
         let is_short = duration.is_some_and(|duration| duration < SECONDS_MIN);
         if self.settings.full_ladder || is_short || stream.width.min(stream.height) < Some(DECODED_LINES_MIN) {
-            return Sight::Footage;
+            return Ok(Sight::Footage);
         }
         let middle = duration.map(|duration| seconds(&report.format.start_time).unwrap_or(0.0) + duration / 2.0);
-        self.in_time(self.look_at(probe, stream.index, middle)).await.unwrap_or_default()
+        self.look_at(probe, stream.index, middle).await
     }
 
     /// Returns `None` unless the source is known to be quiet.
-    pub(crate) async fn quiet(&self, info: &SourceInfo, source: &Source, cancel: &CancellationToken) -> Option<Quiet> {
+    pub(crate) async fn quiet(
+        &self,
+        info: &SourceInfo,
+        source: &Source,
+        cancel: &CancellationToken,
+    ) -> Result<Option<Quiet>, PipelineError> {
         let video = &info.video;
         let is_audio_only = video.is_waveform || video.held == Some(HeldFrame::Throughout);
         let is_small = info.duration().as_secs_f64() < SECONDS_MIN || video.width.min(video.height) < LINES_MIN;
         let moves = video.width.min(video.height) >= DECODED_LINES_MIN && info.middle == Sight::Footage;
         if self.settings.full_ladder || is_audio_only || is_small || moves {
-            return None;
+            return Ok(None);
         }
-        self.in_time(self.look(info, source, cancel)).await?
+        self.look(info, source, cancel).await
     }
 
     async fn look(
@@ -129,20 +138,14 @@ impl Pipeline {
         arguments.option("-vf", slide::filters()).words("-fps_mode passthrough -frames:v 3 -f rawvideo pipe:1");
         let run = self.sandboxed_run(&self.tools.ffmpeg, Some(probe.source), arguments, None, limits.probe_time_max);
         let _permit = self.probes.acquire(probe.cancel).await?;
-        let (pictures, _) = capture(&run, probe.cancel, 3 * slide::PICTURE_BYTES)
-            .await
-            .map_err(|error| error.for_operation(OPERATION))?;
-        Ok(Sight::of(&pictures))
-    }
-
-    /// Returns `None` if a look fails or takes too long. Dropping it kills its programs.
-    async fn in_time<T>(&self, look: impl Future<Output = Result<T, PipelineError>>) -> Option<T> {
-        match timeout(self.settings.limits.look_time_max, Box::pin(look)).await {
-            Ok(Ok(found)) => return Some(found),
-            Ok(Err(PipelineError::Cancelled)) => {}
-            Ok(Err(error)) => tracing::info!(%error, "cannot look at the content, so it counts as camera footage"),
-            Err(_) => tracing::info!("the look at the content takes too long, so it counts as camera footage"),
+        match capture(&run, probe.cancel, 3 * slide::PICTURE_BYTES).await {
+            Ok((pictures, _)) => Ok(Sight::of(&pictures)),
+            // The plan is permanent, so an interrupted run must not determine it.
+            Err(error @ (RunError::Cancelled | RunError::SourceBroken)) => Err(error.for_operation(OPERATION)),
+            Err(error) => {
+                tracing::info!(%error, "cannot look at the content, so it counts as camera footage");
+                Ok(Sight::Footage)
+            }
         }
-        None
     }
 }

@@ -51,7 +51,7 @@ impl Pipeline {
                 plan
             }
         };
-        Ok(match quiet {
+        Ok(match quiet? {
             Some(quiet) => plan.for_quiet_source(quiet),
             None => plan,
         })

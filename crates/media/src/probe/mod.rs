@@ -61,7 +61,7 @@ impl Pipeline {
         let (video, middle) = match report.main_video() {
             Some(stream) => {
                 // The other runs take longer and use a single core, so this one adds no waiting time.
-                let middle = async { Ok(self.look_at_middle(probe, &report, stream).await) };
+                let middle = self.look_at_middle(probe, &report, stream);
                 tokio::try_join!(Box::pin(self.decoded_video(probe, &report, stream)), Box::pin(middle))?
             }
             None => (self.audio_only_video(probe, &report).await?, Sight::Footage),

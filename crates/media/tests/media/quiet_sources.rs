@@ -1,9 +1,7 @@
 //! Slides get fewer rungs and keyframes. Films and camera footage keep the full ladder.
 
-use std::time::Duration;
-
 use tokio_util::sync::CancellationToken;
-use triton_media::{Encoded, Limits, Plan, Settings, Track};
+use triton_media::{Encoded, Plan, Settings, Track};
 
 use crate::{
     fixture::{frame_numbers_through, make, numbered, run, words},
@@ -20,12 +18,6 @@ const RECORDER: &str = "-c:v libx264 -preset ultrafast -g 25 -b:v 2M -maxrate 2M
 const SLIDE: &str = "color=s=640x360:r=25,trim=end_frame=1,format=yuv420p,\
     geq=lum='if(lt(mod(Y,24),7)*between(X,40,500)*gt(random(0),0.6),30,235)':cb=128:cr=128,\
     scale=1280:720:flags=neighbor,loop=-1:1,setpts=N";
-
-/// A busy machine must not change the outcome of a test.
-fn patient() -> Settings {
-    let limits = Limits { look_time_max: Duration::from_secs(120), ..Limits::default() };
-    Settings { limits, ..Settings::default() }
-}
 
 /// Makes a slide with a small picture that shows the number of the frame. `filters` are applied last.
 fn make_lecture(bench: &TestBench, name: &str, frames: u32, filters: &str, options: &str) {
@@ -75,7 +67,7 @@ fn assert_exact_with_one_keyframe_per_segment(published: &Published) {
 
 #[tokio::test]
 async fn lecture_keeps_every_frame_in_two_rungs_with_one_keyframe_per_segment() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     make_lecture(&bench, "a.mp4", FRAMES, "null", EDITOR);
     let plan = plan(&bench, "a.mp4").await;
     assert_eq!((names(&plan).as_str(), plan.has_passthrough), (QUIET, false));
@@ -84,7 +76,7 @@ async fn lecture_keeps_every_frame_in_two_rungs_with_one_keyframe_per_segment() 
 
 #[tokio::test]
 async fn lecture_keeps_its_passthrough_and_av1_follows_its_ladder() {
-    let bench = TestBench::with_settings(Settings { av1: true, ..patient() }).await;
+    let bench = TestBench::with_settings(Settings { av1: true, ..Settings::default() }).await;
     make_lecture(&bench, "a.mp4", FRAMES, "null", &format!("{EDITOR} -g 140"));
     let plan = plan(&bench, "a.mp4").await;
     assert_eq!((names(&plan).as_str(), plan.has_passthrough), ("720p 360p 720p-av1", true));
@@ -95,7 +87,7 @@ async fn lecture_keeps_its_passthrough_and_av1_follows_its_ladder() {
 
 #[tokio::test]
 async fn worker_that_does_not_know_quiet_plans_writes_the_same_init_segments() {
-    let bench = TestBench::with_settings(Settings { av1: true, ..patient() }).await;
+    let bench = TestBench::with_settings(Settings { av1: true, ..Settings::default() }).await;
     make_lecture(&bench, "a.mp4", FRAMES, "null", EDITOR);
     let (plan, source) = (plan(&bench, "a.mp4").await, bench.server.source("a.mp4"));
     assert!(plan.is_quiet);
@@ -110,7 +102,7 @@ async fn worker_that_does_not_know_quiet_plans_writes_the_same_init_segments() {
 
 #[tokio::test]
 async fn lecture_with_a_constant_bit_rate_is_recognized_by_its_pictures() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     // The copied rendition is too large for many viewers, so they get the next one.
     for (name, rungs) in [("a.mkv", QUIET), ("a.ts", QUIET), ("a.mp4", "720p 480p")] {
         make_lecture(&bench, name, 275, "null", RECORDER);
@@ -121,7 +113,7 @@ async fn lecture_with_a_constant_bit_rate_is_recognized_by_its_pictures() {
 
 #[tokio::test]
 async fn screen_is_quiet_although_it_scrolls_after_every_keyframe() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     let scrolling = "pad=iw:ih*2:color=white,crop=iw:ih/2:0:'40*floor(n/100)+4*min(mod(n,100),10)'";
     make_lecture(&bench, "a.mkv", 300, scrolling, "-c:v libx264 -preset ultrafast -g 100");
     let plan = plan(&bench, "a.mkv").await;
@@ -130,7 +122,7 @@ async fn screen_is_quiet_although_it_scrolls_after_every_keyframe() {
 
 #[tokio::test]
 async fn lecture_with_a_film_keeps_the_full_ladder() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     make_lecture(&bench, "a.mkv", 275, &film(6, 11), RECORDER);
     assert_full(&plan(&bench, "a.mkv").await, "in the second half");
     let options = "-c:v libx264 -preset ultrafast -g 25 -crf 30";
@@ -140,7 +132,7 @@ async fn lecture_with_a_film_keeps_the_full_ladder() {
 
 #[tokio::test]
 async fn film_that_the_look_misses_plays_on_the_slowest_line_of_the_full_ladder() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     make_lecture(&bench, "a.mkv", 25 * 23, &film(5, 10), RECORDER);
     let plan = plan(&bench, "a.mkv").await;
     assert_eq!(names(&plan), QUIET);
@@ -153,7 +145,7 @@ async fn film_that_the_look_misses_plays_on_the_slowest_line_of_the_full_ladder(
 
 #[tokio::test]
 async fn camera_footage_keeps_the_full_ladder_even_from_a_tripod() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     let tripod = "color=gray:s=1280x720:r=25,noise=c0s=6:c0f=t";
     for (name, graph) in [("moving.mp4", "testsrc2=s=1280x720:r=25"), ("tripod.mp4", tripod)] {
         let input = ["-f", "lavfi", "-i", graph].map(str::to_owned);
@@ -163,18 +155,15 @@ async fn camera_footage_keeps_the_full_ladder_even_from_a_tripod() {
 }
 
 #[tokio::test]
-async fn lecture_gets_the_full_ladder_on_request_or_if_the_look_is_slow() {
-    let limits = Limits { look_time_max: Duration::ZERO, ..Limits::default() };
-    for settings in [Settings { full_ladder: true, ..patient() }, Settings { limits, ..patient() }] {
-        let bench = TestBench::with_settings(settings).await;
-        make_lecture(&bench, "a.mkv", 275, "null", RECORDER);
-        assert_full(&plan(&bench, "a.mkv").await, "a.mkv");
-    }
+async fn lecture_gets_the_full_ladder_on_request() {
+    let bench = TestBench::with_settings(Settings { full_ladder: true, ..Settings::default() }).await;
+    make_lecture(&bench, "a.mkv", 275, "null", RECORDER);
+    assert_full(&plan(&bench, "a.mkv").await, "a.mkv");
 }
 
 #[tokio::test]
 async fn lecture_gets_the_full_ladder_if_the_look_fails() {
-    let bench = TestBench::with_settings(patient()).await;
+    let bench = TestBench::with_default_preset().await;
     make_lecture(&bench, "a.mkv", 275, "null", RECORDER);
     let info = bench.probe("a.mkv").await.unwrap();
     assert_eq!(info.middle, triton_media::Sight::Slide);
