@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::Accounts;
+use triton_api::rest::feature::Feature;
 use triton_http::{ApiError, PublicUrl};
 use triton_media::{Pipeline, slides::Tesseract};
 use triton_metadata::{
@@ -116,6 +117,15 @@ impl App {
     pub fn in_term(&self, term: Term, ended: CancellationToken) -> Self {
         let journal = Arc::new(Fenced::new(Arc::clone(&self.journal), term));
         Self { journal, shutdown: ended, ..self.clone() }
+    }
+
+    /// The pipeline for probes and plans. All processes have to understand their results.
+    pub(crate) fn planner(&self) -> Pipeline {
+        if self.membership.require(Feature::TunedEncoding).is_ok() {
+            self.pipeline.clone()
+        } else {
+            self.pipeline.for_older_workers()
+        }
     }
 
     /// The summary of the jobs of the video's current generation.

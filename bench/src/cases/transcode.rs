@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Context as _, ensure};
 use triton_api::{VideoId, rest::video::VideoState};
-use triton_media::{FrameRate, Rung, Settings, ladder};
+use triton_media::{DEFAULT_PRESET, FrameRate, Rung, ladder};
 use triton_testkit::{WebService, clips};
 
 use crate::{
@@ -97,7 +97,7 @@ fn ffmpeg(clip: &Path) -> Command {
 
 /// The x264 preset that users get. Without an argument, the services of the test kit would use the fastest one.
 pub(super) fn default_preset() -> String {
-    Settings::default().preset
+    DEFAULT_PRESET.to_owned()
 }
 
 /// The encoder options of a rendition.

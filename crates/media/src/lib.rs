@@ -70,6 +70,7 @@ pub use plan::frame_rate::{FrameRate, UnknownFrameRate};
 pub use plan::grid::{Chunk, Grid};
 pub use plan::ladder::{Rung, ladder};
 pub use plan::rendition_name::{InvalidRenditionName, RenditionName};
+pub use plan::tuning::Tuning;
 pub use plan::{AudioPlan, Plan};
 pub use probe::sniff::{Demuxer, SNIFF_BYTES, sniff};
 pub use probe::source_info::{
@@ -88,6 +89,8 @@ pub struct Pipeline {
     chosen_posters: Permits,
     encoding_memory: EncodingMemory,
     precedence: Precedence,
+    /// True if workers of version 0.4.0 have to follow the plans.
+    has_older_workers: bool,
 }
 
 /// The settings of a [`Pipeline`].
@@ -101,16 +104,25 @@ pub struct Settings {
     pub threads: u32,
     /// The memory for all encodings of video together, in bytes. An encoding that does not fit waits for others to end.
     pub encoding_bytes_max: u64,
-    /// x264's preset: the trade of processor time against size.
-    pub preset: String,
+    /// x264's preset: the trade of processor time against size. Without one, tuned plans make [`DEFAULT_PRESET`] quicker.
+    pub preset: Option<String>,
     /// True if plans get AV1 renditions in addition to those in H.264.
     pub av1: bool,
-    /// True if quiet sources get the same renditions and keyframes as all others.
+    /// True if quiet sources get the same renditions and keyframes as all others, and no plan is tuned.
     pub full_ladder: bool,
     /// Limits on sources, and time limits for the work on them.
     pub limits: Limits,
     /// How the two programs are confined.
     pub sandbox: Sandbox,
+}
+
+/// x264's preset, unless the operator names another.
+pub const DEFAULT_PRESET: &str = "veryfast";
+
+impl Settings {
+    fn preset(&self) -> &str {
+        self.preset.as_deref().unwrap_or(DEFAULT_PRESET)
+    }
 }
 
 impl Default for Settings {
@@ -120,7 +132,7 @@ impl Default for Settings {
             ffprobe: "ffprobe".into(),
             threads: 0,
             encoding_bytes_max: u64::MAX,
-            preset: "veryfast".to_owned(),
+            preset: None,
             av1: false,
             full_ladder: false,
             limits: Limits::default(),
@@ -234,7 +246,28 @@ impl Pipeline {
         let chosen_posters = Permits::new(CHOSEN_POSTERS_MAX);
         let encoding_memory = EncodingMemory::new(settings.encoding_bytes_max);
         let precedence = Precedence::new(processors());
-        Ok(Self { tools, http, settings, probes, scans, chosen_posters, encoding_memory, precedence })
+        Ok(Self {
+            tools,
+            http,
+            settings,
+            probes,
+            scans,
+            chosen_posters,
+            encoding_memory,
+            precedence,
+            has_older_workers: false,
+        })
+    }
+
+    /// The same pipeline, whose probes and plans use nothing that version 0.4.0 does not know.
+    #[must_use]
+    pub fn for_older_workers(&self) -> Self {
+        Self { has_older_workers: true, ..self.clone() }
+    }
+
+    /// Returns true if plans get a [`Tuning`].
+    fn tunes(&self) -> bool {
+        !self.settings.full_ladder && !self.has_older_workers
     }
 
     /// The same pipeline for background work. It yields to the first chunks of new videos, and to early pieces.

@@ -152,10 +152,11 @@ pub struct Config {
     /// slot [default: one for every four cores and one more; 2 for two or three cores]
     #[arg(long, global = true, env = "TRITON_TRANSCODE_SLOTS", value_name = "N")]
     pub transcode_slots: Option<usize>,
-    /// x264's preset: slower ones make smaller files
-    #[arg(long, global = true, env = "TRITON_X264_PRESET", default_value = "veryfast", value_name = "NAME", value_parser = [
+    /// x264's preset: slower ones make smaller files. Without this flag, `--ladder auto` also shortens the search for motion
+    /// [default: veryfast]
+    #[arg(long, global = true, env = "TRITON_X264_PRESET", value_name = "NAME", value_parser = [
         "ultrafast", "superfast", "veryfast", "faster", "fast", "medium", "slow", "slower", "veryslow"])]
-    pub x264_preset: String,
+    pub x264_preset: Option<String>,
     /// Encode new videos in AV1 as well, after the H.264 renditions of all videos. This takes more work, but players
     /// that support AV1 load smaller files. The service does not start if ffmpeg has no libsvtav1
     #[arg(long, global = true, env = "TRITON_AV1", value_parser = BoolishValueParser::new())]

@@ -59,11 +59,13 @@ pub enum Feature {
     LiveCaptions,
     /// Rebalances that get a new target while they run.
     Replanning,
+    /// Plans with cheaper settings, slow frame rates or mended sound.
+    TunedEncoding,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 28] = [
+    pub const ALL: [Self; 29] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -92,6 +94,7 @@ impl Feature {
         Self::Descriptions,
         Self::LiveCaptions,
         Self::Replanning,
+        Self::TunedEncoding,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -125,6 +128,7 @@ impl Feature {
             Self::Descriptions => "descriptions",
             Self::LiveCaptions => "live-captions",
             Self::Replanning => "replanning",
+            Self::TunedEncoding => "tuned-encoding",
         }
     }
 
@@ -159,6 +163,7 @@ impl Feature {
             Self::Descriptions => "show them as captions",
             Self::LiveCaptions => "neither write nor serve them",
             Self::Replanning => "miss recent uploads",
+            Self::TunedEncoding => "encode parts of a video with other settings",
         }
     }
 
@@ -193,6 +198,7 @@ impl Feature {
             Self::Descriptions => "Adding audio descriptions",
             Self::LiveCaptions => "Turning live captions on",
             Self::Replanning => "Changing a running rebalance",
+            Self::TunedEncoding => "Encoding at a lower cost, and mending sound",
         }
     }
 }

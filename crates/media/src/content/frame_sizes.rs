@@ -20,6 +20,9 @@ const KEYFRAME_BITS_MAX: u64 = 1000;
 /// A film needs at least this many times the rate of the slides around it.
 const FILM_FACTOR: u64 = 4;
 
+/// The bytes of a stretch that a bad mobile line carries beside the audio: 200 kb/s.
+const ANY_LINE_BYTES_MAX: u64 = 200_000;
+
 /// One frame of a source.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FrameSize {
@@ -50,6 +53,8 @@ pub(crate) struct FrameSizes {
     keyframe_bits: u64,
     /// The rate of all frames together.
     average_rate: u64,
+    /// The size of the busiest stretch if it began with the largest keyframe.
+    peak_bytes: u64,
 }
 
 impl FrameSizes {
@@ -78,13 +83,15 @@ impl FrameSizes {
         if keyframes.is_empty() || keyframes.len() * 4 > count {
             return None;
         }
+        let busiest_bytes: u64 = moving_bytes.chunks(STRETCH_SECONDS).map(|stretch| stretch.iter().sum()).max()?;
+        let peak_bytes = busiest_bytes + keyframes.iter().max()?;
         let mut movement: Vec<u64> =
             moving_bytes.chunks_exact_mut(STRETCH_SECONDS).map(|stretch| bits(median(stretch))).collect();
         movement.sort_unstable();
         moving_bytes.sort_unstable();
         let busy_second = bits(*moving_bytes.iter().rev().nth(moving_bytes.len() / SECONDS_PER_BURST)?);
         let (keyframe_bits, average_rate) = (bits(median(&mut keyframes)), bits(all_bytes / seconds));
-        (!movement.is_empty()).then_some(Self { movement, busy_second, keyframe_bits, average_rate })
+        (!movement.is_empty()).then_some(Self { movement, busy_second, keyframe_bits, average_rate, peak_bytes })
     }
 
     pub(super) fn verdict(&self) -> Verdict {
@@ -103,7 +110,11 @@ impl FrameSizes {
     /// The properties of the source, in case it is quiet.
     pub(super) fn quiet(&self) -> Quiet {
         let busiest = self.movement.last().copied().unwrap_or(0);
-        Quiet { has_bursts: is_film(busiest, self.busy_movement()), has_high_bit_rate: self.average_rate > HIGH_RATE }
+        Quiet {
+            has_bursts: is_film(busiest, self.busy_movement()),
+            has_high_bit_rate: self.average_rate > HIGH_RATE,
+            fits_any_line: self.peak_bytes <= ANY_LINE_BYTES_MAX,
+        }
     }
 
     /// The highest movement apart from bursts.
@@ -159,9 +170,16 @@ mod tests {
     fn constant_rates_starved_films_and_detailed_pictures_prove_nothing() {
         let constant = sizes(150_000, |_| 25_000);
         assert_eq!(constant.verdict(), Verdict::Unclear);
-        assert_eq!(constant.quiet(), Quiet { has_bursts: false, has_high_bit_rate: true });
+        assert_eq!(constant.quiet(), Quiet { has_high_bit_rate: true, ..Quiet::default() });
         assert_eq!(sizes(12_000, |_| 900).verdict(), Verdict::Unclear);
         assert_eq!(sizes(500_000, |_| 500).verdict(), Verdict::Unclear);
+    }
+
+    #[test]
+    fn one_busy_stretch_or_large_keyframes_need_more_than_any_line() {
+        assert!(sizes(50_000, |_| 300).quiet().fits_any_line);
+        assert!(!sizes(50_000, |second| if second == 99 { 9000 } else { 300 }).quiet().fits_any_line);
+        assert!(!sizes(150_000, |_| 300).quiet().fits_any_line);
     }
 
     proptest! {

@@ -56,6 +56,8 @@ pub(crate) struct Quiet {
     pub(crate) has_bursts: bool,
     /// True if its own bitstream is too large for a slow line.
     pub(crate) has_high_bit_rate: bool,
+    /// True if it is so small throughout that even a bad mobile line carries it.
+    pub(crate) fits_any_line: bool,
 }
 
 impl Pipeline {

@@ -11,6 +11,7 @@ use crate::{
     encode::{
         audio_track::{BLOCK_SAMPLES, ENCODER_FILE, PRIMING_BLOCKS, SAMPLE_RATE, aac_output},
         encoded::{Encoded, RenditionOutput},
+        filters::endless_audio,
         segmenter::write_file,
         uniform_audio::{AudioSelection, run_with_feed},
     },
@@ -56,8 +57,9 @@ impl Pipeline {
         let media_seconds = seconds(end_block - first_block);
         let feed = self.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
-        arguments.option("-filter_complex", piece_graph(&feed.graph(seek_seconds.is_none()), first_block, end_block));
-        aac_output(&mut arguments, (end_block - first_block + MARGIN_BLOCKS) as u64);
+        let endless = endless_audio(plan, &feed.graph(seek_seconds.is_none()), SAMPLE_RATE);
+        arguments.option("-filter_complex", piece_graph(&endless, first_block, end_block));
+        aac_output(&mut arguments, plan, (end_block - first_block + MARGIN_BLOCKS) as u64);
         let invocation = self.ffmpeg_run(None, arguments, directory.path(), media_seconds);
         let mut reader = ProgressReader::default();
         let mut sink = |output: &[u8]| Ok(reader.push(output));
@@ -80,8 +82,7 @@ fn piece_graph(audio: &str, first_block: usize, end_block: usize) -> String {
     let start = first_block as u64 * u64::from(BLOCK_SAMPLES);
     let samples = (end_block - first_block) as u64 * u64::from(BLOCK_SAMPLES);
     format!(
-        "{audio},aformat=sample_fmts=fltp:sample_rates={SAMPLE_RATE}:channel_layouts=stereo,apad,\
-         asettb=1/{SAMPLE_RATE},atrim=start_pts={start},asetpts=PTS-{start},\
+        "{audio},asettb=1/{SAMPLE_RATE},atrim=start_pts={start},asetpts=PTS-{start},\
          aresample={SAMPLE_RATE}:async=1:first_pts=0,atrim=end_sample={samples}[a0]"
     )
 }

@@ -6,7 +6,7 @@ use triton_api::Generation;
 
 use super::EarlyTrack;
 use crate::{
-    encode::audio_track::{BITRATE_BPS, BLOCK_SAMPLES, SAMPLE_RATE},
+    encode::audio_track::{BLOCK_SAMPLES, SAMPLE_RATE},
     package::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition},
     plan::{Plan, ladder::Rung, rendition_name::RenditionName},
 };
@@ -71,10 +71,11 @@ fn planned_audio(plan: &Plan, name: impl Fn(u8) -> RenditionName) -> Vec<AudioRe
     let renditions = plan.audio.iter().zip(0..).map(|(audio, position)| {
         let ticks = blocks.windows(2).map(|pair| (pair[1] - pair[0]) as u64 * u64::from(BLOCK_SAMPLES));
         AudioRendition {
-            track: planned_track(name(position), AUDIO_CODECS, SAMPLE_RATE, ticks, BITRATE_BPS),
+            track: planned_track(name(position), AUDIO_CODECS, SAMPLE_RATE, ticks, plan.audio_bps()),
             language: audio.track.language.clone(),
             title: audio.track.title.clone(),
             describes_video: audio.track.describes_video,
+            is_mono: plan.is_mono(),
         }
     });
     renditions.collect()

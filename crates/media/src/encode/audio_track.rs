@@ -1,4 +1,4 @@
-//! Encodes a whole audio track as stereo AAC at 48 kHz, and cuts it where the video segments begin.
+//! Encodes a whole audio track as AAC at 48 kHz, and cuts it where the video segments begin.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -31,7 +31,7 @@ pub(crate) const SAMPLE_RATE: u32 = 48_000;
 pub(crate) const BLOCK_SAMPLES: u32 = 1024;
 /// Blocks that ffmpeg's encoder emits before the first real sample.
 pub(crate) const PRIMING_BLOCKS: usize = 1;
-pub(crate) const BITRATE_BPS: u32 = 128_000;
+const CHANNEL_BPS: u32 = 64_000;
 pub(crate) const ENCODER_FILE: &str = "audio.mp4";
 
 /// How often the encoder's output is checked for complete segments. The first interval is short, because viewers are
@@ -79,7 +79,7 @@ impl Pipeline {
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
         arguments.option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE));
-        aac_output(&mut arguments, blocks_max(plan.info.duration()));
+        aac_output(&mut arguments, plan, blocks_max(plan.info.duration()));
         let invocation = pipeline.ffmpeg_run(None, arguments, directory.path(), media_seconds);
         let total_us = plan.info.duration_ms() * 1000;
         let mut reader = ProgressReader::default();
@@ -102,6 +102,11 @@ impl Pipeline {
 }
 
 impl Plan {
+    /// The bit rate of each audio rendition.
+    pub(crate) fn audio_bps(&self) -> u32 {
+        if self.is_mono() { CHANNEL_BPS } else { 2 * CHANNEL_BPS }
+    }
+
     /// The blocks at which the segments of an audio track begin, followed by the total number of blocks.
     pub(crate) fn audio_blocks(&self) -> Vec<usize> {
         block_boundaries(&self.boundaries_seconds(), usize::MAX)
@@ -114,10 +119,14 @@ impl Plan {
 }
 
 /// Adds the options that encode the graph's output `a0` into [`ENCODER_FILE`].
-pub(crate) fn aac_output(arguments: &mut Arguments, blocks_max: u64) {
+pub(crate) fn aac_output(arguments: &mut Arguments, plan: &Plan, blocks_max: u64) {
+    if plan.tuning.is_some() {
+        // According to ffmpeg's manual, it is only worse below 64 kb/s.
+        arguments.words("-aac_coder fast");
+    }
     arguments
         .words("-map [a0] -c:a aac -profile:a aac_low")
-        .option("-b:a", BITRATE_BPS)
+        .option("-b:a", plan.audio_bps())
         .option("-frames:a", blocks_max)
         .words("-map_metadata -1 -map_chapters -1 -fflags +bitexact")
         .words("-movflags +empty_moov+default_base_moof+skip_trailer -frag_duration 4000000 -f mp4")

@@ -72,7 +72,16 @@ pub(crate) fn first_frame(directory: &Path) -> Option<u64> {
     let mut line = String::new();
     BufReader::new(file).read_line(&mut line).ok()?;
     // ffmpeg may be writing it right now.
-    line.strip_suffix('\n')?;
+    frame_of(line.strip_suffix('\n')?)
+}
+
+/// The last frame in the list of a run that has ended.
+pub(super) fn last_frame(directory: &Path) -> Option<u64> {
+    let file = std::fs::File::open(directory.join(FRAME_LIST)).ok()?;
+    BufReader::new(file).lines().map_while(Result::ok).filter_map(|line| frame_of(&line)).last()
+}
+
+fn frame_of(line: &str) -> Option<u64> {
     let pts = line.split_whitespace().find_map(|word| word.strip_prefix("pts:"))?;
     // Frames before the start of the plan have negative numbers.
     pts.parse::<i64>().ok().map(|frame| u64::try_from(frame).unwrap_or(0))

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use super::{repeats::without_repeats, video_encoder::EncodeTask};
 use crate::{
     Demuxer,
     cut::cut_audio_graph,
@@ -37,7 +38,7 @@ pub(crate) struct Window {
 pub(crate) fn video_graph(
     input: String,
     video: &VideoStream,
-    rungs: &[Rung],
+    task: EncodeTask<'_>,
     window: Window,
     from_start: bool,
     tone_mapping: bool,
@@ -52,10 +53,13 @@ pub(crate) fn video_graph(
         graph.push_str(",tpad=stop_mode=clone:stop=-1");
     }
     push(&mut graph, format_args!(",trim=start_pts={}:end_pts={},setpts=PTS-STARTPTS", window.start, window.end));
+    if task.skips_repeats() {
+        graph.push_str(&without_repeats(task.chunk, video.frame_rate));
+    }
     let matrix = push_standard_colours(&mut graph, video, tone_mapping);
-    let parents = parents(rungs);
+    let parents = parents(task.rungs);
     push_branches(&mut graph, None, &parents);
-    for (index, (rung, parent)) in rungs.iter().zip(&parents).enumerate() {
+    for (index, (rung, parent)) in task.rungs.iter().zip(&parents).enumerate() {
         let matrix = if parent.is_some() { "bt709" } else { matrix };
         push(
             &mut graph,
@@ -74,7 +78,7 @@ pub(crate) fn video_graph(
 pub(crate) fn early_graph(
     input: String,
     video: &VideoStream,
-    rungs: &[Rung],
+    task: EncodeTask<'_>,
     window: Window,
     from_start: bool,
     tone_mapping: bool,
@@ -82,12 +86,12 @@ pub(crate) fn early_graph(
     let mut graph = input;
     graph.insert_str(0, "sws_flags=bilinear;");
     let converts_colours = matches!(video.colour, Colour::Pq | Colour::Hlg) || !video.gamut.is_standard();
-    if let Some(Rung { width, height, .. }) = rungs.first().filter(|_| converts_colours) {
+    if let Some(Rung { width, height, .. }) = task.rungs.first().filter(|_| converts_colours) {
         // At the full size, the conversion takes several times as long as all other work.
         push(&mut graph, format_args!(",scale={width}:{height}"));
     }
     let held = VideoStream { held: Some(HeldFrame::Throughout), ..video.clone() };
-    video_graph(graph, &held, rungs, window, from_start, tone_mapping)
+    video_graph(graph, &held, task, window, from_start, tone_mapping)
 }
 
 /// Returns the beginning of a graph: deinterlaced frames of one size, with time 0 at the first one.
@@ -243,15 +247,22 @@ fn push_standard_colours(graph: &mut String, video: &VideoStream, tone_mapping: 
     "bt709"
 }
 
-/// Builds the graph of one audio track, labelled `a0`: stereo, ending with the video. `audio` is the graph of an
+/// Builds the graph of one audio track, labelled `a0`, which ends with the video. `audio` is the graph of an
 /// [`AudioFeed`](super::uniform_audio::AudioFeed).
 pub(crate) fn audio_graph(plan: &Plan, audio: &str, sample_rate: u32) -> String {
-    let stereo = format!("{audio},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts=stereo,apad");
+    let endless = endless_audio(plan, audio, sample_rate);
     let VideoStream { frame_rate, frames, .. } = plan.info.video;
     match &plan.cut {
-        Some(cut) => cut_audio_graph(&stereo, &cut.keep, frame_rate, sample_rate),
-        None => format!("{stereo},atrim=end={:.6}[a0]", frame_rate.seconds(frames)),
+        Some(cut) => cut_audio_graph(&endless, &cut.keep, frame_rate, sample_rate),
+        None => format!("{endless},atrim=end={:.6}[a0]", frame_rate.seconds(frames)),
     }
+}
+
+/// Continues the graph `audio` with the format of the plan's renditions, and with silence after its end.
+pub(crate) fn endless_audio(plan: &Plan, audio: &str, sample_rate: u32) -> String {
+    // ffmpeg's own conversion would add 3 dB.
+    let (mix, layout) = if plan.is_mono() { (",pan=mono|c0=0.5*c0+0.5*c1", "mono") } else { ("", "stereo") };
+    format!("{audio}{mix},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts={layout},apad")
 }
 
 fn push(graph: &mut String, text: std::fmt::Arguments<'_>) {

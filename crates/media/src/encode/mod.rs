@@ -11,6 +11,7 @@ pub(crate) mod bitstream_copy;
 pub(crate) mod chunk_attempts;
 pub(crate) mod encoded;
 pub(crate) mod filters;
+mod repeats;
 pub(crate) mod segmenter;
 pub(crate) mod sound_symbol;
 pub(crate) mod uniform_audio;

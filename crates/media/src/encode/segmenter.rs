@@ -7,7 +7,9 @@ use std::path::Path;
 use tempfile::TempDir;
 
 use super::{
+    chunk_attempts::last_frame,
     encoded::{Encoded, RenditionOutput, Segment, segment_file},
+    filters::Window,
     video_chunk::encoder_file,
     video_encoder::EncodeTask,
 };
@@ -18,16 +20,24 @@ use crate::{
 };
 
 /// Cuts the encoder's output for all rungs into segments.
-pub(crate) async fn cut_all(task: EncodeTask<'_>, directory: TempDir) -> Result<Encoded, PipelineError> {
+pub(crate) async fn cut_all(
+    task: EncodeTask<'_>,
+    window: Window,
+    directory: TempDir,
+) -> Result<Encoded, PipelineError> {
     let (rungs, chunk, rate) = (task.rungs.to_vec(), task.chunk.clone(), task.plan.info.video.frame_rate);
     let operation = format!("cut chunk {} into segments", chunk.index);
+    let skips_repeats = task.skips_repeats();
     let cut_rungs = move || {
         let mut renditions = Vec::with_capacity(rungs.len());
         if !has_frames(&directory.path().join(encoder_file(0))) {
             return Ok(Encoded { renditions, source_ended: true, directory });
         }
+        // Only the list knows the repeated pictures at the end of the source.
+        let listed_end = || last_frame(directory.path()).map_or(0, |last| window.end.min(last + 1));
+        let held_until = skips_repeats.then(|| listed_end().saturating_sub(window.start));
         for (index, rung) in rungs.iter().enumerate() {
-            renditions.push(cut(directory.path(), index, rung, &chunk, rate)?);
+            renditions.push(cut(directory.path(), index, rung, &chunk, rate, held_until)?);
         }
         let planned_ticks = chunk.frames() * u64::from(rate.frame_ticks());
         let encoded_ticks =
@@ -45,16 +55,21 @@ fn has_frames(path: &Path) -> bool {
     FragmentedTrack::open(path).is_ok_and(|track| !track.samples.is_empty())
 }
 
+/// If repeated pictures were left out, the last one stays until the frame `held_until`.
 fn cut(
     directory: &Path,
     index: usize,
     rung: &Rung,
     chunk: &Chunk,
     rate: FrameRate,
+    held_until: Option<u64>,
 ) -> Result<RenditionOutput, FragmentError> {
     let path = directory.join(encoder_file(index));
     let mut track = FragmentedTrack::open(&path)?;
-    track.align_frames(rate.frame_ticks())?;
+    match held_until {
+        Some(frames) => track.hold_frames(rate.frame_ticks(), frames)?,
+        None => track.align_frames(rate.frame_ticks())?,
+    }
     let folder = directory.join(rung.name.as_str());
     std::fs::create_dir(&folder)?;
     let segments = write_chunk(&mut track, &folder, chunk, rate)?;

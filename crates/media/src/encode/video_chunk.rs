@@ -1,7 +1,7 @@
 //! Encodes one chunk: a single ffmpeg run decodes it once and encodes all rungs of one encoder, if they fit into the
 //! memory.
 
-use std::{borrow::Cow, path::Path};
+use std::{borrow::Cow, path::Path, time::Duration};
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
@@ -176,7 +176,7 @@ impl Pipeline {
                     continue;
                 }
             }
-            return cut_all(task, directory).await;
+            return cut_all(task, attempt.window, directory).await;
         }
         Err(PipelineError::transient(operation, "no attempt was made"))
     }
@@ -207,7 +207,7 @@ impl Pipeline {
         let graph = build_graph(
             graph,
             &info.video,
-            task.rungs,
+            task,
             attempt.window,
             attempt.seek_seconds.is_none() || attempt.is_held,
             self.tools.tone_mapping,
@@ -227,7 +227,9 @@ impl Pipeline {
             .run(&invocation, cancel, &mut |piece: &[u8]| {
                 let has_progress = reader.push(piece);
                 if has_progress {
-                    progress(fraction(reader.frame, frames));
+                    // The number of frames lacks the repeated ones.
+                    let done = info.video.frame_rate.frames_in(Duration::from_micros(reader.out_time_us).as_secs_f64());
+                    progress(fraction(done.max(reader.frame), frames));
                 }
                 Ok(has_progress)
             })

@@ -8,7 +8,14 @@ use crate::{
 };
 
 /// x264's constant quality. The rung caps the bit rate.
-const X264_CRF: u32 = 23;
+const X264_CRF: f32 = 23.0;
+/// Halves the time of `veryfast`. The weaker adaptive quantization wins back the bytes that this costs.
+const QUICK_SEARCH: &str = "subme=1:me=dia:weightp=0:partitions=i8x8,i4x4:aq-strength=0.7";
+/// The constant qualities with which the quick search gives about the same picture, for camera footage and for screens.
+const QUICK_CRF: f32 = 23.5;
+const QUICK_QUIET_CRF: f32 = 25.0;
+/// The threads of a small picture mostly wait for each other.
+const LINES_PER_THREAD: u32 = 250;
 /// The constant quality of the early video. Its fast preset needs more bits for the same number.
 const EARLY_CRF: u32 = 25;
 /// SVT-AV1's constant quality, on its own scale. This encoder stays near the rung's cap but may exceed it.
@@ -17,11 +24,11 @@ const AV1_CRF: u32 = 35;
 const AV1_PRESET: u32 = 10;
 
 /// The longest distance between the keyframes of a quiet source, in regular groups of pictures. No segment is that
-/// long, so only the keyframes at the starts of segments remain.
+/// long, so only the keyframes at the starts of segments remain. Tuned plans have segments of twice the length.
 const QUIET_GOPS: u32 = 4;
 /// How much finer x264 quantizes the keyframes of a quiet source than other frames; its default is 1.4. Their flaws stay
 /// on screen for a whole segment. A lower CRF would help, too, but would change the init segment.
-const QUIET_KEYFRAME_RATIO: f32 = 1.6;
+const QUIET_KEYFRAMES: &str = "ipratio=1.6";
 
 /// A video encoder.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,6 +78,11 @@ impl EncodeTask<'_> {
         self.plan.has_passthrough && self.encoder == Encoder::X264
     }
 
+    /// Returns true if the run leaves out repeated pictures.
+    pub(crate) fn skips_repeats(self) -> bool {
+        self.encoder == Encoder::X264 && self.plan.tuning.is_some_and(|tuning| tuning.skips_repeats)
+    }
+
     /// Returns the start times of all segments but the first, for `-force_key_frames`.
     ///
     /// They are a quarter of a frame early. This hits the right frame both if ffmpeg rounds to the nearest frame and if
@@ -102,23 +114,22 @@ impl Pipeline {
         let rate = task.plan.info.video.frame_rate;
         arguments.option("-map", format!("[v{index}]")).words("-fps_mode passthrough");
         match task.encoder {
-            Encoder::X264 => {
-                let preset = task.plan.preset.as_deref().unwrap_or(&self.settings.preset);
-                self.x264(arguments, preset, rate.gop_frames());
-                if task.plan.is_quiet {
-                    arguments.option("-x264-params", format!("ipratio={QUIET_KEYFRAME_RATIO}"));
-                }
-            }
+            Encoder::X264 => self.x264(arguments, task, rung),
             Encoder::SvtAv1 => self.svt_av1(arguments),
             Encoder::Early => self.early_x264(arguments),
         }
         let is_early = task.encoder == Encoder::Early;
         // With a larger buffer, the first segment of each early piece would exceed the cap, and load slowly.
         let buffer_seconds = if is_early { 1 } else { 2 };
+        let gops = match (task.plan.is_quiet || is_early, task.plan.tuning) {
+            (false, _) => 1,
+            (true, None) => QUIET_GOPS,
+            (true, Some(_)) => 2 * QUIET_GOPS,
+        };
         arguments
             .option("-maxrate", rung.maxrate_bps)
             .option("-bufsize", u64::from(rung.maxrate_bps) * buffer_seconds)
-            .option("-g", rate.gop_frames() * if task.plan.is_quiet || is_early { QUIET_GOPS } else { 1 });
+            .option("-g", rate.gop_frames() * gops);
         if let Some(times) = task.keyframe_times() {
             arguments.option("-force_key_frames", times);
         }
@@ -131,13 +142,30 @@ impl Pipeline {
             .word(encoder_file(index));
     }
 
-    fn x264(&self, arguments: &mut Arguments, preset: &str, gop_frames: u32) {
+    fn x264(&self, arguments: &mut Arguments, task: EncodeTask<'_>, rung: &Rung) {
+        let plan = task.plan;
+        let mut parameters = Vec::new();
+        let mut crf = X264_CRF;
+        if plan.tuning.is_some_and(|tuning| tuning.has_quick_search) {
+            parameters.push(QUICK_SEARCH);
+            crf = if plan.is_quiet { QUICK_QUIET_CRF } else { QUICK_CRF };
+        }
+        if plan.is_quiet {
+            parameters.push(QUIET_KEYFRAMES);
+        }
+        if task.skips_repeats() {
+            // Players misplace reordered frames of different lengths. And x264 would spend the saved bits on long frames.
+            parameters.push("bframes=0:force-cfr=1");
+        }
         arguments
             .words("-c:v libx264 -profile:v high -sc_threshold 0 -flags +cgop -bf 3")
-            .option("-preset", preset)
-            .option("-crf", X264_CRF)
-            .option("-keyint_min", gop_frames)
-            .option("-threads", self.settings.threads);
+            .option("-preset", plan.preset.as_deref().unwrap_or(self.settings.preset()))
+            .option("-crf", crf)
+            .option("-keyint_min", plan.info.video.frame_rate.gop_frames())
+            .option("-threads", self.settings.threads.min(rung.width.min(rung.height).div_ceil(LINES_PER_THREAD)));
+        if !parameters.is_empty() {
+            arguments.option("-x264-params", parameters.join(":"));
+        }
     }
 
     /// Holds no frames back, and writes each segment as soon as it is complete.

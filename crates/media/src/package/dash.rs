@@ -280,7 +280,8 @@ fn video_set(renditions: &[&VideoRendition], id: usize) -> Option<AdaptationSet>
 
 fn audio_set(rendition: &AudioRendition, label: Option<&str>, id: usize) -> AdaptationSet {
     let track = &rendition.track;
-    let stereo = Descriptor { scheme: "urn:mpeg:dash:23003:3:audio_channel_configuration:2011", value: "2" };
+    let channels =
+        Descriptor { scheme: "urn:mpeg:dash:23003:3:audio_channel_configuration:2011", value: rendition.channels() };
     let mut roles = vec![role(if id == 1 { "main" } else { "alternate" })];
     roles.extend(rendition.describes_video.then(|| role("description")));
     // TV-Anytime's code for visually impaired viewers, which televisions recognise.
@@ -296,7 +297,7 @@ fn audio_set(rendition: &AudioRendition, label: Option<&str>, id: usize) -> Adap
         label: label.map(valid_xml),
         representations: vec![Representation {
             sampling_rate: Some(track.timescale),
-            channels: Some(stereo),
+            channels: Some(channels),
             ..representation(track)
         }],
         ..AdaptationSet::of(id)

@@ -159,6 +159,22 @@ impl FragmentedTrack {
         Ok(())
     }
 
+    /// Lets each frame last until the next one, and the last one until `frames` have passed. They must not be reordered.
+    pub(crate) fn hold_frames(&mut self, frame_ticks: u32, frames: u64) -> Result<(), FragmentError> {
+        let Some((first, last)) = self.samples.first().zip(self.samples.last()) else { return Ok(()) };
+        let step = u64::from(frame_ticks);
+        let mut end_ticks = (first.decode_ticks + frames * step).max(last.decode_ticks + step);
+        for sample in self.samples.iter_mut().rev() {
+            sample.duration_ticks = u32::try_from(end_ticks.saturating_sub(sample.decode_ticks)).unwrap_or(0);
+            if sample.duration_ticks == 0 || sample.duration_ticks % frame_ticks != 0 || sample.composition_offset != 0
+            {
+                return Err(unexpected(format!("a frame is shown at {}", sample.presentation_ticks())));
+            }
+            end_ticks = sample.decode_ticks;
+        }
+        Ok(())
+    }
+
     /// Writes the samples in `range` as segment `number`, and returns its size in bytes.
     ///
     /// `start_ticks` is the decode time of the first sample.

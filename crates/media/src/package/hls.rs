@@ -144,7 +144,7 @@ impl Presentation {
                 name,
                 default: index == 0,
                 autoselect: true,
-                channels: Some("2".to_owned()),
+                channels: Some(rendition.channels().to_owned()),
                 characteristics: rendition.describes_video.then(|| DESCRIBES_VIDEO.to_owned()),
                 ..AlternativeMedia::default()
             });

@@ -55,7 +55,8 @@ impl LiveFormat {
         };
         let audio =
             track(self.rungs.len(), Self::audio(), SAMPLE_RATE, self.segment_blocks() * BLOCK_SAMPLES, AUDIO_BPS);
-        let audio = AudioRendition { track: audio, language: None, title: None, describes_video: false };
+        let audio =
+            AudioRendition { track: audio, language: None, title: None, describes_video: false, is_mono: false };
         Presentation::new(generation, Growth::Complete, self.rungs.iter().enumerate().map(video).collect(), vec![audio])
     }
 

@@ -58,7 +58,7 @@ pub struct VideoRendition {
     pub has_captions: bool,
 }
 
-/// An audio rendition: stereo AAC.
+/// An audio rendition in AAC.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AudioRendition {
     /// Name, codec and segments.
@@ -70,6 +70,9 @@ pub struct AudioRendition {
     /// True if the track is an audio description for blind viewers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub describes_video: bool,
+    /// True if it has one channel instead of two.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_mono: bool,
 }
 
 /// The fields that video and audio renditions share.
@@ -226,6 +229,11 @@ impl Presentation {
 }
 
 impl AudioRendition {
+    /// The number of channels, as manifests state it.
+    pub(crate) fn channels(&self) -> &'static str {
+        if self.is_mono { "1" } else { "2" }
+    }
+
     /// The language as a BCP 47 tag, as manifests require it.
     pub fn language_tag(&self) -> Option<String> {
         self.language.as_deref().and_then(bcp47).map(|language| language.to_string())
@@ -372,7 +380,13 @@ pub(crate) mod tests {
 
     pub(crate) fn audio_rendition(name: &str, language: &str, segments: &[(u64, u64)]) -> AudioRendition {
         let track = track(name, "mp4a.40.2", 48_000, segments);
-        AudioRendition { track, language: Some(language.to_owned()), title: None, describes_video: false }
+        AudioRendition {
+            track,
+            language: Some(language.to_owned()),
+            title: None,
+            describes_video: false,
+            is_mono: false,
+        }
     }
 
     /// Two video and two audio renditions of 9.009 s.

@@ -70,6 +70,13 @@ impl Grid {
         Self::with_first_segment(u64::from(rate.gop_frames() * GOPS_PER_SEGMENT), frames, rate)
     }
 
+    /// Like [`Grid::with_short_start`], but the segments after the second one are twice as long.
+    pub(crate) fn with_long_segments(frames: u64, rate: FrameRate) -> Self {
+        let short = Self::with_short_start(frames, rate).boundaries();
+        let long: Vec<u64> = short.iter().take(2).chain(short.iter().skip(2).step_by(2)).copied().collect();
+        Self::from_boundaries(&long, frames)
+    }
+
     fn with_first_segment(first_frames: u64, frames: u64, rate: FrameRate) -> Self {
         let gop = u64::from(rate.gop_frames());
         let segment = gop * u64::from(GOPS_PER_SEGMENT);

@@ -7,7 +7,8 @@ use tokio_util::sync::CancellationToken;
 use super::{
     Plan,
     grid::Grid,
-    passthrough::{Rejection, begins_with_idr},
+    passthrough::{Boundaries, Rejection, begins_with_idr},
+    tuning::Tuning,
 };
 use crate::{
     Demuxer, Pipeline,
@@ -36,31 +37,36 @@ impl Pipeline {
         cancel: &CancellationToken,
     ) -> Result<Plan, PipelineError> {
         let info = cancel.run_until_cancelled(Box::pin(self.with_largest_size(info, source))).await;
-        let plan = self.plan_without_passthrough(info.ok_or(PipelineError::Cancelled)??);
+        let mut plan = self.plan_without_passthrough(info.ok_or(PipelineError::Cancelled)??);
         let examine = async {
             tokio::join!(self.passthrough_boundaries(&plan, source), Box::pin(self.quiet(&plan.info, source, cancel)))
         };
         let (boundaries, quiet) = cancel.run_until_cancelled(examine).await.ok_or(PipelineError::Cancelled)?;
-        let plan = match boundaries? {
-            Ok(boundaries) => {
-                let grid = Grid::from_boundaries(&boundaries, plan.info.video.frames);
-                Plan { grid, has_passthrough: true, ..plan }
+        let peak_bps = match boundaries? {
+            Ok(Boundaries { frames, peak_bps }) => {
+                plan.grid = Grid::from_boundaries(&frames, plan.info.video.frames);
+                plan.has_passthrough = true;
+                Some(peak_bps)
             }
             Err(rejection) => {
                 tracing::debug!(rejection, "the source does not qualify for passthrough; the top rendition is encoded");
-                plan
+                None
             }
         };
-        Ok(match quiet? {
-            Some(quiet) => plan.for_quiet_source(quiet),
-            None => plan,
-        })
+        if let Some(quiet) = quiet? {
+            plan = plan.for_quiet_source(quiet);
+        } else if let Some(peak_bps) = peak_bps {
+            plan.prune_below_passthrough(peak_bps);
+        }
+        Ok(if self.settings.av1 { plan.with_extra() } else { plan })
     }
 
     /// Plans a probed source without reading it: the full ladder, and every rendition is encoded.
     pub fn plan_without_passthrough(&self, info: SourceInfo) -> Plan {
-        let preset = if info.video.is_symbol() { SYMBOL_PRESET } else { &self.settings.preset };
-        let plan = Plan { preset: Some(preset.to_owned()), ..Plan::new(info) };
+        let is_symbol = info.video.is_symbol();
+        let preset = if is_symbol { SYMBOL_PRESET } else { self.settings.preset() };
+        let tuning = self.tunes().then(|| Tuning::new(&info, self.settings.preset.is_none() && !is_symbol));
+        let plan = Plan { preset: Some(preset.to_owned()), tuning, ..Plan::new(info) };
         if self.settings.av1 { plan.with_extra() } else { plan }
     }
 
@@ -85,7 +91,7 @@ impl Pipeline {
         &self,
         plan: &Plan,
         source: &Source,
-    ) -> Result<Result<Vec<u64>, Rejection>, PipelineError> {
+    ) -> Result<Result<Boundaries, Rejection>, PipelineError> {
         let Some(rung) = plan.rungs.first() else { return Ok(Err("there is no rendition")) };
         let track = match self.passthrough_track(plan, source).await? {
             Ok(track) => track,
@@ -95,7 +101,7 @@ impl Pipeline {
             Ok(boundaries) => boundaries,
             Err(rejection) => return Ok(Err(rejection)),
         };
-        let heads = boundaries.iter().filter_map(|&frame| {
+        let heads = boundaries.frames.iter().filter_map(|&frame| {
             let sample = track.samples(frame..frame + 1).first()?;
             Some(sample.offset..sample.end().min(sample.offset.saturating_add(HEAD_BYTES)))
         });

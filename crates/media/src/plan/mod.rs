@@ -10,6 +10,7 @@ pub(crate) mod mp4_index;
 pub(crate) mod passthrough;
 mod quiet_ladder;
 pub(crate) mod rendition_name;
+pub(crate) mod tuning;
 
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, keeps_unknown_fields};
@@ -24,6 +25,7 @@ use grid::{Chunk, Grid};
 use ladder::{Rung, ladder};
 use quiet_ladder::quiet_ladder;
 use rendition_name::RenditionName;
+use tuning::Tuning;
 
 /// The maximum number of audio tracks. Later ones are ignored, because the most important tracks come first.
 pub(crate) const AUDIO_TRACKS_MAX: usize = 8;
@@ -56,6 +58,9 @@ pub struct Plan {
     /// each worker then uses its own setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<String>,
+    /// `None` with the full ladder, and in plans that older workers have to follow.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tuning: Option<Tuning>,
     /// The cuts, if the generation has any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cut: Option<CutPlan>,
@@ -99,6 +104,7 @@ impl Plan {
             is_quiet: is_symbol,
             audio,
             preset: None,
+            tuning: None,
             cut: None,
             rest: UnknownFields::new(),
         }
@@ -117,15 +123,18 @@ impl Plan {
             cut.copied.clear();
             return self;
         }
-        let Self { info, rungs, extra, is_quiet, preset, .. } = self;
-        Self { rungs, extra, is_quiet, preset, ..Self::new(info) }
+        if self.has_passthrough {
+            self.grid = Grid::with_short_start(self.info.video.frames, self.info.video.frame_rate);
+        }
+        Self { has_passthrough: false, early: None, ..self }
     }
 
     /// Leaves out the rungs and the keyframes that a quiet source does not need.
     fn for_quiet_source(self, quiet: Quiet) -> Self {
         let is_top_large = quiet.has_bursts || (self.has_passthrough && quiet.has_high_bit_rate);
-        let plan = Self { rungs: quiet_ladder(&self.rungs, is_top_large), is_quiet: true, ..self };
-        if plan.extra.is_empty() { plan } else { plan.with_extra() }
+        let mut plan = Self { rungs: quiet_ladder(&self.rungs, is_top_large), is_quiet: true, ..self };
+        plan.tune_for_quiet_source(quiet);
+        plan
     }
 
     /// All video renditions.

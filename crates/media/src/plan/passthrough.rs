@@ -41,6 +41,14 @@ const BASELINE_MAIN_HIGH: [u8; 3] = [66, 77, 100];
 /// The reason why a source's bitstream is not passed through, for the log.
 pub(crate) type Rejection = &'static str;
 
+/// The segments of a passthrough.
+pub(crate) struct Boundaries {
+    /// The frames at which they begin.
+    pub(crate) frames: Vec<u64>,
+    /// The highest bit rate of one of them.
+    pub(crate) peak_bps: u64,
+}
+
 /// All frames of a source in decoding order, with the timestamps of the rendition.
 #[derive(Debug)]
 pub(crate) struct PassthroughTrack {
@@ -86,18 +94,18 @@ impl PassthroughTrack {
 
     /// Returns the frames at which segments begin. Each is a keyframe, and no frame depends on a frame of another
     /// segment.
-    pub(crate) fn boundaries(&self, rung: &Rung) -> Result<Vec<u64>, Rejection> {
+    pub(crate) fn boundaries(&self, rung: &Rung) -> Result<Boundaries, Rejection> {
         let keyframes = self.closed_keyframes()?;
         let boundaries = choose_boundaries(&keyframes, self.samples.len() as u64, self.rate)?;
         let ends = boundaries.iter().skip(1).copied().chain([self.samples.len() as u64]);
+        let mut peak_bps = 0;
         for (&start, end) in boundaries.iter().zip(ends) {
             let samples = self.samples(start..end);
             let media: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
-            let seconds = self.rate.seconds(end - start);
-            #[expect(clippy::cast_precision_loss, reason = "a bit rate for a comparison")]
-            let bps = media as f64 * 8.0 / seconds;
+            let ticks = (end - start).max(1) * u64::from(self.rate.frame_ticks());
+            peak_bps = peak_bps.max(media * 8 * u64::from(self.rate.timescale()) / ticks);
             // In 4 s, an encoder may use 4 s of the cap and its buffer of 2 s. This is 1.5 times the cap.
-            if bps > f64::from(rung.maxrate_bps) * 1.5 {
+            if peak_bps > u64::from(rung.maxrate_bps) * 3 / 2 {
                 return Err("its bit rate exceeds the limit of the rendition");
             }
             let span = span(samples);
@@ -105,7 +113,7 @@ impl PassthroughTrack {
                 return Err("its frames are scattered over the file");
             }
         }
-        Ok(boundaries)
+        Ok(Boundaries { frames: boundaries, peak_bps })
     }
 
     /// Returns the samples of a range of frames. At segment boundaries, decoding order and display order agree.

@@ -208,7 +208,8 @@ async fn workers_with_different_presets_write_the_same_init_segment() {
     let plan = bench.pipeline.plan_without_passthrough(bench.probe("a.mp4").await.unwrap());
     let inits = |encoded: &Encoded| encoded.renditions.iter().map(|output| output.init.clone()).collect::<Vec<_>>();
     let first = inits(&bench.encode_chunk(&plan, 0, &source).await);
-    bench.pipeline = Pipeline::detect(Settings { preset: "medium".to_owned(), ..Settings::default() }).await.unwrap();
+    bench.pipeline =
+        Pipeline::detect(Settings { preset: Some("medium".to_owned()), ..Settings::default() }).await.unwrap();
     assert_eq!(inits(&bench.encode_chunk(&plan, 1, &source).await), first);
     // A plan of an older version has no preset, so each worker uses its own.
     let older = Plan { preset: None, ..plan };

@@ -39,7 +39,7 @@ impl TestBench {
     }
 
     pub(crate) async fn with_limits(limits: Limits) -> Self {
-        Self::with_settings(Settings { limits, preset: "ultrafast".to_owned(), ..Settings::default() }).await
+        Self::with_settings(Settings { limits, preset: Some("ultrafast".to_owned()), ..Settings::default() }).await
     }
 
     /// For tests of the encoded stream. The preset that users get is slower, and orders the frames differently.
@@ -49,8 +49,11 @@ impl TestBench {
 
     /// For tests of what changes if several threads decode.
     pub(crate) async fn with_threads(threads: u32) -> Self {
-        Self::with_threads_and_settings(threads, Settings { preset: "ultrafast".to_owned(), ..Settings::default() })
-            .await
+        Self::with_threads_and_settings(
+            threads,
+            Settings { preset: Some("ultrafast".to_owned()), ..Settings::default() },
+        )
+        .await
     }
 
     pub(crate) async fn with_settings(settings: Settings) -> Self {
@@ -170,6 +173,7 @@ impl Published {
             language: plan.track.language.clone(),
             title: plan.track.title.clone(),
             describes_video: plan.track.describes_video,
+            is_mono: self.plan.is_mono(),
         });
         Presentation::new("1".parse::<Generation>().unwrap(), growth, video.collect(), audio.collect())
     }

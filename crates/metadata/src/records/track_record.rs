@@ -57,6 +57,9 @@ pub enum TrackKind {
         /// True if it is an audio description for blind people.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         describes_video: bool,
+        /// True if it has one channel instead of two.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_mono: bool,
     },
 }
 
@@ -69,8 +72,8 @@ impl TrackRecord {
 
     /// The record of an audio rendition.
     pub fn audio(position: u32, rendition: &AudioRendition) -> Self {
-        let AudioRendition { track, language, title, describes_video } = rendition.clone();
-        Self::of(position, &track, TrackKind::Audio { language, title, describes_video })
+        let AudioRendition { track, language, title, describes_video, is_mono } = rendition.clone();
+        Self::of(position, &track, TrackKind::Audio { language, title, describes_video, is_mono })
     }
 
     fn of(position: u32, track: &Track, kind: TrackKind) -> Self {

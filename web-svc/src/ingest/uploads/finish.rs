@@ -28,13 +28,14 @@ pub(super) async fn queue(
     let source = app.sources.open(video.id, len_bytes);
     let cancel = CancellationToken::new();
     let _cancel_on_drop = cancel.clone().drop_guard();
+    let planner = Box::new(app.planner());
     // Boxed because these futures are large and would be part of every request that may end an upload.
-    let info = Box::pin(app.pipeline.probe(source.source(), &cancel)).await?;
+    let info = Box::pin(planner.probe(source.source(), &cancel)).await?;
     if let Some(id) = details.map_or(video.replaces, |details| details.replaces) {
         return Box::pin(replacement::take_upload(app, video, len_bytes, id)).await;
     }
     let recorded_at = recording_time(info.recorded_at, &video.original.file_name);
-    let plan = Box::pin(app.pipeline.plan(info, source.source(), &cancel)).await?;
+    let plan = Box::pin(planner.plan(info, source.source(), &cancel)).await?;
     let complete = |record: &mut VideoRecord| {
         record.apply(Event::Received(len_bytes))?;
         record.receiving_process = None;

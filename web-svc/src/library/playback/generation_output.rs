@@ -148,7 +148,13 @@ impl GenerationOutput {
         let video = video.collect();
         let audio = self.plan.audio.iter().filter_map(|audio| {
             let AudioTrack { language, title, describes_video, .. } = audio.track.clone();
-            Some(AudioRendition { track: track(&audio.name)?, language, title, describes_video })
+            Some(AudioRendition {
+                track: track(&audio.name)?,
+                language,
+                title,
+                describes_video,
+                is_mono: self.plan.is_mono(),
+            })
         });
         (video, audio.collect())
     }

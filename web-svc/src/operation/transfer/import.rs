@@ -15,6 +15,7 @@ use triton_api::{
     rest::feature::Feature,
 };
 use triton_cluster::Cluster;
+use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, decide},
     records::{CollectionRecord, Deflated, HistoryRecord, JobRecord, VideoRecord},
@@ -153,8 +154,16 @@ fn is_early_job(record: &MetadataRecord) -> bool {
     RecordKind::of(&record.key) == RecordKind::Job && serde_json::from_str(record.value.get()).is_ok_and(is_early)
 }
 
+fn is_tuned_plan(record: &MetadataRecord) -> bool {
+    let is_tuned = |Deflated::<Plan>(plan)| plan.tuning.is_some();
+    RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_tuned)
+}
+
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_tuned_plan(record) {
+        return Some(Feature::TunedEncoding);
+    }
     if has_descriptions(record) {
         return Some(Feature::Descriptions);
     }

@@ -101,8 +101,8 @@ impl TrackSummary {
             TrackKind::Video { width, height, frame_rate, has_captions } => {
                 StoredRendition::Video(VideoRendition { track, width, height, frame_rate, has_captions })
             }
-            TrackKind::Audio { language, title, describes_video } => {
-                StoredRendition::Audio(AudioRendition { track, language, title, describes_video })
+            TrackKind::Audio { language, title, describes_video, is_mono } => {
+                StoredRendition::Audio(AudioRendition { track, language, title, describes_video, is_mono })
             }
         }
     }

@@ -22,8 +22,9 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
     let file = video.file_in_work();
     let source = app.sources.open(file.id(video.id), file.len_bytes);
     let plan = async {
-        let info = app.pipeline.probe(source.source(), &app.shutdown).await?;
-        app.pipeline.plan(info, source.source(), &app.shutdown).await
+        let planner = app.planner();
+        let info = planner.probe(source.source(), &app.shutdown).await?;
+        planner.plan(info, source.source(), &app.shutdown).await
     };
     match Box::pin(plan).await {
         Err(error) if !error.is_permanent() => {
