@@ -1,4 +1,4 @@
-//! The eight constant frame rates of the output, and the choice of one of them for a source.
+//! The constant frame rates of the output, and the choice of one of them for a source.
 
 use std::fmt;
 use std::str::FromStr;
@@ -29,7 +29,7 @@ const fn rate(timescale: u32, frame_ticks: u32) -> FrameRate {
 }
 
 impl FrameRate {
-    /// Every output rate, slowest first: 23.976, 24, 25, 29.97, 30, 50, 59.94 and 60 frames per second.
+    /// The usual output rates, slowest first: 23.976, 24, 25, 29.97, 30, 50, 59.94 and 60 frames per second.
     pub const ALL: [Self; 8] = [
         rate(24_000, 1001),
         rate(24_000, 1000),
@@ -46,6 +46,22 @@ impl FrameRate {
     pub(crate) const STILL: Self = rate(10_000, 1000);
 
     const FALLBACK: Self = rate(30_000, 1000);
+
+    /// The rates that slow sources keep: from 5 to 23.5 in steps of a half, and half of 23.976 and of 29.97. Version 0.4.0
+    /// knows none but 10.
+    pub(crate) fn slow() -> impl Iterator<Item = Self> {
+        (10..48).map(|halves| rate(halves * 500, 1000)).chain([rate(12_000, 1001), rate(15_000, 1001)])
+    }
+
+    /// The lowest of the slow rates that is a multiple of `fps`.
+    pub(crate) fn slow_multiple(fps: f64) -> Option<Self> {
+        Self::slow().find(|rate| is_whole(rate.fps() / fps))
+    }
+
+    /// Returns true if it is below all usual rates.
+    pub(crate) fn is_slow(self) -> bool {
+        self.timescale < Self::ALL[0].timescale
+    }
 
     /// Ticks per second of every video rendition at this rate.
     pub fn timescale(self) -> u32 {
@@ -146,7 +162,7 @@ fn is_whole(ratio: f64) -> bool {
 impl fmt::Display for FrameRate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.frame_ticks {
-            1000 => write!(f, "{}", self.timescale / 1000),
+            1000 if self.timescale.is_multiple_of(1000) => write!(f, "{}", self.timescale / 1000),
             ticks => write!(f, "{}/{ticks}", self.timescale),
         }
     }
@@ -156,7 +172,7 @@ impl FromStr for FrameRate {
     type Err = UnknownFrameRate;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let mut rates = Self::ALL.into_iter().chain([Self::STILL]);
+        let mut rates = Self::ALL.into_iter().chain(Self::slow());
         rates.find(|rate| rate.to_string() == text).ok_or_else(|| UnknownFrameRate(text.to_owned()))
     }
 }
@@ -232,6 +248,13 @@ mod tests {
         assert_eq!(normalised(1.0 / 720.0, 1.0 / 720.0), "10");
         assert_eq!(normalised(30.0, 0.2), "30");
         assert_eq!("10".parse(), Ok(FrameRate::STILL));
+    }
+
+    #[test]
+    fn slow_rates_round_trip() {
+        for rate in FrameRate::slow() {
+            assert_eq!(rate.to_string().parse(), Ok(rate));
+        }
     }
 
     #[test]

@@ -56,7 +56,7 @@ const LONG_SIDE_MAX: u32 = 8192;
 pub fn ladder(width: u32, height: u32, rate: FrameRate) -> Vec<Rung> {
     let (width, height) = (width.max(1), height.max(1));
     // Keyframes have the same size at any frame rate, and a still image consists of little else.
-    let rate = if rate == FrameRate::STILL { FrameRate::ALL[0] } else { rate };
+    let rate = if rate.is_slow() { FrameRate::ALL[0] } else { rate };
     let source_short = width.min(height);
     let longest = width.max(height).max(LONG_SIDE_MAX);
     let top_short = source_short.min(CLASSES[0].short_side).min(source_short * LONG_SIDE_MAX / longest).max(1);

@@ -6,6 +6,7 @@ pub(crate) mod decoded_audio;
 pub(crate) mod ffprobe;
 pub(crate) mod ffprobe_output;
 pub(crate) mod first_frame;
+mod output_rate;
 pub(crate) mod packet_times;
 pub mod sniff;
 pub(crate) mod source_info;
@@ -29,7 +30,6 @@ use packet_times::PacketScan;
 use sniff::Demuxer;
 use source_info::{DEEP_SEARCH, Source, SourceInfo, Timestamp, VideoStream};
 use time_range::{PlaybackRange, VideoSpan, audio_span};
-use variable_rate::{FRAMES_MEASURED, measured_rate};
 
 /// Length of the part at the end of a source that is read to find out when it ends.
 const TAIL_SECONDS: f64 = 5.0;
@@ -158,10 +158,7 @@ impl Pipeline {
     ) -> Result<VideoStream, PipelineError> {
         let damaged = |detail: &str| SourceFault::Damaged { container: probe.demuxer, detail: detail.to_owned() };
         let first = stream.start(frame).ok_or_else(|| damaged("the video has no timestamps"))?;
-        let frame_rate = match stream.stated_rate() {
-            Some(rate) => rate,
-            None => self.measured_rate(probe, stream).await?,
-        };
+        let frame_rate = self.output_rate(probe, stream).await?;
         let range = self.playback_range(probe, report, stream, first, frame_rate).await?;
         let (width, height) = stream.display_size(frame);
         Ok(VideoStream {
@@ -183,24 +180,6 @@ impl Pipeline {
             skips_to_keyframe: frame.is_after_broken_ones,
             read_size: stream.stored_size(frame),
         })
-    }
-
-    /// Measures the frame rate if the container does not state it.
-    async fn measured_rate(&self, probe: Probe<'_>, stream: &Stream) -> Result<FrameRate, PipelineError> {
-        let options = format!(
-            "-select_streams {} -show_entries packet=pts_time -read_intervals %+#{FRAMES_MEASURED} -of csv=p=0",
-            stream.index
-        );
-        let times = self.ffprobe(probe, &options).await?;
-        // Some versions of ffprobe write a comma after the last field.
-        let time = |line: &str| line.trim_end_matches(',').parse().ok();
-        let times = String::from_utf8_lossy(&times).lines().filter_map(time).collect();
-        let rate = measured_rate(times, stream.nominal_rate()).unwrap_or_else(|| stream.guessed_rate());
-        // Phones begin with 30 frames per second in the dark, and double the rate when there is more light. The average
-        // in the index of an MP4 includes these later frames.
-        let is_faster_later =
-            probe.demuxer == Demuxer::Mov && stream.average_rate().is_some_and(|average| average > rate.fps() * 1.1);
-        Ok(FrameRate::listed(rate.fps() * 2.0).filter(|_| is_faster_later).unwrap_or(rate))
     }
 
     /// Finds the start and end of playback. `first` is the time of the first decodable frame.

@@ -12,6 +12,25 @@ const PAUSE_SECONDS: f64 = 1.0;
 /// The nominal rate is used if at least this fraction of all steps matches it.
 const NOMINAL_STEPS_FRACTION_MIN: f64 = 0.1;
 
+/// Fewer frames fit a slower rate by chance.
+const SLOWER_FRAMES_MIN: usize = 30;
+/// A slower rate may move a frame as far as 25 frames per second do.
+const SHIFT_SECONDS_MAX: f64 = 0.02;
+
+/// A rate well below `usual` that shows every frame at its time. `times` are in ascending order.
+pub(crate) fn slower_rate(times: &[f64], usual: FrameRate) -> Option<FrameRate> {
+    if times.len() < SLOWER_FRAMES_MIN {
+        return None;
+    }
+    let first = times.first()?;
+    let shows_all = |rate: &FrameRate| {
+        let frame = |time: &f64| rate.frames_in(time - first);
+        times.iter().all(|time| (rate.seconds(frame(time)) - (time - first)).abs() <= SHIFT_SECONDS_MAX)
+            && times.windows(2).all(|pair| frame(&pair[0]) < frame(&pair[1]))
+    };
+    FrameRate::slow().chain(FrameRate::ALL).filter(|rate| rate.fps() < usual.fps() * 0.7).find(shows_all)
+}
+
 /// The output rate for frames at `times`, in seconds and in any order. `nominal` is the rate that the source claims.
 ///
 /// Recorders drop frames while nothing moves, so the average rate is too low. The short steps between frames show how
@@ -81,6 +100,22 @@ mod tests {
         assert_eq!(rate(1000.0, |frame| (frame + 2.0 * (frame / 2.0).floor()) / 60.0), "60");
         // Most frames last twice as long.
         assert_eq!(rate(60.0, |frame| (frame * 2.0 - (frame / 8.0).floor()) / 60.0), "60");
+    }
+
+    fn slower(usual: &str, time: impl Fn(f64) -> f64) -> Option<String> {
+        let times: Vec<f64> = (0..3000).map(|frame| time(f64::from(frame))).collect();
+        slower_rate(&times, usual.parse().unwrap()).map(String::from)
+    }
+
+    #[test]
+    fn slow_recording_keeps_its_rate_despite_jitter_and_pauses() {
+        assert_eq!(slower("60", |frame| frame / 20.0 + 0.007 * (frame * 2.3).sin()).as_deref(), Some("20"));
+        assert_eq!(slower("24", |frame| frame / 8.0 + 5.0 * (frame / 60.0).floor()).as_deref(), Some("8"));
+    }
+
+    #[test]
+    fn recording_that_speeds_up_at_its_end_gets_no_slower_rate() {
+        assert_eq!(slower("30", |frame| (frame + frame.min(2990.0)) / 30.0), None);
     }
 
     #[test]

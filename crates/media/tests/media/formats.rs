@@ -16,7 +16,7 @@ async fn animated_pictures_play_once_with_their_own_timing() {
         make(&bench.path(name), &numbered("10", 400, "64:48"), &format!("{timing} -f {format}"));
         let published = bench.publish(name).await;
         let rate = published.plan.info.video.frame_rate;
-        assert_eq!((published.plan.info.demuxer, rate.to_string().as_str()), (demuxer, "30"));
+        assert_eq!((published.plan.info.demuxer, rate.to_string().as_str()), (demuxer, "10"));
         assert!(published.plan.grid.chunks.len() > 1);
         let numbers = frame_numbers(&published.assembled(&published.video[0]));
         for (frame, second) in [(0, 0.0), (100, 10.0), (300, 30.0), (350, 45.0), (399, 59.7)] {

@@ -18,7 +18,7 @@ async fn browser_recording_gets_the_rate_of_its_camera() {
     // frame rate.
     let jittering = "-vf settb=1/1000,setpts=PTS+floor(random(1)*14)-7*gt(N\\,0) -fps_mode passthrough \
                      -enc_time_base:v 1:1000 -c:v libvpx -deadline realtime -b:v 300k -f webm -live 1";
-    for (fps, expected) in [("30", 30.0), ("15", 30.0), ("24", 24.0)] {
+    for (fps, expected) in [("30", 30.0), ("15", 15.0), ("24", 24.0)] {
         let name = format!("{fps}.webm");
         rate(&bench, &name, fps, 200, jittering).await;
         let mut webm = std::fs::read(bench.path(&name)).unwrap();
@@ -66,12 +66,20 @@ async fn regular_rates_are_kept_or_converted() {
         ("30000/1001", "30000/1001"),
         ("50", "50"),
         ("60000/1001", "60000/1001"),
-        ("15", "30"),
-        ("10", "30"),
+        ("15", "15"),
+        ("25/2", "12500/1000"),
+        ("2", "6"),
         ("120", "60"),
         ("240", "60"),
     ];
     for (fps, expected) in rates {
         assert_eq!(rate(&bench, "a.mp4", fps, 100, h264).await, expected, "{fps}");
     }
+}
+
+#[tokio::test]
+async fn older_workers_get_a_rate_that_they_know() {
+    let mut bench = TestBench::start().await;
+    bench.pipeline = bench.pipeline.for_older_workers();
+    assert_eq!(rate(&bench, "a.mp4", "15", 40, "-c:v libx264 -preset ultrafast").await, "30");
 }
