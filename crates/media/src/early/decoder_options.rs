@@ -23,7 +23,7 @@ pub(crate) fn decoder_options(plan: &Plan, processors: usize) -> String {
     #[expect(clippy::cast_precision_loss, reason = "a small number")]
     let is_too_slow = needed > processors as f64;
     // This leaves out up to every second frame, which is better than a wait. On a screen, that frame may stay for minutes.
-    if is_too_slow && !plan.is_quiet {
+    if is_too_slow && !plan.is_quiet && !video.has_few_references {
         options.push_str(" -skip_frame noref");
     }
     options

@@ -59,6 +59,7 @@ impl Pipeline {
             has_captions: false,
             is_waveform: true,
             skips_to_keyframe: false,
+            has_few_references: false,
             read_size: None,
         })
     }
@@ -98,6 +99,7 @@ impl Pipeline {
             has_captions: false,
             is_waveform: false,
             skips_to_keyframe: false,
+            has_few_references: false,
             read_size: cover.stored_size(&frame),
         }))
     }

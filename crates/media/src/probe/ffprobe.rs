@@ -6,7 +6,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{
     ffprobe_output::{Report, Stream},
-    first_frame::Frame,
+    first_frame::{Frame, has_few_references},
     packet_times::PacketScan,
     sniff::{Demuxer, SNIFF_BYTES, audio_container, id3_tags_len, sniff},
     source_info::{Source, Timestamp},
@@ -139,8 +139,9 @@ impl Pipeline {
             format!("-select_streams {} -show_frames -read_intervals %+#64 -of json {decoder_options}", stream.index);
         let report: Report = parse(&self.ffprobe(probe, &options).await?)?;
         let has_captions = report.frames.iter().any(Frame::carries_captions);
+        let has_few_references = has_few_references(&report.frames, stream.reordered_frames);
         match report.frames.into_iter().next() {
-            Some(first) if first.has_time() => Ok(Some(Frame { has_captions, ..first })),
+            Some(first) if first.has_time() => Ok(Some(Frame { has_captions, has_few_references, ..first })),
             // A frame that is only output because reading ended has lost its timestamp.
             first => Ok(self.first_decodable_frame(probe, stream, decoder_options).await?.or(first)),
         }

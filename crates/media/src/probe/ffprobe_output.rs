@@ -49,6 +49,9 @@ pub(crate) struct Stream {
     pub(crate) width: Option<u32>,
     pub(crate) height: Option<u32>,
     sample_aspect_ratio: Option<String>,
+    /// The number of frames by which the decoder reorders.
+    #[serde(default, rename = "has_b_frames")]
+    pub(crate) reordered_frames: u32,
     pix_fmt: Option<String>,
     field_order: Option<String>,
     r_frame_rate: Option<String>,

@@ -20,6 +20,9 @@ pub(crate) struct Frame {
     pub(crate) key: Option<i64>,
     #[serde(rename = "interlaced_frame")]
     pub(crate) interlaced: Option<i64>,
+    /// `I`, `P` or `B`.
+    #[serde(default)]
+    pub(crate) pict_type: String,
     pub(crate) color_space: Option<String>,
     pub(crate) color_transfer: Option<String>,
     pub(crate) color_primaries: Option<String>,
@@ -28,6 +31,9 @@ pub(crate) struct Frame {
     /// True if this frame or one of the next carries closed captions.
     #[serde(skip)]
     pub(crate) has_captions: bool,
+    /// The result of [`has_few_references`] for this frame and the next ones.
+    #[serde(skip)]
+    pub(crate) has_few_references: bool,
     /// True if the decoder may return earlier frames although it cannot decode them.
     #[serde(skip)]
     pub(crate) is_after_broken_ones: bool,
@@ -89,6 +95,17 @@ impl Frame {
     }
 }
 
+/// Returns true if others refer to fewer than half of these consecutive frames. ffprobe does not say that, but the depth of
+/// the reordering tells how many B-frames of a run are references: none, the middle one, or every second.
+pub(crate) fn has_few_references(frames: &[Frame], reordered_frames: u32) -> bool {
+    let unreferenced = |run: &[Frame]| match (reordered_frames, run.len()) {
+        (0 | 1, count) | (_, count @ (0 | 1)) => count,
+        (2, count) => count - 1,
+        (_, count) => count.div_ceil(2),
+    };
+    frames.split(|frame| frame.pict_type != "B").map(unreferenced).sum::<usize>() * 2 > frames.len()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -102,6 +119,18 @@ mod tests {
             color_transfer: text(transfer),
             ..Frame::default()
         }
+    }
+
+    #[test]
+    fn three_b_frames_leave_few_references_unless_they_form_a_pyramid() {
+        let has_few = |types: &str, reordered_frames| {
+            let frames = types.chars().map(|kind| Frame { pict_type: kind.into(), ..Frame::default() });
+            has_few_references(&frames.collect::<Vec<_>>(), reordered_frames)
+        };
+        assert!(has_few("IBBBPBBBP", 1));
+        assert!(!has_few("IBBBPBBBP", 2));
+        assert!(!has_few("IBPBPBP", 1));
+        assert!(!has_few("IBBBBBBBP", 3));
     }
 
     #[test]

@@ -178,6 +178,7 @@ impl Pipeline {
             has_captions: frame.has_captions,
             is_waveform: false,
             skips_to_keyframe: frame.is_after_broken_ones,
+            has_few_references: frame.has_few_references,
             read_size: stream.stored_size(frame),
         })
     }

@@ -211,6 +211,9 @@ pub struct VideoStream {
     /// cannot be decoded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skips_to_keyframe: bool,
+    /// True if other frames refer to fewer than half of the frames. A decoder that skips the rest would stutter.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_few_references: bool,
     /// Width and height of the frames as stored; frames of another size are scaled to it. `None` if ffmpeg rotates the
     /// frames first, because it then rebuilds its filters for each new size.
     #[serde(default, skip_serializing_if = "Option::is_none")]
