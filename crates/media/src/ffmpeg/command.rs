@@ -8,6 +8,7 @@ use super::{run_clock::Partners, runner::Invocation};
 use crate::{
     Limits, NICENESS_MAX, Pipeline,
     probe::{
+        entry_points::EntryPoints,
         sniff::Demuxer,
         source_info::{Source, SourceInfo},
     },
@@ -192,17 +193,33 @@ impl Pipeline {
         seek_seconds: Option<f64>,
         input_options: &str,
     ) -> Arguments {
-        source.set_discontinuities(info.demuxer, &info.discontinuities);
         let mut arguments = self.common_arguments();
+        self.add_source(&mut arguments, source, info, seek_seconds, input_options);
+        arguments
+    }
+
+    /// Adds the input of [`Self::ffmpeg_input`] to other arguments.
+    pub(crate) fn add_source(
+        &self,
+        arguments: &mut Arguments,
+        source: &Source,
+        info: &SourceInfo,
+        seek_seconds: Option<f64>,
+        input_options: &str,
+    ) {
+        source.set_discontinuities(info.demuxer, &info.discontinuities);
         arguments.words("-copyts");
-        add_input_restrictions(&mut arguments, info.demuxer, &self.settings.limits);
+        add_input_restrictions(arguments, info.demuxer, &self.settings.limits);
         arguments.option("-threads", self.settings.threads).words("-noaccurate_seek -seek_timestamp 1");
         arguments.words(input_options);
         if let Some(seconds) = seek_seconds {
             arguments.option("-ss", format!("{seconds:.6}"));
         }
-        arguments.option("-i", source.url());
-        arguments
+        let entry_points = info.video.entry_points.as_ref().filter(|_| info.demuxer == Demuxer::Matroska);
+        match entry_points.and_then(|points| points.address(source, seek_seconds?)) {
+            Some(address) => arguments.option("-protocol_whitelist", EntryPoints::PROTOCOLS).option("-i", address),
+            None => arguments.option("-i", source.url()),
+        };
     }
 
     /// Starts the arguments of an ffmpeg run that reads an MP4 file from its working directory.

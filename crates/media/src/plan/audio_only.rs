@@ -61,6 +61,7 @@ impl Pipeline {
             skips_to_keyframe: false,
             has_few_references: false,
             read_size: None,
+            entry_points: None,
         })
     }
 
@@ -101,6 +102,7 @@ impl Pipeline {
             skips_to_keyframe: false,
             has_few_references: false,
             read_size: cover.stored_size(&frame),
+            entry_points: None,
         }))
     }
 }

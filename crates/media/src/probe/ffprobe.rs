@@ -182,7 +182,7 @@ impl Pipeline {
         options: &str,
         limited_stream: Option<(u32, Timestamp)>,
     ) -> Result<PacketScan, PipelineError> {
-        let entries = "packet=stream_index,pts_time,dts_time,duration_time,flags";
+        let entries = "packet=stream_index,pts_time,dts_time,duration_time,pos,flags";
         let options = format!("{options} -show_entries {entries} -of csv=p=0");
         let limits = &self.settings.limits;
         let invocation = self.ffprobe_run(probe, &options, limits.scan_time_max);

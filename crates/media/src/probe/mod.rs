@@ -3,6 +3,7 @@
 mod audio_frames;
 pub(crate) mod audio_tracks;
 pub(crate) mod decoded_audio;
+pub(crate) mod entry_points;
 pub(crate) mod ffprobe;
 pub(crate) mod ffprobe_output;
 pub(crate) mod first_frame;
@@ -26,7 +27,7 @@ use super::{
 use ffprobe::{Probe, parse};
 use ffprobe_output::{Report, Stream};
 use first_frame::Frame;
-use packet_times::PacketScan;
+use packet_times::{Keyframe, PacketScan};
 use sniff::Demuxer;
 use source_info::{DEEP_SEARCH, Source, SourceInfo, Timestamp, VideoStream};
 use time_range::{PlaybackRange, VideoSpan, audio_span};
@@ -159,7 +160,9 @@ impl Pipeline {
         let damaged = |detail: &str| SourceFault::Damaged { container: probe.demuxer, detail: detail.to_owned() };
         let first = stream.start(frame).ok_or_else(|| damaged("the video has no timestamps"))?;
         let frame_rate = self.output_rate(probe, stream).await?;
-        let range = self.playback_range(probe, report, stream, first, frame_rate).await?;
+        let (range, keyframes) = self.playback_range(probe, report, stream, first, frame_rate).await?;
+        let seconds = range.frame_rate.seconds(range.frames);
+        let entry_points = Box::pin(self.entry_points(probe, stream.index, seconds, keyframes)).await?;
         let (width, height) = stream.display_size(frame);
         Ok(VideoStream {
             index: stream.index,
@@ -180,10 +183,12 @@ impl Pipeline {
             skips_to_keyframe: frame.is_after_broken_ones,
             has_few_references: frame.has_few_references,
             read_size: stream.stored_size(frame),
+            entry_points,
         })
     }
 
-    /// Finds the start and end of playback. `first` is the time of the first decodable frame.
+    /// Finds the start and end of playback. `first` is the time of the first decodable frame. If this has to read the packets,
+    /// it also returns their keyframes.
     async fn playback_range(
         &self,
         probe: Probe<'_>,
@@ -191,7 +196,7 @@ impl Pipeline {
         stream: &Stream,
         first: Timestamp,
         rate: FrameRate,
-    ) -> Result<PlaybackRange, PipelineError> {
+    ) -> Result<(PlaybackRange, Option<Vec<Keyframe>>), PipelineError> {
         let start = first.seconds();
         let mut first_packet = stream.start_seconds().map_or(start, |first_packet| first_packet.min(start));
         // Matroska does not store when a stream begins. If the first frame is late, only the packets show why.
@@ -211,7 +216,7 @@ impl Pipeline {
         if let Some(video) = trusted {
             let audio_starts = report.decodable_audio().into_iter().filter_map(Stream::start_seconds);
             let audio = audio_starts.fold(video.start, f64::min)..video.end;
-            return Ok(PlaybackRange::of(first, video.end, rate, video, &audio));
+            return Ok((PlaybackRange::of(first, video.end, rate, video, &audio), None));
         }
         let limited_stream = Some((stream.index, first));
         let mut scan = PacketScan::default();
@@ -235,7 +240,7 @@ impl Pipeline {
                 Err(error) => return Err(error),
             }
         }
-        Ok(PlaybackRange::of(first, packets.latest_seconds, rate, video, &audio))
+        Ok((PlaybackRange::of(first, packets.latest_seconds, rate, video, &audio), Some(packets.keyframes)))
     }
 
     /// Compares the stated end with the last packets. Returns `None` if the file was cut off, because its header still

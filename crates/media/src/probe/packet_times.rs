@@ -14,7 +14,11 @@ const RUN_GAP_SECONDS: f64 = 2.0;
 /// The maximum number of runs stored for one stream. Later packets are added to the last run.
 const RUNS_MAX: usize = 10_000;
 
-/// The packets listed by ffprobe's `stream_index,pts_time,dts_time,duration_time,flags` lines.
+/// The shortest time between two keyframes that are stored, and their maximum number.
+const KEYFRAME_GAP_SECONDS: f64 = 8.0;
+const KEYFRAMES_MAX: usize = 10_000;
+
+/// The packets listed by ffprobe's `stream_index,pts_time,dts_time,duration_time,pos,flags` lines.
 #[derive(Debug, Default)]
 pub(crate) struct PacketScan {
     line: Vec<u8>,
@@ -31,10 +35,19 @@ pub(crate) struct Packets {
     pub(crate) end_seconds: f64,
     /// Packets that follow each other without a gap, in the order of the file.
     pub(crate) runs: Vec<Run>,
+    /// Some of the keyframes, in ascending order.
+    pub(crate) keyframes: Vec<Keyframe>,
     /// Presentation time of the previous packet.
     last_seconds: Option<f64>,
     /// The longest time from one packet to the next, or the longest duration of a packet.
     longest_gap_seconds: f64,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Keyframe {
+    pub(crate) seconds: f64,
+    /// The place in the file, in bytes.
+    pub(crate) position: u64,
 }
 
 /// Packets without a long gap, in seconds on the container's clock.
@@ -89,13 +102,19 @@ impl PacketScan {
         let Some(Ok(index)) = fields.next().map(str::parse) else { return };
         let mut seconds = || fields.next().and_then(|field| field.parse::<f64>().ok());
         let (pts, dts, duration) = (seconds(), seconds(), seconds());
+        let position = fields.next().and_then(|field| field.parse().ok());
+        let flags = fields.next().unwrap_or_default();
         // The flag `D` marks packets that an edit list hides.
-        let is_hidden = fields.next().is_some_and(|flags| flags.contains('D'));
+        let is_hidden = flags.contains('D');
         let packets = self.streams.entry(index).or_default();
         packets.count += 1;
         // AVI has only decoding times.
         if let Some(at) = pts.or(dts).filter(|at| at.is_finite() && !is_hidden) {
             packets.push(at, duration.unwrap_or(0.0));
+            let is_due = packets.keyframes.last().is_none_or(|last| at >= last.seconds + KEYFRAME_GAP_SECONDS);
+            if is_due && flags.contains('K') && packets.keyframes.len() < KEYFRAMES_MAX {
+                packets.keyframes.extend(position.map(|position| Keyframe { seconds: at, position }));
+            }
         }
     }
 }
@@ -155,7 +174,7 @@ mod tests {
 
     #[test]
     fn packets_hidden_by_an_edit_list_are_not_timed() {
-        let packets = packets(b"0,-5.0,-5.0,0.04,KD\n0,9.0,9.0,0.04,_D_\n0,0.0,0.0,0.04,__\n");
+        let packets = packets(b"0,-5.0,-5.0,0.04,48,KD\n0,9.0,9.0,0.04,60,_D_\n0,0.0,0.0,0.04,72,__\n");
         assert_eq!(packets.runs, [Run { start: 0.0, end: 0.04, packets: 1 }]);
     }
 

@@ -12,7 +12,7 @@ use triton_api::{
 };
 use url::Url;
 
-use super::sniff::Demuxer;
+use super::{entry_points::EntryPoints, sniff::Demuxer};
 use crate::{
     discontinuities::{Discontinuities, Discontinuity},
     error::SourceFault,
@@ -218,6 +218,9 @@ pub struct VideoStream {
     /// frames first, because it then rebuilds its filters for each new size.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_size: Option<[u32; 2]>,
+    /// Shortcuts for seeks, if the container has no index.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry_points: Option<EntryPoints>,
 }
 
 /// A frame that stays on screen.

@@ -1,0 +1,104 @@
+//! Gives Matroska files without an index a coarse one. Browsers record such files, and ffmpeg would read all of them up to the
+//! target of each seek.
+
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use serde::{Deserialize, Serialize};
+
+use super::{ffprobe::Probe, packet_times::Keyframe};
+use crate::{Demuxer, Pipeline, PipelineError, Source};
+
+const CLUSTER_ID: [u8; 4] = [0x1F, 0x43, 0xB6, 0x75];
+/// The header names this element if the file has an index.
+const CUES_ID: [u8; 4] = [0x1C, 0x53, 0xBB, 0x6B];
+/// A cluster begins with its time or its checksum.
+const FIRST_CHILD_IDS: [u8; 2] = [0xE7, 0xBF];
+/// Shorter files are read in a moment.
+const SECONDS_MIN: f64 = 60.0;
+/// Each point costs a request, and a few bytes of the plan.
+const POINTS_MAX: usize = 256;
+const REQUESTS_MAX: usize = 8;
+/// Recorders begin a cluster with each keyframe. Some audio may come first.
+const SEARCHED_BYTES: u64 = 8192;
+/// ffmpeg seeks slightly before its target.
+const MARGIN_SECONDS: f64 = 0.5;
+
+/// The places at which ffmpeg can begin to read a file, after its header.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct EntryPoints {
+    header_bytes: u64,
+    /// The times of keyframes on the container's clock, with the positions of their clusters.
+    clusters: Vec<(f64, u64)>,
+}
+
+impl EntryPoints {
+    /// The protocols that [`Self::address`] needs. The demuxer of Matroska opens no addresses itself.
+    pub(crate) const PROTOCOLS: &str = "concat,subfile,http,tcp";
+
+    /// ffmpeg's address of the source without the clusters that a seek to this time does not need.
+    pub(crate) fn address(&self, source: &Source, seek_seconds: f64) -> Option<String> {
+        let (_, start) = self.clusters.iter().rfind(|(seconds, _)| seconds + MARGIN_SECONDS <= seek_seconds)?;
+        let url = source.url();
+        Some(format!("concat:subfile,,start,0,end,{},,:{url}|subfile,,start,{start},end,0,,:{url}", self.header_bytes))
+    }
+}
+
+impl Pipeline {
+    /// Returns `None` if the source needs none. `keyframes` are those of the video track, if they have been read already.
+    pub(super) async fn entry_points(
+        &self,
+        probe: Probe<'_>,
+        stream_index: u32,
+        seconds: f64,
+        keyframes: Option<Vec<Keyframe>>,
+    ) -> Result<Option<EntryPoints>, PipelineError> {
+        if probe.demuxer != Demuxer::Matroska || seconds < SECONDS_MIN {
+            return Ok(None);
+        }
+        let head = self.read_head(probe.source, 0).await?;
+        let Some(header_bytes) = cluster_starts(&head).next() else { return Ok(None) };
+        if head.windows(CUES_ID.len()).take(header_bytes).any(|id| id == CUES_ID) {
+            return Ok(None);
+        }
+        let keyframes = match keyframes {
+            Some(keyframes) => keyframes,
+            None => self.scan(probe, "-select_streams v", None).await?.packets(stream_index).keyframes,
+        };
+        let chosen = keyframes.iter().step_by(keyframes.len().div_ceil(POINTS_MAX).max(1)).skip(1);
+        let searches: Vec<_> = chosen.map(|keyframe| self.cluster_of(probe.source, *keyframe)).collect();
+        let clusters: Vec<_> = stream::iter(searches).buffered(REQUESTS_MAX).try_collect().await?;
+        Ok(Some(EntryPoints { header_bytes: header_bytes as u64, clusters: clusters.into_iter().flatten().collect() }))
+    }
+
+    async fn cluster_of(&self, source: &Source, keyframe: Keyframe) -> Result<Option<(f64, u64)>, PipelineError> {
+        let start = keyframe.position.saturating_sub(SEARCHED_BYTES);
+        let before = self.read_range(source, start..keyframe.position).await?;
+        Ok(cluster_starts(&before).last().map(|at| (keyframe.seconds, start + at as u64)))
+    }
+}
+
+fn cluster_starts(bytes: &[u8]) -> impl Iterator<Item = usize> {
+    let first_child = |at: usize| {
+        let after_id = bytes.get(at..)?.strip_prefix(&CLUSTER_ID)?;
+        // The first byte of a size tells its own length.
+        after_id.get(after_id.first()?.leading_zeros() as usize + 1)
+    };
+    (0..bytes.len()).filter(move |at| first_child(*at).is_some_and(|id| FIRST_CHILD_IDS.contains(id)))
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: prop::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        #[test]
+        fn cluster_is_found_after_any_bytes_but_a_lone_id_is_none(before: Vec<u8>, size_bytes in 0_usize..8) {
+            let size = [vec![0x80 >> size_bytes], vec![0xFF; size_bytes]].concat();
+            let bytes = [&before[..], &CLUSTER_ID, &size, &[0xE7], &CLUSTER_ID, &size, &[0], &CLUSTER_ID].concat();
+            prop_assert_eq!(cluster_starts(&bytes).collect::<Vec<_>>(), [before.len()]);
+        }
+    }
+}
