@@ -25,6 +25,9 @@ pub enum PipelineError {
     /// The source's own video track is damaged and cannot be the top rendition, so every rendition must be encoded.
     #[error("the source's own video track cannot be a rendition: {0}")]
     PassthroughFailed(String),
+    /// The source is only decoded properly from its start.
+    #[error("the source cannot be decoded after a seek: {0}")]
+    SeekFailed(String),
     /// The caller's token was cancelled. No process is left running.
     #[error("the work was cancelled")]
     Cancelled,

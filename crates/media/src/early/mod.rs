@@ -43,7 +43,7 @@ impl Plan {
         let pixels = u64::from(video.width) * u64::from(video.height) * video.frames;
         let is_slow = pixels >= PIXELS_MIN || video.frame_rate.seconds(video.frames) >= LONG_SECONDS;
         let has_later_chunks = self.grid.chunks.len() > 2;
-        let early = if is_slow && has_later_chunks { self.early_rung() } else { None };
+        let early = if is_slow && has_later_chunks && !self.info.is_read_in_order { self.early_rung() } else { None };
         Self { early, ..self }
     }
 

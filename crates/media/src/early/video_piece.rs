@@ -9,7 +9,7 @@ use super::EarlyPiece;
 use crate::{
     Pipeline,
     encode::{
-        chunk_attempts::{Attempt, attempts, first_frame},
+        chunk_attempts::attempts,
         encoded::RenditionOutput,
         segmenter::write_file,
         video_chunk::encoder_file,
@@ -65,8 +65,9 @@ impl Pipeline {
                 let has_ended = outcome.is_some();
                 match outcome {
                     Some(Err(RunError::Failed { stderr, .. })) if blames_source(&stderr) => break,
+                    Some(Err(RunError::EnoughOutput)) => break,
                     Some(Err(error)) => return Err(error.for_operation(OPERATION).into()),
-                    _ if has_landed_too_late(&attempt, directory.path()) => break,
+                    _ if attempt.has_landed_too_late(directory.path()) => break,
                     _ => {}
                 }
                 let outputs;
@@ -88,10 +89,6 @@ impl Pipeline {
         }
         Err(PipelineError::transient(OPERATION, "no frames could be decoded there").into())
     }
-}
-
-fn has_landed_too_late(attempt: &Attempt, directory: &Path) -> bool {
-    attempt.seek_seconds.is_some() && first_frame(directory).is_some_and(|first| first > attempt.window.start)
 }
 
 /// The segments of a piece that have not been handed over yet.

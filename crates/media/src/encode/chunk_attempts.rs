@@ -7,28 +7,38 @@ use std::{
 
 use super::{
     filters::{FRAME_LIST, Window},
-    video_encoder::{EncodeTask, Encoder},
+    video_encoder::EncodeTask,
+    video_input::Seek,
 };
+use crate::Plan;
 
-/// How far before an early piece its first attempt begins. It covers the frames that are shown before their keyframe.
+/// How far before a chunk the first attempt begins if there is an index. It covers the frames that are shown before their
+/// keyframe.
 const SHORT_PREROLL_SECONDS: f64 = 0.25;
+/// The length of a long group of pictures.
+const PREROLL_SECONDS: f64 = 12.0;
 /// How far before the chunk the last attempt with a seek begins. The one after it reads from the start.
 const LONG_PREROLL_SECONDS: f64 = 40.0;
 
 /// One attempt at reading a chunk.
 pub(crate) struct Attempt {
-    /// The seek position on the container's clock, or `None` to read from the start.
-    pub(crate) seek_seconds: Option<f64>,
-    /// Drop the frames before the first keyframe, if the source needs that.
-    pub(crate) begins_with_keyframe: bool,
+    /// `None` to read from the start.
+    pub(crate) seek: Option<Seek>,
     /// True if the chunk only repeats the last frame. Its window then begins with that frame.
     pub(crate) is_held: bool,
     pub(crate) window: Window,
 }
 
+impl Attempt {
+    /// Returns true if the run in this directory lacks the first frames of the window.
+    pub(crate) fn has_landed_too_late(&self, directory: &Path) -> bool {
+        self.seek.is_some() && first_frame(directory).is_some_and(|first| first > self.window.start)
+    }
+}
+
 /// The attempts at reading a chunk, cheapest first: seek to its keyframe if the grid follows the source's keyframes,
 /// then to shortly before the chunk, then further back, then read from the start.
-pub(crate) fn attempts(EncodeTask { plan, chunk, encoder, .. }: EncodeTask<'_>) -> Vec<Attempt> {
+pub(crate) fn attempts(EncodeTask { plan, chunk, .. }: EncodeTask<'_>) -> Vec<Attempt> {
     let video = &plan.info.video;
     // Containers state their end inexactly, so the last chunk accepts up to one more group of pictures.
     // This does not apply to generated waveforms: their end is exact, and ffmpeg 7 passes it to the filters in the
@@ -37,33 +47,41 @@ pub(crate) fn attempts(EncodeTask { plan, chunk, encoder, .. }: EncodeTask<'_>) 
     let extra_frames = if is_open { u64::from(video.frame_rate.gop_frames()) } else { 0 };
     let held_from = video.held_from().unwrap_or(u64::MAX);
     let window = Window { start: chunk.start_frame, end: chunk.start_frame + chunk.frames() + extra_frames };
-    let regular = |seek_seconds| Attempt { seek_seconds, begins_with_keyframe: true, is_held: false, window };
     let is_held = chunk.start_frame >= held_from;
     let repeated_window = Window { start: 0, end: chunk.frames() };
-    let repeated =
-        |seek_seconds| Attempt { seek_seconds, begins_with_keyframe: true, is_held: true, window: repeated_window };
-    let start_seconds = video.frame_rate.seconds(chunk.start_frame.min(held_from));
+    let seeks = seeks(plan, chunk.start_frame.min(held_from)).into_iter().map(Some).chain([None]);
+    seeks
+        .map(|seek| Attempt { seek, is_held, window: if is_held { repeated_window } else { window } })
+        // If a seek does not find the last frame, reading the whole file does.
+        .chain(is_held.then_some(Attempt { seek: None, is_held: false, window }))
+        .collect()
+}
+
+fn seeks(plan: &Plan, frame: u64) -> Vec<Seek> {
+    let video = &plan.info.video;
+    if plan.info.is_read_in_order {
+        return Vec::new();
+    }
+    let start_seconds = video.frame_rate.seconds(frame);
+    let target = video.start.seconds() + start_seconds;
     // If the grid follows the source's keyframes, the chunk begins with one. Seeking half a frame past it makes sure to
     // find it.
     let at_keyframe = plan.has_passthrough.then(|| -0.5 / video.frame_rate.fps());
-    // A viewer waits while the frames before an early piece are decoded.
-    let is_hurried = encoder == Encoder::Early && plan.info.demuxer.has_index();
-    at_keyframe
-        .or(is_hurried.then_some(SHORT_PREROLL_SECONDS))
+    // Audio needs a while to settle after a seek.
+    let short = if video.is_waveform { plan.info.demuxer.preroll_seconds() } else { SHORT_PREROLL_SECONDS };
+    let mut seeks: Vec<Seek> = at_keyframe
+        .or(plan.info.demuxer.has_index().then_some(short))
         .into_iter()
-        .chain([plan.info.demuxer.preroll_seconds(), LONG_PREROLL_SECONDS])
+        .chain([PREROLL_SECONDS, LONG_PREROLL_SECONDS])
         .filter(|preroll| *preroll < start_seconds)
-        .map(|preroll| (preroll, Some(video.start.seconds() + start_seconds - preroll)))
-        .chain([(0.0, None)])
-        .map(|(preroll, seek_seconds)| Attempt {
-            // Some encoders send only one keyframe, and then renew the picture in parts. That takes less than this
-            // preroll.
-            begins_with_keyframe: preroll < LONG_PREROLL_SECONDS,
-            ..if is_held { repeated(seek_seconds) } else { regular(seek_seconds) }
-        })
-        // If a seek does not find the last frame, reading the whole file does.
-        .chain(is_held.then(|| regular(None)))
-        .collect()
+        .map(|preroll| Seek::to_whole_frames(video, target - preroll, target + video.frame_rate.seconds(1)))
+        .collect();
+    if start_seconds > LONG_PREROLL_SECONDS {
+        // Some encoders send only one keyframe, and then renew the picture in parts. That takes less than this preroll.
+        seeks.push(Seek { seconds: target - LONG_PREROLL_SECONDS, keyframe_by: None });
+    }
+    seeks.dedup();
+    seeks
 }
 
 /// Parses the first line of the frame list, such as `frame:0    pts:123     pts_time:4.1`.

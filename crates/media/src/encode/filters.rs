@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::{repeats::without_repeats, video_encoder::EncodeTask};
+use super::{repeats::without_repeats, video_encoder::EncodeTask, video_input::Seek};
 use crate::{
     Demuxer,
     cut::cut_audio_graph,
@@ -43,16 +43,7 @@ pub(crate) fn video_graph(
     from_start: bool,
     tone_mapping: bool,
 ) -> String {
-    let mut graph = input;
-    push(
-        &mut graph,
-        format_args!(",fps={}:round=near{}", video.frame_rate, if from_start { ":start_time=0" } else { "" }),
-    );
-    push(&mut graph, format_args!(",metadata=mode=add:key=n:value=1,metadata=mode=print:file={FRAME_LIST}:direct=1"));
-    if video.held.is_some() {
-        graph.push_str(",tpad=stop_mode=clone:stop=-1");
-    }
-    push(&mut graph, format_args!(",trim=start_pts={}:end_pts={},setpts=PTS-STARTPTS", window.start, window.end));
+    let mut graph = window_frames(input, video, window, from_start);
     if task.skips_repeats() {
         graph.push_str(&without_repeats(task.chunk, video.frame_rate));
     }
@@ -71,6 +62,21 @@ pub(crate) fn video_graph(
         );
         push_branches(&mut graph, Some(index), &parents);
     }
+    graph
+}
+
+/// The first part of [`video_graph`], which ends with the frames of the window.
+pub(super) fn window_frames(input: String, video: &VideoStream, window: Window, from_start: bool) -> String {
+    let mut graph = input;
+    push(
+        &mut graph,
+        format_args!(",fps={}:round=near{}", video.frame_rate, if from_start { ":start_time=0" } else { "" }),
+    );
+    push(&mut graph, format_args!(",metadata=mode=add:key=n:value=1,metadata=mode=print:file={FRAME_LIST}:direct=1"));
+    if video.held.is_some() {
+        graph.push_str(",tpad=stop_mode=clone:stop=-1");
+    }
+    push(&mut graph, format_args!(",trim=start_pts={}:end_pts={},setpts=PTS-STARTPTS", window.start, window.end));
     graph
 }
 
@@ -95,7 +101,7 @@ pub(crate) fn early_graph(
 }
 
 /// Returns the beginning of a graph: deinterlaced frames of one size, with time 0 at the first one.
-pub(crate) fn source_frames(info: &SourceInfo) -> String {
+pub(crate) fn source_frames(info: &SourceInfo, seek: Option<Seek>) -> String {
     let video = &info.video;
     let VideoStream { index, start, .. } = video;
     let has_square_pixels = video.read_size == Some([video.width, video.height]);
@@ -110,7 +116,11 @@ pub(crate) fn source_frames(info: &SourceInfo) -> String {
     // GIFs are decoded with white in transparent parts. Other transparent videos are usually black there.
     let background = if video.codec == "apng" { ON_WHITE } else { "" };
     // Drops all frames before the first keyframe: variable 0 becomes 1 there, and stays 1.
-    let skipping = if video.skips_to_keyframe { "select='if(key,st(0,1),ld(0))'," } else { "" };
+    let skipping = match seek {
+        Some(Seek { keyframe_by: Some(latest), .. }) => format!("select='if(key+gt(t,{latest:.6}),st(0,1),ld(0))',"),
+        None if video.skips_to_keyframe => "select='if(key,st(0,1),ld(0))',".to_owned(),
+        _ => String::new(),
+    };
     format!("[0:{index}]{skipping}setpts=PTS-({}){size}{deinterlaced}{background}", start.ticks)
 }
 
@@ -129,7 +139,7 @@ fn fit([width, height]: [u32; 2]) -> String {
 ///
 /// The frame is available as soon as it has been read. Otherwise ffmpeg would read all the remaining audio to find out
 /// that no other frame follows.
-pub(crate) fn held_frame(info: &SourceInfo) -> String {
+pub(crate) fn held_frame(info: &SourceInfo, seek: Option<Seek>) -> String {
     let video = &info.video;
     let last = match video.held {
         Some(HeldFrame::From(ticks)) => {
@@ -139,7 +149,7 @@ pub(crate) fn held_frame(info: &SourceInfo) -> String {
         }
         Some(HeldFrame::Throughout) | None => String::new(),
     };
-    format!("{}{last},loop=loop=-1:size=1,setpts=N/({}*TB)", source_frames(info), video.frame_rate)
+    format!("{}{last},loop=loop=-1:size=1,setpts=N/({}*TB)", source_frames(info, seek), video.frame_rate)
 }
 
 /// Returns the rung that each rung is scaled from, or `None` for the source.

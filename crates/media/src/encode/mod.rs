@@ -12,6 +12,7 @@ pub(crate) mod chunk_attempts;
 pub(crate) mod encoded;
 pub(crate) mod filters;
 mod repeats;
+mod seek_check;
 pub(crate) mod segmenter;
 pub(crate) mod sound_symbol;
 pub(crate) mod uniform_audio;

@@ -1,7 +1,7 @@
 //! Encodes one chunk: a single ffmpeg run decodes it once and encodes all rungs of one encoder, if they fit into the
 //! memory.
 
-use std::{borrow::Cow, path::Path, time::Duration};
+use std::{path::Path, time::Duration};
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
@@ -40,8 +40,8 @@ impl Pipeline {
     /// # Errors
     /// [`PipelineError::Source`] if nothing of the first chunk can be decoded; [`PipelineError::Transient`] for every
     /// failure that a retry may fix, including a run that exceeds its limits; [`PipelineError::PassthroughFailed`] if
-    /// the source is damaged and its own bitstream was to be the top rendition; [`PipelineError::Cancelled`] after
-    /// `cancel`.
+    /// the source is damaged and its own bitstream was to be the top rendition; [`PipelineError::SeekFailed`] if it has to
+    /// be read in order; [`PipelineError::Cancelled`] after `cancel`.
     ///
     /// # Cancel safety
     /// Dropping the future kills ffmpeg and removes the files.
@@ -153,11 +153,8 @@ impl Pipeline {
         let _memory = self.encoding_memory.acquire(memory_mib, is_needed_soon, cancel).await?;
         for attempt in attempts(task) {
             let outcome = pipeline.run_attempt(task, &attempt, source, directory.path(), progress, cancel).await;
-            if let Err(RunError::Failed { stderr, .. }) = &outcome
-                && attempt.seek_seconds.is_some()
-                && blames_source(stderr)
-            {
-                tracing::debug!(chunk.index, "nothing could be decoded after the seek; reading from further back");
+            if attempt.seek.is_some() && outcome.as_ref().is_err_and(may_work_from_further_back) {
+                tracing::debug!(chunk.index, "the first frames are missing after the seek; reading from further back");
                 continue;
             }
             let stderr = outcome.map_err(|error| pipeline_error(error, &operation, task))?;
@@ -167,15 +164,16 @@ impl Pipeline {
             match first_frame(directory.path()) {
                 Some(first) if first <= attempt.window.start => {}
                 _ if attempt.is_held => continue,
-                None if attempt.seek_seconds.is_none() && chunk.start_frame == 0 => {
+                None if attempt.seek.is_none() && chunk.start_frame == 0 => {
                     return Err(task.plan.info.video.undecodable(user_message(&stderr)).into());
                 }
-                _ if attempt.seek_seconds.is_none() => {}
+                _ if attempt.seek.is_none() => {}
                 found => {
                     tracing::debug!(chunk.index, ?found, "the seek landed too late; reading from further back");
                     continue;
                 }
             }
+            Box::pin(pipeline.check_seek(task, &attempt, &stderr, source, directory.path(), cancel)).await?;
             return cut_all(task, attempt.window, directory).await;
         }
         Err(PipelineError::transient(operation, "no attempt was made"))
@@ -191,25 +189,21 @@ impl Pipeline {
         cancel: &CancellationToken,
     ) -> Result<String, RunError> {
         let Window { start, end } = attempt.window;
-        let mut info = Cow::Borrowed(&task.plan.info);
-        if !attempt.begins_with_keyframe {
-            info.to_mut().video.skips_to_keyframe = false;
-        }
+        let info = &task.plan.info;
         // Without a seek, ffmpeg also decodes everything before the chunk.
-        let read_from = if attempt.seek_seconds.is_none() { 0 } else { start };
+        let read_from = if attempt.seek.is_none() { 0 } else { start };
         let seconds = info.video.frame_rate.seconds(end.saturating_sub(read_from));
         let is_early = task.encoder == Encoder::Early;
         let decoder = if is_early { decoder_options(task.plan, processors()) } else { String::new() };
-        let VideoInput { input: mut arguments, graph, context } = self
-            .video_input(source, &info, attempt.seek_seconds, attempt.is_held, &decoder, directory, seconds)
-            .await?;
+        let VideoInput { input: mut arguments, graph, context } =
+            self.video_input(source, info, attempt.seek, attempt.is_held, &decoder, directory, seconds).await?;
         let build_graph = if is_early { early_graph } else { video_graph };
         let graph = build_graph(
             graph,
             &info.video,
             task,
             attempt.window,
-            attempt.seek_seconds.is_none() || attempt.is_held,
+            attempt.seek.is_none() || attempt.is_held,
             self.tools.tone_mapping,
         );
         arguments.option("-filter_complex", graph);
@@ -221,10 +215,15 @@ impl Pipeline {
         }
         let mut invocation = self.ffmpeg_run(context.source, arguments, directory, seconds);
         invocation.heartbeat = Some(directory.join(FRAME_LIST));
+        // The list of an earlier attempt must not count for this one.
+        tokio::fs::remove_file(directory.join(FRAME_LIST)).await.ok();
         let mut reader = ProgressReader::default();
         let frames = end.saturating_sub(start);
         context
             .run(&invocation, cancel, &mut |piece: &[u8]| {
+                if attempt.has_landed_too_late(directory) {
+                    return Err(RunError::EnoughOutput);
+                }
                 let has_progress = reader.push(piece);
                 if has_progress {
                     // The number of frames lacks the repeated ones.
@@ -235,6 +234,10 @@ impl Pipeline {
             })
             .await
     }
+}
+
+fn may_work_from_further_back(error: &RunError) -> bool {
+    matches!(error, RunError::EnoughOutput) || matches!(error, RunError::Failed { stderr, .. } if blames_source(stderr))
 }
 
 /// Looks up the chunk and creates a directory for its files.

@@ -16,8 +16,26 @@ use crate::{
         command::Arguments,
         runner::{Invocation, RunError, Sink, run},
     },
-    probe::source_info::{Colour, Source, SourceInfo, VideoStream},
+    probe::{
+        source_info::{Colour, Source, SourceInfo, VideoStream},
+        streams::may_have_broken_frames,
+    },
 };
+
+/// The place at which a run begins to read. The times are on the container's clock.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Seek {
+    pub(crate) seconds: f64,
+    /// The run drops all frames before the first true keyframe, but only up to this time.
+    pub(crate) keyframe_by: Option<f64>,
+}
+
+impl Seek {
+    /// A seek whose frames before `keyframe_by` are whole, even if the index calls frames keyframes that are none.
+    pub(crate) fn to_whole_frames(video: &VideoStream, seconds: f64, keyframe_by: f64) -> Self {
+        Self { seconds, keyframe_by: may_have_broken_frames(&video.codec).then_some(keyframe_by) }
+    }
+}
 
 /// The input side of an ffmpeg run.
 #[derive(Debug)]
@@ -40,20 +58,21 @@ pub(crate) struct InputContext<'a> {
 }
 
 impl Pipeline {
-    /// Prepares the input for `media_seconds` of video, from `seek_seconds` on the container's clock or from the
-    /// beginning. If `is_held`, the input is only the last frame, which is repeated from time 0.
+    /// Prepares the input for `media_seconds` of video, from `seek` or from the beginning.
+    /// If `is_held`, the input is only the last frame, which is repeated from time 0.
     #[expect(clippy::too_many_arguments, reason = "the source, the place in it, and the run")]
     pub(crate) async fn video_input<'a>(
         &self,
         source: &'a Source,
         info: &SourceInfo,
-        seek_seconds: Option<f64>,
+        seek: Option<Seek>,
         is_held: bool,
         decoder_options: &str,
         directory: &Path,
         media_seconds: f64,
     ) -> Result<VideoInput<'a>, RunError> {
         let video = &info.video;
+        let seek_seconds = seek.map(|seek| seek.seconds);
         if video.is_symbol() {
             let graph = symbol_frames([video.width, video.height], video.frame_rate, video.frames);
             return Ok(VideoInput { input: self.common_arguments(), graph, context: InputContext::default() });
@@ -72,7 +91,7 @@ impl Pipeline {
             if video.odd_matrix { matrix_override(video, self.tools.filters_before_decoder) } else { String::new() };
         let before_input = format!("{fixed_size} {matrix_override} {decoder_options} {}", info.search_options());
         let input = self.ffmpeg_input(source, info, seek_seconds, &before_input);
-        let graph = if is_held { held_frame(info) } else { source_frames(info) };
+        let graph = if is_held { held_frame(info, seek) } else { source_frames(info, seek) };
         Ok(VideoInput { input, graph, context: InputContext { source: Some(source), feed: None } })
     }
 }

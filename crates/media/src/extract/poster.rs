@@ -10,7 +10,7 @@ use crate::{
     Pipeline,
     encode::{
         filters::still_graph,
-        video_input::{InputContext, VideoInput},
+        video_input::{InputContext, Seek, VideoInput},
     },
     error::PipelineError,
     ffmpeg::{
@@ -28,6 +28,8 @@ const POSITIONS: [f64; 4] = [0.1, 0.3, 0.5, 0.0];
 const BLACK_BELOW: f64 = 24.0;
 /// Number of frames from which the most representative one is chosen.
 const CANDIDATES: u32 = 50;
+/// The longest wait for a keyframe. A source without any has renewed its picture by then.
+const KEYFRAME_SECONDS_MAX: f64 = 40.0;
 const IMAGE_BYTES_MAX: u64 = 16 << 20;
 const IMAGE_FILE: &str = "picture.jpg";
 const SMALL_FILE: &str = "small.jpg";
@@ -57,12 +59,17 @@ impl Pipeline {
         for position in POSITIONS {
             let directory = private_directory(OPERATION, work_dir)?;
             let from_seconds = info.duration().as_secs_f64() * position;
-            let seek = (from_seconds > 0.5 && !is_still).then(|| info.video.start.seconds() + from_seconds);
+            let target = info.video.start.seconds() + from_seconds;
+            let seeks = from_seconds > 0.5 && !is_still && !info.is_read_in_order;
+            let seek = seeks.then(|| Seek::to_whole_frames(&info.video, target, target + KEYFRAME_SECONDS_MAX));
             // Only this limit ends a run that hangs: half a day for a film of two hours.
             let media = info.duration().as_secs_f64() / 100.0;
             let video_input = self.video_input(source, info, seek, is_still, "", directory.path(), media).await;
-            let VideoInput { mut input, graph, context } =
+            let VideoInput { mut input, mut graph, context } =
                 video_input.map_err(|error| error.for_operation(OPERATION))?;
+            if info.is_read_in_order {
+                graph = format!("{graph},trim=start={from_seconds:.3}");
+            }
             let tone_mapping = self.tools.tone_mapping;
             input.option(
                 "-filter_complex",

@@ -63,6 +63,26 @@ pub(crate) fn reports_damage(stderr: &str) -> bool {
     !reports_external_problem(stderr) && DAMAGE.iter().any(|text| stderr.contains(text))
 }
 
+/// Returns true if the decoder has returned pictures that it could not decode properly, or has left some out. Its complaints
+/// about the parameters that it lacks before the first keyframe do not count.
+pub(crate) fn reports_wrong_pictures(stderr: &str) -> bool {
+    const MESSAGES: [&str; 7] = [
+        "error while decoding MB",
+        "Error at MB",
+        "tex damaged",
+        "corrupt decoded frame",
+        "Error while decoding stream",
+        "Error submitting packet to decoder",
+        "Error parsing NAL unit",
+    ];
+    MESSAGES.iter().any(|text| stderr.contains(text))
+}
+
+/// Returns true if the decoder has invented a picture to which others refer.
+pub(crate) fn reports_missing_reference(stderr: &str) -> bool {
+    ["Could not find ref with POC", "first frame is no keyframe"].iter().any(|text| stderr.contains(text))
+}
+
 /// Returns the name of the codec if ffprobe failed because it cannot open a decoder. The message of the decoder itself
 /// comes before that of ffprobe.
 pub(crate) fn unopened_codec(stderr: &str) -> Option<&str> {

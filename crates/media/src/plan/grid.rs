@@ -18,6 +18,8 @@ const CHUNK_SEGMENTS: usize = 8;
 /// even if they began their last chunks at different times.
 const TAIL_SEGMENTS: usize = 24;
 const TAIL_CHUNK_SEGMENTS: usize = 4;
+/// If each of this many chunks reads from the start, they decode the source four and a half times together.
+const FEW_CHUNKS_MAX: usize = 8;
 
 /// The segments of a video, grouped into the chunks in which they are encoded.
 ///
@@ -96,9 +98,20 @@ impl Grid {
             .filter(|&frames| frames > 0)
             .collect();
         let mut first_sizes = FIRST_CHUNKS.into_iter();
-        let (mut rest, mut chunks, mut start_frame, mut first_segment) = (segments.as_slice(), Vec::new(), 0, 1);
+        Self::grouped(&segments, |rest| first_sizes.next().unwrap_or_else(|| later_chunk_size(rest)))
+    }
+
+    /// The same segments in so few chunks that each may decode the source from its start.
+    pub(crate) fn in_few_chunks(&self) -> Self {
+        let segments: Vec<u32> = self.chunks.iter().flat_map(|chunk| chunk.segments.clone()).collect();
+        Self::grouped(&segments, |_| segments.len().div_ceil(FEW_CHUNKS_MAX).max(CHUNK_SEGMENTS))
+    }
+
+    /// `chunk_size` gets the number of segments that are left.
+    fn grouped(segments: &[u32], mut chunk_size: impl FnMut(usize) -> usize) -> Self {
+        let (mut rest, mut chunks, mut start_frame, mut first_segment) = (segments, Vec::new(), 0, 1);
         while !rest.is_empty() {
-            let size = first_sizes.next().unwrap_or_else(|| later_chunk_size(rest.len())).min(rest.len());
+            let size = chunk_size(rest.len()).min(rest.len());
             let (segments, after) = rest.split_at(size);
             let index = u32::try_from(chunks.len()).unwrap_or(u32::MAX);
             let chunk = Chunk { index, start_frame, first_segment, segments: segments.to_vec() };
@@ -176,6 +189,13 @@ mod tests {
         };
         assert_eq!(segments(161).collect::<Vec<_>>(), [37, 124]);
         assert_eq!(segments(162).collect::<Vec<_>>(), [37, 100, 25]);
+    }
+
+    #[test]
+    fn twelve_hours_keep_their_segments_in_eight_chunks() {
+        let grid = Grid::with_short_start(12 * 3600 * 25, FrameRate::ALL[2]);
+        assert_eq!(grid.in_few_chunks().chunks.len(), 8);
+        assert_eq!(grid.in_few_chunks().boundaries(), grid.boundaries());
     }
 
     proptest! {

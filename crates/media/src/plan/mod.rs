@@ -18,6 +18,7 @@ use triton_api::{UnknownFields, keeps_unknown_fields};
 use crate::{
     content::Quiet,
     cut::CutPlan,
+    error::PipelineError,
     probe::source_info::{AudioTrack, SourceInfo},
 };
 use extra_set::extra_set;
@@ -127,6 +128,21 @@ impl Plan {
             self.grid = Grid::with_short_start(self.info.video.frames, self.info.video.frame_rate);
         }
         Self { has_passthrough: false, early: None, ..self }
+    }
+
+    /// A plan that avoids this error, if there is one.
+    pub fn avoiding(mut self, error: &PipelineError) -> Option<Self> {
+        match error {
+            PipelineError::PassthroughFailed(_) => self = self.without_passthrough(),
+            PipelineError::SeekFailed(_) => self.info.is_read_in_order = true,
+            _ => return None,
+        }
+        Some(self.with_affordable_chunks())
+    }
+
+    /// Keeps the cost linear if every chunk reads from the start.
+    pub(crate) fn with_affordable_chunks(self) -> Self {
+        if self.info.is_read_in_order { Self { grid: self.grid.in_few_chunks(), ..self } } else { self }
     }
 
     /// Leaves out the rungs and the keyframes that a quiet source does not need.

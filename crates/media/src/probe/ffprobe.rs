@@ -10,6 +10,7 @@ use super::{
     packet_times::PacketScan,
     sniff::{Demuxer, SNIFF_BYTES, audio_container, id3_tags_len, sniff},
     source_info::{Source, Timestamp},
+    streams::may_have_broken_frames,
 };
 use crate::{
     Pipeline,
@@ -78,7 +79,7 @@ impl Pipeline {
 
     /// Decodes the first packets of a stream, because frames have more reliable properties than the container.
     pub(crate) async fn first_frame(&self, probe: Probe<'_>, stream: &Stream) -> Result<Option<Frame>, PipelineError> {
-        if !stream.may_have_broken_frames() {
+        if !may_have_broken_frames(stream.codec()) {
             return self.first_frame_with(probe, stream, "").await;
         }
         // In MPEG streams, every seek may land between two keyframes. Other files can only begin there.

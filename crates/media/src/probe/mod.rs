@@ -276,6 +276,7 @@ fn source_info(
         notices: report.notices(&video),
         video,
         begins_late: !probe.search_options.is_empty(),
+        is_read_in_order: false,
         discontinuities,
         recorded_at: None,
         middle: Sight::Footage,

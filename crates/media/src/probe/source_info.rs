@@ -1,6 +1,6 @@
 //! The address of a source, and the properties that the probe detects.
 
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -36,6 +36,8 @@ pub struct Source {
     discontinuities: Arc<OnceLock<Arc<Discontinuities>>>,
     /// The number of bytes that passed through [`Source::with_one_clock`].
     pub(crate) read_bytes: Arc<AtomicU64>,
+    /// True once the complaints of the decoder have proved not to come from seeking. Share it between all readers of a file.
+    pub has_trusted_seeks: Arc<AtomicBool>,
 }
 
 #[derive(Debug, Default)]
@@ -64,7 +66,13 @@ impl Source {
         if url.scheme() != "http" {
             return Err(NotHttp(url.scheme().to_owned()));
         }
-        Ok(Self { url, broken: Arc::default(), discontinuities: Arc::default(), read_bytes: Arc::default() })
+        Ok(Self {
+            url,
+            broken: Arc::default(),
+            discontinuities: Arc::default(),
+            read_bytes: Arc::default(),
+            has_trusted_seeks: Arc::default(),
+        })
     }
 
     /// The address.
@@ -129,6 +137,9 @@ pub struct SourceInfo {
     /// True if a stream begins so late that ffmpeg has to read further than usual to find it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub begins_late: bool,
+    /// True if seeks damage the pictures, so that every run decodes the video track from its start.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_read_in_order: bool,
     /// The places where further recordings begin, if the source consists of several ones.
     #[serde(default, rename = "joins", skip_serializing_if = "Vec::is_empty")]
     pub discontinuities: Vec<Discontinuity>,

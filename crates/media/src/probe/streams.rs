@@ -100,12 +100,6 @@ impl Stream {
         }
     }
 
-    /// Returns true if the decoder returns grey frames when it starts between two keyframes. Decoders of other codecs
-    /// wait for a keyframe.
-    pub(crate) fn may_have_broken_frames(&self) -> bool {
-        matches!(self.codec(), "hevc" | "mpeg4")
-    }
-
     /// Presentation time of the first packet.
     pub(crate) fn start_seconds(&self) -> Option<f64> {
         Some(self.timestamp(self.start_pts?)?.seconds())
@@ -126,4 +120,10 @@ impl Stream {
         let (_, text) = self.tags.iter().find(|(name, _)| name.starts_with("DURATION"))?;
         clock_seconds(text)
     }
+}
+
+/// Returns true if the decoder returns grey frames when it starts between two keyframes. Decoders of other codecs
+/// wait for a keyframe.
+pub(crate) fn may_have_broken_frames(codec: &str) -> bool {
+    matches!(codec, "hevc" | "mpeg4")
 }

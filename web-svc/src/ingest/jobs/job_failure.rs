@@ -1,7 +1,7 @@
 //! Handles a failed attempt: schedules a retry, or fails the video with a reason that its uploader understands.
 //!
 //! A failure does not count if its cause is the worker's machine, full storage, or an outage of the storage or the
-//! metadata. Such a job is retried without a limit. A damaged passthrough starts a new generation without passthrough.
+//! metadata. Such a job is retried without a limit. If another plan avoids the failure, a new generation begins with it.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use triton_api::{
     },
 };
 use triton_http::{background::jittered, error_chain};
-use triton_media::PipelineError;
+use triton_media::{PipelineError, Plan};
 use triton_metadata::{
     journal::{Change, JournalError},
     records::{Event, JobKind, JobRecord},
@@ -50,12 +50,13 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
         return retry(app, leased, failures, pause_after(attempts), &error_chain(error)).await;
     }
     let failures = failures + 1;
-    if let WorkError::Pipeline(PipelineError::PassthroughFailed(_)) = error {
-        // Retry once, because a broken connection can look like a damaged source.
-        return match failures {
-            0..=1 => retry(app, leased, failures, BACKOFF, &error_chain(error)).await,
-            _ => encode_all(app, leased).await,
-        };
+    // Retry once, because a broken connection can look like a damaged source.
+    if let WorkError::Pipeline(error) = error
+        && (failures > 1 || matches!(error, PipelineError::SeekFailed(_)))
+        && let Some(plan) = app.store.plan(leased.job.video_id, leased.job.generation).await?
+        && let Some(plan) = plan.avoiding(error)
+    {
+        return Box::pin(begin_again(app, leased, &plan, error)).await;
     }
     if error.is_permanent() || failures >= JobRecord::FAILED_ATTEMPTS_MAX {
         return match leased.job.kind {
@@ -121,17 +122,16 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
     Ok(())
 }
 
-/// Starts a new generation that encodes every rendition instead of copying the source's video track or uncut segments, and
-/// drops this one. If anything fails before that, this job still exists and is retried.
-async fn encode_all(app: &App, leased: &Leased) -> Result<(), WorkError> {
-    let (id, generation) = (leased.job.video_id, leased.job.generation);
-    let plan = app.store.plan(id, generation).await?.ok_or(WorkError::Gone)?;
-    let video = app.store.video(id).await?.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
+/// Starts a new generation with a plan that avoids the error, and drops this one. If anything fails before that, this job
+/// still exists and is retried.
+async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &PipelineError) -> Result<(), WorkError> {
+    let video = app.store.video(leased.job.video_id).await?;
+    let video = video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
     if video.value.state == VideoState::Ready {
-        return skip(app, leased, "the frames cannot be copied").await;
+        return skip(app, leased, &error.to_string()).await;
     }
-    generation::begin::<WorkError>(app, &video.value, &plan.without_passthrough(), |_| Ok(())).await?;
-    tracing::info!("the frames cannot be copied: all renditions are encoded");
+    generation::begin::<WorkError>(app, &video.value, plan, |_| Ok(())).await?;
+    tracing::info!(%error, "the video is encoded again with another plan");
     Ok(())
 }
 

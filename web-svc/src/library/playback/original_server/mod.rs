@@ -11,7 +11,7 @@ use std::{
     io,
     net::SocketAddr,
     os::fd::AsFd as _,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, PoisonError, atomic::AtomicBool},
     time::Duration,
 };
 
@@ -47,6 +47,8 @@ use super::original;
 const PIECE_TIME_MAX: Duration = READ_TIME_MAX.saturating_sub(Duration::from_secs(5));
 /// The send buffer of each connection. By default, the kernel takes megabytes that ffmpeg may never read.
 const SEND_BUFFER_BYTES: u32 = 128 * 1024;
+/// The number of originals whose seeks are remembered. A forgotten one is checked again.
+const REMEMBERED_MAX: usize = 10_000;
 
 /// The originals that ffmpeg can read now. Cloning is cheap.
 #[derive(Clone)]
@@ -54,6 +56,8 @@ pub struct Sources {
     address: SocketAddr,
     open: Arc<Mutex<HashMap<Uuid, Original>>>,
     ring: Ring,
+    /// [`Source::has_trusted_seeks`] of the latest originals.
+    trusted_seeks: Arc<Mutex<HashMap<VideoId, Arc<AtomicBool>>>>,
 }
 
 #[derive(Debug, Clone)]
@@ -90,7 +94,8 @@ impl Sources {
         // Connections inherit the size from the listener.
         TcpSocket::from_std_stream(listener.as_fd().try_clone_to_owned()?.into())
             .set_send_buffer_size(SEND_BUFFER_BYTES)?;
-        let sources = Self { address: listener.local_addr()?, open: Arc::default(), ring };
+        let sources =
+            Self { address: listener.local_addr()?, open: Arc::default(), ring, trusted_seeks: Arc::default() };
         Ok((sources, listener))
     }
 
@@ -115,9 +120,18 @@ impl Sources {
     pub fn open(&self, id: VideoId, len_bytes: u64) -> OpenSource {
         let token = Uuid::new_v4();
         let url = format!("http://{}/{token}", self.address).parse().expect("an http URL");
-        let source = Source::new(url).expect("an http URL");
+        let mut source = Source::new(url).expect("an http URL");
+        source.has_trusted_seeks = self.trusted_seeks(id);
         self.table().insert(token, Original { id, len_bytes, source: source.clone() });
         OpenSource { sources: self.clone(), token, source }
+    }
+
+    fn trusted_seeks(&self, id: VideoId) -> Arc<AtomicBool> {
+        let mut known = self.trusted_seeks.lock().unwrap_or_else(PoisonError::into_inner);
+        if known.len() >= REMEMBERED_MAX {
+            known.clear();
+        }
+        Arc::clone(known.entry(id).or_default())
     }
 
     fn table(&self) -> std::sync::MutexGuard<'_, HashMap<Uuid, Original>> {
