@@ -28,6 +28,14 @@ pub enum PipelineError {
     /// The source is only decoded properly from its start.
     #[error("the source cannot be decoded after a seek: {0}")]
     SeekFailed(String),
+    /// ffmpeg cannot convert an audio track.
+    #[error("audio track {position} cannot be converted: {detail}")]
+    UnusableAudio {
+        /// Its position in the plan.
+        position: usize,
+        /// The last message of ffmpeg.
+        detail: String,
+    },
     /// The caller's token was cancelled. No process is left running.
     #[error("the work was cancelled")]
     Cancelled,

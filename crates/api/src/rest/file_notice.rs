@@ -15,6 +15,12 @@ pub mod kind {
     pub const BROADCAST_CAPTIONS: &str = "broadcast-captions";
     /// The file is a 360° video. It plays as a flat one.
     pub const SPHERICAL: &str = "spherical";
+    /// The file has several video tracks. Only one plays.
+    pub const VIDEO_TRACK_LEFT_OUT: &str = "video-track-left-out";
+    /// An audio track cannot be read, or the file has too many.
+    pub const AUDIO_TRACK_LEFT_OUT: &str = "audio-track-left-out";
+    /// The file has far more frames per second than viewers get, as slow motion has.
+    pub const HIGH_FRAME_RATE: &str = "high-frame-rate";
     /// A recovery had to guess the file or the cuts. The video is withheld until somebody sets `released`.
     pub const RECOVERED: &str = "recovered";
     /// People have gained access while a cut or a new file is pending. They wait for the new version.
@@ -29,7 +35,8 @@ pub mod kind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
-    /// `failed-edit` or `stopped`. Later versions may add more.
+    /// `failed-edit`, `stopped`, `video-track-left-out`, `audio-track-left-out` or `high-frame-rate`.
+    /// Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

@@ -18,6 +18,7 @@ use crate::{
     error::PipelineError,
     ffmpeg::{
         command::{Arguments, ProgressReader},
+        messages::{blames_track, user_message},
         runner::{RunError, private_directory},
     },
     package::fragment::{FragmentError, FragmentedTrack, unexpected},
@@ -49,9 +50,8 @@ impl Pipeline {
     /// files exist only during that call. `progress` is called with values from 0 to 1.
     ///
     /// # Errors
-    /// The errors of `on_segments`, and [`PipelineError::Transient`] for every other failure. A failure is never the
-    /// source's fault, because the probe has already checked the track: it decodes a part of audio-only files, and
-    /// checks the codec of other tracks.
+    /// The errors of `on_segments`; [`PipelineError::UnusableAudio`] if the track is at fault; [`PipelineError::Transient`] for
+    /// other failures; [`PipelineError::Cancelled`] after `cancel`.
     ///
     /// # Cancel safety
     /// Dropping the future kills ffmpeg and removes the files.
@@ -94,7 +94,12 @@ impl Pipeline {
         let encoding = async {
             let outcome = run_with_feed(&feed.invocation, &invocation, cancel, &mut sink).await;
             ended.cancel();
-            outcome.map(drop).map_err(|error| E::from(error.for_operation(&operation)))
+            outcome.map(drop).map_err(|error| match error {
+                RunError::Failed { stderr, .. } if blames_track(&stderr) => {
+                    E::from(PipelineError::UnusableAudio { position, detail: user_message(&stderr) })
+                }
+                other => E::from(other.for_operation(&operation)),
+            })
         };
         let segmenter = AudioSegmenter::new(plan, audio, directory.path())?;
         tokio::try_join!(encoding, deliver_segments(segmenter, source, &ended, on_segments)).map(drop)

@@ -138,6 +138,7 @@ pub(crate) fn decoded_track(info: &SourceInfo, index: u32) -> String {
             let side = "aresample=48000,aformat=channel_layouts=mono";
             format!("[0:{left}]{side}[left];[0:{right}]{side},apad[right];[left][right]amerge,")
         }
+        Some(track) if track.is_ambisonic => format!("[0:{index}]channelmap=0:mono,"),
         Some(track) if track.is_unlabelled => format!("[0:{index}]pan=stereo|c0=c0|c1=c1,"),
         _ => format!("[0:{index}]"),
     }

@@ -2,6 +2,7 @@
 
 use triton_api::rest::file_notice::{FileNotice, kind};
 
+use crate::plan::AUDIO_TRACKS_MAX;
 use crate::probe::{
     ffprobe_output::{Report, Stream},
     source_info::VideoStream,
@@ -13,6 +14,8 @@ const PICTURE_CODECS: [&str; 4] = ["dvd_subtitle", "dvb_subtitle", "hdmv_pgs_sub
 const UNREADABLE_TEXT_TAGS: [&str; 3] = ["wvtt", "stpp", "c708"];
 /// The codes of the tracks in which action cameras, drones and 360° cameras log their sensors, including GPS.
 const SENSOR_TAGS: [&str; 3] = ["gpmd", "djmd", "camm"];
+/// In frames per second. Recordings without a rate state that of their clock, which is 1000 or more.
+const HIGH_RATES: std::ops::Range<f64> = 70.0..999.0;
 
 /// A fact about a source that its owner should know.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,6 +32,12 @@ pub enum Notice {
     BroadcastCaptions,
     /// The frames are a projection of a sphere.
     Spherical,
+    /// The file has further video tracks.
+    VideoTrackLeftOut,
+    /// An audio track is unusable, or beyond the limit.
+    AudioTrackLeftOut,
+    /// The renditions lack many of the frames.
+    HighFrameRate,
 }
 
 impl From<Notice> for FileNotice {
@@ -64,6 +73,21 @@ impl From<Notice> for FileNotice {
                 "This is a 360° video. It plays as a flat picture, and viewers cannot look around. For a normal view, \
                  export one from the camera's app and upload that.",
             ),
+            Notice::VideoTrackLeftOut => (
+                kind::VIDEO_TRACK_LEFT_OUT,
+                "The file has several video tracks, such as one for each lens. Viewers see only one. To show all, combine \
+                 them in the camera's app or an editor, and upload that.",
+            ),
+            Notice::AudioTrackLeftOut => (
+                kind::AUDIO_TRACK_LEFT_OUT,
+                "An audio track of the file cannot be used, so viewers do not hear it. If something is missing, export \
+                 the video with ordinary stereo sound and upload that.",
+            ),
+            Notice::HighFrameRate => (
+                kind::HIGH_FRAME_RATE,
+                "The file has more than 60 frames per second. It plays at normal speed, with at most 60. For slow motion, \
+                 export it slowed down from the camera's app and upload that.",
+            ),
         };
         Self { kind: kind.to_owned(), message: message.to_owned() }
     }
@@ -71,7 +95,7 @@ impl From<Notice> for FileNotice {
 
 impl Report {
     /// The notices that the container and the first frames give reason for, at most one of each kind.
-    pub(crate) fn notices(&self, video: &VideoStream) -> Vec<FileNotice> {
+    pub(crate) fn notices(&self, video: &VideoStream, audio_tracks: usize) -> Vec<FileNotice> {
         let any = |test: fn(&Stream) -> bool| self.streams.iter().any(test);
         let stream_tags = self.streams.iter().flat_map(|stream| &stream.tags);
         let has_location = self.format.tags.iter().chain(stream_tags).any(|(name, value)| is_location(name, value));
@@ -82,6 +106,9 @@ impl Report {
             (Notice::UnreadableSubtitles, any(Stream::has_unreadable_text)),
             (Notice::BroadcastCaptions, video.has_captions),
             (Notice::Spherical, self.main_video().is_some_and(Stream::is_spherical)),
+            (Notice::VideoTrackLeftOut, self.video_streams().filter(|stream| stream.width > Some(0)).count() > 1),
+            (Notice::AudioTrackLeftOut, audio_tracks > AUDIO_TRACKS_MAX || any(Stream::has_unusable_audio)),
+            (Notice::HighFrameRate, self.main_video().is_some_and(Stream::has_high_rate)),
         ];
         facts.into_iter().filter(|(_, applies)| *applies).map(|(notice, _)| notice.into()).collect()
     }
@@ -105,6 +132,10 @@ impl Stream {
         has_subtitles && !self.is_text() && !self.has_picture_subtitles()
     }
 
+    fn has_high_rate(&self) -> bool {
+        self.average_rate().is_some_and(|fps| HIGH_RATES.contains(&fps))
+    }
+
     fn is_spherical(&self) -> bool {
         // Apple's spatial videos state the projection of an ordinary camera.
         self.side_data_list.iter().any(|data| data.projection.as_deref().is_some_and(|name| name != "rectilinear"))
@@ -124,7 +155,7 @@ mod tests {
         let video = json!({"index": 0, "codec": "h264", "width": 2, "height": 2, "frames": 1,
             "frame_rate": crate::FrameRate::ALL[2], "start": {"ticks": 0, "numerator": 1, "denominator": 1},
             "interlaced": false, "pixel_format": "yuv420p", "colour": "bt709", "has_captions": has_captions});
-        report.notices(&serde_json::from_value(video).unwrap()).into_iter().map(|notice| notice.kind).collect()
+        report.notices(&serde_json::from_value(video).unwrap(), 1).into_iter().map(|notice| notice.kind).collect()
     }
 
     #[test]
@@ -153,6 +184,10 @@ mod tests {
             (data("tmcd"), ""),
             (video("equirectangular"), kind::SPHERICAL),
             (video("rectilinear"), ""),
+            (json!({"codec_type": "video", "avg_frame_rate": "240/1"}), kind::HIGH_FRAME_RATE),
+            (json!({"codec_type": "video", "avg_frame_rate": "1000/1"}), ""),
+            (json!({"codec_type": "audio", "codec_tag_string": "apac", "channels": 4}), kind::AUDIO_TRACK_LEFT_OUT),
+            (json!({"codec_type": "audio", "codec_name": "aac", "channels": 0}), ""),
         ] {
             assert_eq!(kinds(&json!({}), stream.clone(), false).concat(), expected, "{stream}");
         }

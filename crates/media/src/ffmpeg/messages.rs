@@ -12,6 +12,13 @@ pub(crate) fn blames_source(stderr: &str) -> bool {
     !reports_external_problem(stderr) && SOURCE_PROBLEMS.iter().any(|text| stderr.contains(text))
 }
 
+/// Returns true if ffmpeg cannot decode a track, or cannot convert its format.
+pub(crate) fn blames_track(stderr: &str) -> bool {
+    const MESSAGES: [&str; 4] =
+        ["Error reinitializing filters", "Failed to configure", "Error while opening decoder", "Decode error rate"];
+    blames_source(stderr) || (!reports_external_problem(stderr) && MESSAGES.iter().any(|text| stderr.contains(text)))
+}
+
 /// Returns true if the messages mention a problem outside the source, such as the network or the disk.
 pub(crate) fn reports_external_problem(stderr: &str) -> bool {
     const EXTERNAL_PROBLEMS: [&str; 13] = [
@@ -113,7 +120,9 @@ const WITHOUT_CAUSE: [&str; 7] = [
 /// address of the source and advice about command line options.
 pub(crate) fn user_message(stderr: &str) -> String {
     if stderr.contains("moov atom not found") {
-        return "the end of the file, which holds its index, is missing".to_owned();
+        return "the end of the file, which holds its index, is missing. If the copy is incomplete, copy it again. If the \
+                recording broke off, keep the file: the camera or a program such as untrunc can often repair it"
+            .to_owned();
     }
     let lacks_cause = |line: &&str| WITHOUT_CAUSE.iter().any(|words| line.contains(words));
     let line = stderr.lines().rfind(|line| !lacks_cause(line)).unwrap_or("it cannot be read");

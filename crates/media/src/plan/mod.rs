@@ -19,6 +19,7 @@ use crate::{
     content::Quiet,
     cut::CutPlan,
     error::PipelineError,
+    extract::notices::Notice,
     probe::source_info::{AudioTrack, SourceInfo},
 };
 use extra_set::extra_set;
@@ -92,9 +93,7 @@ impl Plan {
         }
         let grid = if info.video.is_waveform { Grid::uniform } else { Grid::with_short_start };
         let grid = grid(info.video.frames, info.video.frame_rate);
-        let tracks = info.audio.iter().take(AUDIO_TRACKS_MAX).enumerate();
-        let audio =
-            tracks.map(|(at, track)| AudioPlan { name: RenditionName::audio(at), track: track.clone() }).collect();
+        let audio = audio_plans(&info);
         Self {
             info,
             rungs,
@@ -135,6 +134,15 @@ impl Plan {
         match error {
             PipelineError::PassthroughFailed(_) => self = self.without_passthrough(),
             PipelineError::SeekFailed(_) => self.info.is_read_in_order = true,
+            // A still image without its sound would be of no use.
+            PipelineError::UnusableAudio { position, .. }
+                if self.audio.len() > 1 || self.info.video.held_from() != Some(0) =>
+            {
+                let index = self.audio.get(*position)?.track.index;
+                self.info.audio.retain(|track| track.index != index);
+                self.info.add_notice(Notice::AudioTrackLeftOut.into());
+                self.audio = audio_plans(&self.info);
+            }
             _ => return None,
         }
         Some(self.with_affordable_chunks())
@@ -167,4 +175,9 @@ impl Plan {
     pub fn chunk(&self, index: u32) -> Option<&Chunk> {
         self.grid.chunks.get(usize::try_from(index).ok()?)
     }
+}
+
+fn audio_plans(info: &SourceInfo) -> Vec<AudioPlan> {
+    let tracks = info.audio.iter().take(AUDIO_TRACKS_MAX).enumerate();
+    tracks.map(|(at, track)| AudioPlan { name: RenditionName::audio(at), track: track.clone() }).collect()
 }

@@ -62,6 +62,7 @@ impl Report {
                 title: stream.tag("title"),
                 channels,
                 is_unlabelled: channels > GUESSED_CHANNELS_MAX && stream.channel_layout.is_none(),
+                is_ambisonic: stream.channel_layout.as_deref().is_some_and(|layout| layout.starts_with("ambisonic")),
                 right,
                 describes_video: stream.describes_video(),
             });

@@ -104,12 +104,6 @@ impl Report {
             let name = if video.codec_name.is_empty() { "unknown" } else { &video.codec_name };
             return Err(SourceFault::UnsupportedCodec(name.to_owned()));
         }
-        // One track of several may be left out, but a video must not lose all its sound.
-        if self.decodable_audio().is_empty()
-            && let Some(track) = self.streams.iter().find(|stream| stream.has_unsupported_audio())
-        {
-            return Err(SourceFault::UnsupportedCodec(track.codec_name.clone()));
-        }
         let (width, height) = (video.width.unwrap_or(0), video.height.unwrap_or(0));
         let pixels = u64::from(width) * u64::from(height);
         if width < 2 || height < 2 || width > 16_384 || height > 16_384 || pixels > u64::from(limits.pixels_max) {
@@ -136,8 +130,10 @@ impl Stream {
         self.codec_type == "subtitle" && TEXT_CODECS.contains(&self.codec_name.as_str())
     }
 
-    fn has_unsupported_audio(&self) -> bool {
-        self.codec_type == "audio" && !self.codec_name.is_empty() && !is_supported_audio(&self.codec_name)
+    /// Returns true for an audio track that cannot be decoded. In MPEG streams, one without channels is merely empty.
+    pub(crate) fn has_unusable_audio(&self) -> bool {
+        let is_empty = is_supported_audio(&self.codec_name) && self.channels.unwrap_or(0) == 0;
+        self.codec_type == "audio" && !is_empty && self.audio_fault().is_some()
     }
 
     /// Returns the reason why this audio stream cannot be decoded, if there is one. Absurd sampling rates are refused,
@@ -367,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn film_is_refused_if_all_its_sound_would_be_lost() {
+    fn film_is_accepted_with_an_unsupported_audio_track() {
         let check = |codecs: &[&str]| {
             let audio = codecs.iter().map(|codec| {
                 format!(r#", {{"index": 1, "codec_type": "audio", "codec_name": "{codec}", "channels": 2, "sample_rate": "48000"}}"#)
@@ -376,7 +372,7 @@ mod tests {
             report(&format!(r#"{{"streams": [{video}{}]}}"#, audio.collect::<String>())).check(&Limits::default())
         };
         assert_eq!(check(&["zork", "aac"]), Ok(()));
-        assert_eq!(check(&["zork"]), Err(SourceFault::UnsupportedCodec("zork".to_owned())));
+        assert_eq!(check(&["zork"]), Ok(()));
     }
 
     #[test]

@@ -267,13 +267,14 @@ fn source_info(
     discontinuities: Vec<Discontinuity>,
 ) -> SourceInfo {
     let (webvtt_captions, captions) = report.captions().into_iter().partition(|track| track.codec == MATROSKA_WEBVTT);
+    let audio = report.audio_tracks(probe.demuxer);
     let info = SourceInfo {
         demuxer: probe.demuxer,
-        audio: report.audio_tracks(probe.demuxer),
         captions,
         webvtt_captions,
         chapters: Vec::new(),
-        notices: report.notices(&video),
+        notices: report.notices(&video, audio.len()),
+        audio,
         video,
         begins_late: !probe.search_options.is_empty(),
         is_read_in_order: false,

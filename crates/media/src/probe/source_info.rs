@@ -160,6 +160,13 @@ impl SourceInfo {
         self.captions.iter().chain(&self.webvtt_captions)
     }
 
+    /// Tells the owner a fact, unless they get one of its kind already.
+    pub(crate) fn add_notice(&mut self, notice: FileNotice) {
+        if self.notices.iter().all(|known| known.kind != notice.kind) {
+            self.notices.push(notice);
+        }
+    }
+
     /// Input options with which ffmpeg finds all streams.
     pub(crate) fn search_options(&self) -> &'static str {
         if self.begins_late { DEEP_SEARCH } else { "" }
@@ -346,6 +353,9 @@ pub struct AudioTrack {
     /// True if the track has so many channels without names that ffmpeg cannot mix them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unlabelled: bool,
+    /// True if the channels describe a sound field. The first one has the sound from all directions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_ambisonic: bool,
     /// ffmpeg's index of the stream for the right side, if the source stores each side as a stream.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub right: Option<u32>,

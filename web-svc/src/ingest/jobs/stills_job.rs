@@ -56,9 +56,10 @@ pub(super) fn should_skip(error: &PipelineError, source: &Source, failures: u32)
     match error {
         _ if source.is_away() => false,
         PipelineError::Source(_) => true,
-        PipelineError::Transient { .. } | PipelineError::PassthroughFailed(_) | PipelineError::SeekFailed(_) => {
-            failures + 1 >= JobRecord::FAILED_ATTEMPTS_MAX
-        }
+        PipelineError::Transient { .. }
+        | PipelineError::PassthroughFailed(_)
+        | PipelineError::SeekFailed(_)
+        | PipelineError::UnusableAudio { .. } => failures + 1 >= JobRecord::FAILED_ATTEMPTS_MAX,
         PipelineError::Cancelled | PipelineError::Environment(_) => false,
     }
 }
