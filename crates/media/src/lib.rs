@@ -46,6 +46,7 @@ pub mod probe;
 mod recording_time;
 pub mod sandbox;
 pub mod slides;
+mod sound;
 pub mod speech;
 
 pub use content::Sight;
@@ -77,6 +78,7 @@ pub use probe::source_info::{
     AudioTrack, Break, Colour, Gamut, HeldFrame, NotHttp, Source, SourceInfo, TextTrack, Timestamp, VideoStream,
 };
 pub use recording_time::recording_time;
+pub use sound::mending::{Mending, Sides};
 
 /// The media tools of this machine and the limits they run under. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -91,6 +93,8 @@ pub struct Pipeline {
     precedence: Precedence,
     /// True if workers of version 0.4.0 have to follow the plans.
     has_older_workers: bool,
+    /// True if the plans leave broken sound as it is.
+    keeps_sound: bool,
 }
 
 /// The settings of a [`Pipeline`].
@@ -256,6 +260,7 @@ impl Pipeline {
             encoding_memory,
             precedence,
             has_older_workers: false,
+            keeps_sound: false,
         })
     }
 

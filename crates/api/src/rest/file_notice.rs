@@ -21,6 +21,18 @@ pub mod kind {
     pub const AUDIO_TRACK_LEFT_OUT: &str = "audio-track-left-out";
     /// The file has far more frames per second than viewers get, as slow motion has.
     pub const HIGH_FRAME_RATE: &str = "high-frame-rate";
+    /// The recording was very quiet, and plays louder.
+    pub const SOUND_RAISED: &str = "sound-raised";
+    /// The sound was on one side or in opposite phase, and plays on both sides.
+    pub const SOUND_CENTRED: &str = "sound-centred";
+    /// The first audio track has only hum or hiss, and another one plays first.
+    pub const SOUND_TRACK_CHANGED: &str = "sound-track-changed";
+    /// The kinds that tell of mended sound.
+    pub const MENDED_SOUND: [&str; 3] = [SOUND_RAISED, SOUND_CENTRED, SOUND_TRACK_CHANGED];
+    /// Somebody has undone the mending.
+    pub const SOUND_AS_RECORDED: &str = "sound-as-recorded";
+    /// Somebody has asked for the other sound, which does not play yet.
+    pub const SOUND_PENDING: &str = "sound-pending";
     /// A recovery had to guess the file or the cuts. The video is withheld until somebody sets `released`.
     pub const RECOVERED: &str = "recovered";
     /// People have gained access while a cut or a new file is pending. They wait for the new version.
@@ -35,8 +47,8 @@ pub mod kind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
-    /// `failed-edit`, `stopped`, `video-track-left-out`, `audio-track-left-out` or `high-frame-rate`.
-    /// Later versions may add more.
+    /// `failed-edit`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
+    /// `sound-centred`, `sound-track-changed`, `sound-as-recorded` or `sound-pending`. Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

@@ -57,7 +57,7 @@ impl Pipeline {
         let media_seconds = seconds(end_block - first_block);
         let feed = self.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
-        let endless = endless_audio(plan, &feed.graph(seek_seconds.is_none()), SAMPLE_RATE);
+        let endless = endless_audio(plan, &audio.track, &feed.graph(seek_seconds.is_none()), SAMPLE_RATE);
         arguments.option("-filter_complex", piece_graph(&endless, first_block, end_block));
         aac_output(&mut arguments, plan, (end_block - first_block + MARGIN_BLOCKS) as u64);
         let invocation = self.ffmpeg_run(None, arguments, directory.path(), media_seconds);

@@ -78,7 +78,7 @@ impl Pipeline {
         let pipeline = self.for_beginning_of(plan);
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
-        arguments.option("-filter_complex", audio_graph(plan, &feed.graph(true), SAMPLE_RATE));
+        arguments.option("-filter_complex", audio_graph(plan, &audio.track, &feed.graph(true), SAMPLE_RATE));
         aac_output(&mut arguments, plan, blocks_max(plan.info.duration()));
         let invocation = pipeline.ffmpeg_run(None, arguments, directory.path(), media_seconds);
         let total_us = plan.info.duration_ms() * 1000;

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use super::{repeats::without_repeats, video_encoder::EncodeTask, video_input::Seek};
 use crate::{
-    Demuxer,
+    AudioTrack, Demuxer, Mending,
     cut::cut_audio_graph,
     extract::{small_poster::BOTH_SIZES, storyboard::Storyboard},
     plan::{Plan, ladder::Rung},
@@ -259,8 +259,8 @@ fn push_standard_colours(graph: &mut String, video: &VideoStream, tone_mapping: 
 
 /// Builds the graph of one audio track, labelled `a0`, which ends with the video. `audio` is the graph of an
 /// [`AudioFeed`](super::uniform_audio::AudioFeed).
-pub(crate) fn audio_graph(plan: &Plan, audio: &str, sample_rate: u32) -> String {
-    let endless = endless_audio(plan, audio, sample_rate);
+pub(crate) fn audio_graph(plan: &Plan, track: &AudioTrack, audio: &str, sample_rate: u32) -> String {
+    let endless = endless_audio(plan, track, audio, sample_rate);
     let VideoStream { frame_rate, frames, .. } = plan.info.video;
     match &plan.cut {
         Some(cut) => cut_audio_graph(&endless, &cut.keep, frame_rate, sample_rate),
@@ -268,11 +268,12 @@ pub(crate) fn audio_graph(plan: &Plan, audio: &str, sample_rate: u32) -> String 
     }
 }
 
-/// Continues the graph `audio` with the format of the plan's renditions, and with silence after its end.
-pub(crate) fn endless_audio(plan: &Plan, audio: &str, sample_rate: u32) -> String {
+/// Continues the graph `audio` with the mending, the format of the plan's renditions, and silence after its end.
+pub(crate) fn endless_audio(plan: &Plan, track: &AudioTrack, audio: &str, sample_rate: u32) -> String {
     // ffmpeg's own conversion would add 3 dB.
     let (mix, layout) = if plan.is_mono() { (",pan=mono|c0=0.5*c0+0.5*c1", "mono") } else { ("", "stereo") };
-    format!("{audio}{mix},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts={layout},apad")
+    let mending = track.mending.map(Mending::filters).unwrap_or_default();
+    format!("{audio}{mending}{mix},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts={layout},apad")
 }
 
 fn push(graph: &mut String, text: std::fmt::Arguments<'_>) {

@@ -5,7 +5,7 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    Plan,
+    Plan, audio_plans,
     grid::Grid,
     passthrough::{Boundaries, Rejection, begins_with_idr},
     tuning::Tuning,
@@ -26,7 +26,7 @@ const SYMBOL_PRESET: &str = "ultrafast";
 
 impl Pipeline {
     /// Plans the renditions of a probed source. If its bitstream conforms, it becomes the top rendition, and its
-    /// keyframes define the grid. A quiet source gets fewer rungs, and one keyframe per segment.
+    /// keyframes define the grid. A quiet source gets fewer rungs, and one keyframe per segment. Broken sound is mended.
     ///
     /// # Errors
     /// [`PipelineError::Transient`] if the source cannot be read; [`PipelineError::Cancelled`].
@@ -39,9 +39,15 @@ impl Pipeline {
         let info = cancel.run_until_cancelled(Box::pin(self.with_largest_size(info, source))).await;
         let mut plan = self.plan_without_passthrough(info.ok_or(PipelineError::Cancelled)??);
         let examine = async {
-            tokio::join!(self.passthrough_boundaries(&plan, source), Box::pin(self.quiet(&plan.info, source, cancel)))
+            tokio::join!(
+                self.passthrough_boundaries(&plan, source),
+                Box::pin(self.quiet(&plan.info, source, cancel)),
+                Box::pin(self.with_mended_sound(plan.info.clone(), source, cancel))
+            )
         };
-        let (boundaries, quiet) = cancel.run_until_cancelled(examine).await.ok_or(PipelineError::Cancelled)?;
+        let (boundaries, quiet, mended) = cancel.run_until_cancelled(examine).await.ok_or(PipelineError::Cancelled)?;
+        plan.info = mended?;
+        plan.audio = audio_plans(&plan.info);
         let peak_bps = match boundaries? {
             Ok(Boundaries { frames, peak_bps }) => {
                 plan.grid = Grid::from_boundaries(&frames, plan.info.video.frames);

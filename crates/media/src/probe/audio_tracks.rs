@@ -65,6 +65,7 @@ impl Report {
                 is_ambisonic: stream.channel_layout.as_deref().is_some_and(|layout| layout.starts_with("ambisonic")),
                 right,
                 describes_video: stream.describes_video(),
+                mending: None,
             });
         }
         tracks

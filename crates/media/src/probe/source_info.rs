@@ -362,6 +362,9 @@ pub struct AudioTrack {
     /// True if the track is an audio description for blind viewers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub describes_video: bool,
+    /// The changes that the plan makes to its sound.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mending: Option<crate::Mending>,
 }
 
 /// One text track of the source.

@@ -155,7 +155,8 @@ fn is_early_job(record: &MetadataRecord) -> bool {
 }
 
 fn is_tuned_plan(record: &MetadataRecord) -> bool {
-    let is_tuned = |Deflated::<Plan>(plan)| plan.tuning.is_some();
+    let is_tuned =
+        |Deflated::<Plan>(plan)| plan.tuning.is_some() || plan.info.audio.iter().any(|track| track.mending.is_some());
     RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_tuned)
 }
 
