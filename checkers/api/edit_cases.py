@@ -21,6 +21,8 @@ def existing(operation: str) -> dict[str, str | int] | None:
             return {"id": FACTS["video"], "generation": 1, "rendition": "audio-0", "file": "init.mp4"}
         case "putCuts" | "deleteCuts":
             return {"id": video("cuts")}
+        case "putSound":
+            return {"id": video("sound")}
         case "replaceFile" | "cancelReplacement":
             return {"id": video("replacements")}
         case "restoreFormerFile" | "deleteFormerFile":

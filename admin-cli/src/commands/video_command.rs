@@ -8,6 +8,7 @@ use triton_api::{
     CollectionId, Page, ProblemType, VideoId,
     rest::{
         caption::CaptionFilter,
+        editing::SoundChoice,
         file_notice::kind,
         loan::Loan,
         share::NewShareLink,
@@ -89,6 +90,15 @@ pub(crate) enum VideoCommand {
         /// The video
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
+    },
+    /// Undo the mending of quiet or one-sided sound, or bring it back
+    Sound {
+        /// The video
+        #[arg(value_parser = quantities::id::<VideoId>)]
+        id: VideoId,
+        /// The sound that viewers get
+        #[arg(value_parser = ["recorded", "mended"])]
+        sound: String,
     },
     /// Process a failed video again
     Retry {
@@ -245,6 +255,10 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
         VideoCommand::Files(command) => file_commands::files(session, command).await,
         VideoCommand::Download(command) => download_command::run(session, command).await,
         VideoCommand::Statistics { id } => statistics_commands::of_video(session, id).await,
+        VideoCommand::Sound { id, sound } => {
+            let video = session.client.choose_sound(id, SoundChoice { mended: sound == "mended" }).await?;
+            session.output.show(&video, |video| render(session, video))
+        }
         VideoCommand::Retry { id } => {
             let video = session.client.retry(id).await?;
             session.output.show(&video, |video| render(session, video))

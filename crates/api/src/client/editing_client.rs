@@ -7,7 +7,7 @@ use super::{ClientError, WebClient};
 use crate::{
     VideoId,
     rest::{
-        editing::{NewCuts, route},
+        editing::{NewCuts, SoundChoice, route},
         video::Video,
     },
 };
@@ -21,6 +21,11 @@ impl WebClient {
     /// Undoes all cuts at once.
     pub async fn undo_cuts(&self, id: VideoId) -> Result<Video, ClientError> {
         self.call(Method::DELETE, &path(route::CUTS, id), None::<&()>).await
+    }
+
+    /// Chooses between mended sound and that of the recording. The former sound plays until the other is ready.
+    pub async fn choose_sound(&self, id: VideoId, choice: SoundChoice) -> Result<Video, ClientError> {
+        self.call(Method::PUT, &path(route::SOUND, id), Some(&choice)).await
     }
 
     /// Uploads a file that replaces the current one as soon as it is processed.

@@ -11,6 +11,8 @@ use crate::{Language, VideoId};
 pub mod route {
     /// Set or undo the cuts.
     pub const CUTS: &str = "/api/v1/videos/{id}/cuts";
+    /// Choose between mended sound and that of the recording.
+    pub const SOUND: &str = "/api/v1/videos/{id}/sound";
     /// The video without its cuts.
     pub const UNCUT: &str = "/api/v1/videos/{id}/uncut";
     /// Its manifests, storyboard and captions.
@@ -53,6 +55,14 @@ pub struct NewCuts {
     /// of a frame. The last part may end after the video.
     #[schema(min_items = 1, max_items = 200)]
     pub keep: Vec<TimeRange>,
+}
+
+/// The sound that viewers get.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SoundChoice {
+    /// False to play the sound as it was recorded, even if people can hardly hear it.
+    pub mended: bool,
 }
 
 /// The cuts of a video.

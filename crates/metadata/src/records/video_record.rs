@@ -211,6 +211,9 @@ pub struct Original {
     /// For a replacement, the id of its upload. The keys of its parts have this id instead of the video's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upload: Option<VideoId>,
+    /// True if somebody has undone the mending of its sound.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_sound: bool,
 }
 
 impl Original {
@@ -267,7 +270,12 @@ pub struct Published {
 impl VideoRecord {
     /// The record of a video that is being uploaded.
     pub fn uploading(id: VideoId, owner: Option<UserId>, file_name: &str) -> Self {
-        let original = Original { len_bytes: 0, file_name: file_name.chars().take(255).collect(), upload: None };
+        let original = Original {
+            len_bytes: 0,
+            file_name: file_name.chars().take(255).collect(),
+            upload: None,
+            keeps_sound: false,
+        };
         Self {
             v: 1,
             media: Media::uploading(id, original),

@@ -86,8 +86,16 @@ pub(crate) async fn view_through(
 /// The facts that the managers of a video should know.
 fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNotice> {
     let mut notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
+    // After a failure, the former notices offer the choice again.
+    let awaits_sound = record.has_pending_sound() && record.state != VideoState::Failed;
+    if awaits_sound {
+        notices.retain(|notice| notice.kind != kind::SOUND_AS_RECORDED && !kind::MENDED_SOUND.contains(&&*notice.kind));
+    }
     let mut add =
         |kind: &str, message: &str| notices.push(FileNotice { kind: kind.to_owned(), message: message.to_owned() });
+    if awaits_sound {
+        add(kind::SOUND_PENDING, "The video is being processed with the other sound. Viewers get it when it is ready.");
+    }
     if record.needs_review {
         let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \
                        preview image. Then release it.";

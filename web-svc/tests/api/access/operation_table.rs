@@ -82,6 +82,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "endLoan"
         | "downloadVideos"
         | "putCuts"
+        | "putSound"
         | "deleteCuts"
         | "showUncut"
         | "uncutFile"

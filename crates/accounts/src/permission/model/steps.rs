@@ -156,7 +156,12 @@ impl World {
 
     /// The media model refuses some of these, as it does in the service.
     fn begin_edit(&mut self) {
-        let file = Original { len_bytes: 1, file_name: "b.mp4".to_owned(), upload: Some(VideoId::generate()) };
+        let file = Original {
+            len_bytes: 1,
+            file_name: "b.mp4".to_owned(),
+            upload: Some(VideoId::generate()),
+            keeps_sound: false,
+        };
         let cut = Event::Cut(vec![TimeRange { start_ms: self.rng.random_range(1..5_000), end_ms: 9_000 }]);
         let (at, event) = (self.any_video(), if self.rng.random_bool(0.5) { cut } else { Event::Replaced(file) });
         self.edit_video(at, |video| drop(video.apply(event)));

@@ -15,7 +15,7 @@ use super::{
 };
 use crate::records::{CaptionRecord, Media, MovedCaptions, Published, Refusal};
 
-const BEING_REPLACED: &str =
+pub(super) const BEING_REPLACED: &str =
     "The file of the video is being replaced. Wait until the new one plays, or cancel the replacement.";
 
 /// The cuts of one original.

@@ -42,6 +42,10 @@ pub enum Event<'a> {
     /// Only these parts are to be kept.
     Cut(Vec<TimeRange>),
     CutsUndone(Vec<MovedCaptions>),
+    /// Broken sound is to be mended, or to play as it was recorded.
+    SoundChosen {
+        is_mended: bool,
+    },
     /// A file has arrived that takes over when it is encoded.
     Replaced(Original),
     ReplacementCancelled,
@@ -158,6 +162,7 @@ impl Media {
             }
             Event::Cut(keep) => self.cut(keep, now)?,
             Event::CutsUndone(captions) => self.undo_cuts(captions, now)?,
+            Event::SoundChosen { is_mended } => self.choose_sound(is_mended, now)?,
             Event::Replaced(file) => {
                 self.check_replaceable()?;
                 self.replacement = Some(file);

@@ -24,6 +24,7 @@ mod moved_captions;
 mod reach;
 mod recovery;
 mod slides_record;
+mod sound;
 #[cfg(test)]
 mod tests;
 mod work;

@@ -62,7 +62,7 @@ impl Media {
     /// The work for the next plan. A cut video first needs its generation without cuts.
     pub fn work(&self) -> Work<'_> {
         match (&self.replacement, &self.cuts, self.uncut()) {
-            (None, Some(cuts), Ok(uncut)) => Work::Cut(uncut, &cuts.keep),
+            (None, Some(cuts), Ok(uncut)) if self.has_chosen_sound(uncut) => Work::Cut(uncut, &cuts.keep),
             _ => Work::Encode,
         }
     }
@@ -170,13 +170,22 @@ impl Media {
             self.take_captions(captions, now);
             self.apply_cuts(cuts);
         } else if let Some(cuts) = &mut self.cuts {
-            // The video was restored or recovered, and its cuts come next.
-            cuts.uncut = Some(published);
+            // The video was restored or recovered, or has another sound. Its cuts come next.
+            let plays_uncut = self.published.as_ref().is_some_and(|one| !one.is_cut() && one.growing_since.is_none());
+            if plays_uncut {
+                self.published = Some(published);
+            } else {
+                cuts.uncut = Some(published);
+            }
             self.continue_work(now);
             return Ok(());
         }
         let has_played_early = self.published.replace(published).is_some_and(|former| former.is_early);
         self.enter(VideoState::Ready, self.generation);
+        if self.has_pending_sound() {
+            self.continue_work(now);
+            return Ok(());
+        }
         self.early_superseded_at = has_played_early.then_some(now);
         self.renew_slides(now);
         self.begin_transcription(now);
@@ -187,7 +196,7 @@ impl Media {
     pub(super) fn continue_work(&mut self, now: Timestamp) {
         // The backlog may be writing a plan with this number right now.
         let skipped = self.next_generation();
-        let is_done = !self.has_pending_edit() && self.uncut().is_ok();
+        let is_done = !self.has_pending_edit() && !self.has_pending_sound() && self.uncut().is_ok();
         match self.published.as_ref().filter(|_| is_done) {
             Some(published) => self.enter(VideoState::Ready, published.generation),
             None => self.enter(VideoState::Queued, skipped.next()),

@@ -22,7 +22,7 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
     let file = video.file_in_work();
     let source = app.sources.open(file.id(video.id), file.len_bytes);
     let plan = async {
-        let planner = app.planner();
+        let planner = if file.keeps_sound { app.planner().keeping_sound() } else { app.planner() };
         let info = planner.probe(source.source(), &app.shutdown).await?;
         planner.plan(info, source.source(), &app.shutdown).await
     };

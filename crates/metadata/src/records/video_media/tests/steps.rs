@@ -74,7 +74,12 @@ impl World {
             }
             (2..5, _) => {
                 let id = VideoId::generate();
-                let file = Original { len_bytes: self.add_file(id), file_name: "b.mp4".to_owned(), upload: Some(id) };
+                let file = Original {
+                    len_bytes: self.add_file(id),
+                    file_name: "b.mp4".to_owned(),
+                    upload: Some(id),
+                    keeps_sound: false,
+                };
                 if self.commit(Event::Replaced(file), vec![(BlobSet::Original(id), word(id, WHOLE))]) {
                     self.truth.replacement = Some(id);
                 }

@@ -1,7 +1,8 @@
-//! The routes for cutting a video and for replacing its file.
+//! The routes for cutting a video, for choosing its sound and for replacing its file.
 
 mod cut_routes;
 mod file_routes;
+mod sound_route;
 mod uncut_routes;
 
 use triton_http::routes;
@@ -12,6 +13,7 @@ use crate::app::App;
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(cut_routes::put, cut_routes::delete))
+        .routes(routes!(sound_route::put))
         .routes(routes!(uncut_routes::show))
         .routes(routes!(uncut_routes::file))
         .routes(routes!(uncut_routes::media_file))
