@@ -61,6 +61,7 @@ pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(),
         ));
     }
     let details = UploadDetails {
+        is_bulk: false,
         title,
         description: None,
         visibility: visibility.map(Visibility::from),

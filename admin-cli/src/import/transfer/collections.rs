@@ -3,7 +3,7 @@
 //! A home grants its audience. So a collection only becomes the home of a video whose own audience includes that of the
 //! collection. All other videos become shortcuts, which grant nothing.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use triton_api::{
     CollectionId, VideoId,
@@ -11,7 +11,7 @@ use triton_api::{
         account::Role,
         collection::{Collection, CollectionQuery, NewCollection, NewPlaces},
         library::{SELECTION_MAX, SelectionPatch},
-        video::{SharedWith, VideoPatch, Visibility},
+        video::{SharedWith, VideoPatch, VideoQuery, Visibility},
     },
 };
 
@@ -73,10 +73,24 @@ impl Transfer<'_> {
     }
 
     /// A new home is part of the server's answer. The import is complete, so a failure only leaves the answer out.
+    ///
+    /// This reads the list, because a request for a single video would move it forward in the queue.
     async fn refresh_audiences(&mut self, moved: &HashSet<VideoId>) {
+        let mut audiences = HashMap::new();
+        let mut query = VideoQuery { all: true, limit: Some(100), ..VideoQuery::default() };
+        while audiences.len() < moved.len()
+            && let Ok(page) = self.session.client.videos(&query).await
+        {
+            let found = page.items.into_iter().filter(|video| moved.contains(&video.id));
+            audiences.extend(found.map(|video| (video.id, video.audience)));
+            query.cursor = page.next_cursor;
+            if query.cursor.is_none() {
+                break;
+            }
+        }
         for line in &mut self.report.videos {
             if let Some(id) = line.id.filter(|id| moved.contains(id)) {
-                line.audience = self.session.client.video(id).await.ok().and_then(|video| video.audience);
+                line.audience = audiences.get(&id).cloned().flatten();
             }
         }
     }

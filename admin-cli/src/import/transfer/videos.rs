@@ -194,6 +194,7 @@ impl Transfer<'_> {
             visibility: Some(planned.visibility),
             tags: planned.tags.clone(),
             recorded_at: planned.recorded_at.filter(|_| planned.recorded_in.is_none() || !self.can_manage),
+            is_bulk: true,
             ..UploadDetails::default()
         };
         let (client, position) = (&self.session.client, self.bar.position());

@@ -30,6 +30,8 @@ pub struct UploadDetails {
     pub available_from: Option<Timestamp>,
     /// The time at which the access of its audience ends.
     pub available_until: Option<Timestamp>,
+    /// True if its encoding gives way to other uploads.
+    pub is_bulk: bool,
 }
 
 impl WebClient {
@@ -46,7 +48,9 @@ impl WebClient {
 
     /// Uploads a video.
     pub async fn upload_with(&self, details: &UploadDetails, file: Part) -> Result<Video, ClientError> {
-        let url = format!("{}{}", self.origin, route::VIDEOS);
+        // Older servers would refuse an unknown field of the form.
+        let query = if details.is_bulk { "?bulk=true" } else { "" };
+        let url = format!("{}{}{query}", self.origin, route::VIDEOS);
         let tags = (!details.tags.is_empty()).then(|| json!(details.tags).to_string());
         let mut form = Form::new();
         for (name, value) in [

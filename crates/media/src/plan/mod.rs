@@ -161,6 +161,17 @@ impl Plan {
         plan
     }
 
+    /// A rough measure of the work for this many frames of the ladder, in megapixels of camera footage. At least 1.
+    pub fn work(&self, frames: u64) -> u32 {
+        let pixels = u64::from(self.info.video.width) * u64::from(self.info.video.height);
+        let divisor = match (self.cut.is_some() || self.is_quiet, self.has_passthrough) {
+            (true, _) => 4,
+            (false, true) => 2,
+            (false, false) => 1,
+        };
+        u32::try_from((pixels.saturating_mul(frames) >> 20) / divisor).unwrap_or(u32::MAX).max(1)
+    }
+
     /// All video renditions.
     pub fn video_renditions(&self) -> impl Iterator<Item = &Rung> {
         self.rungs.iter().chain(&self.extra)

@@ -35,6 +35,18 @@ pub struct JobRecord {
     pub priority: i64,
     /// Its share of the generation's work, in source frames.
     pub cost_frames: u64,
+    /// For a chunk, its [`Plan::work`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<u32>,
+    /// The duration of the attempt that finished it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub took_ms: Option<u64>,
+    /// For the last job of a video, the priority number at which the next video of its line may begin.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line_end: Option<i64>,
+    /// True for the last job of a video in [`Line::Short`](super::Line::Short).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_short: bool,
     pub state: JobState,
     /// The number of failed attempts. An expired lease does not count as a failure of the job.
     pub failures: u32,
@@ -71,18 +83,20 @@ impl JobRecord {
     /// The priority number of the first early pieces, which make a video playable. All jobs that are not early come later.
     pub const HEAD_PRIORITY: i64 = -1;
 
-    /// Jobs with a lower priority number are urgent: the first chunk and the audio, which playback needs, and the job
-    /// that completes the video.
+    /// Jobs with a lower priority number are urgent: the first chunk and the audio, which playback needs.
     pub const URGENT_PRIORITY_END: i64 = 2;
 
     /// Jobs with a lower priority number belong to the beginning of a video: the urgent ones, the other chunks that
     /// players need soon, and the poster.
     pub const BEGINNING_PRIORITY_END: i64 = 2 * Grid::BEGINNING_CHUNKS as i64;
 
-    /// The lowest priority number of jobs that no video needs. They come after the ladders of all videos.
+    /// The lowest priority number of jobs that no video needs. They come after the ladders of all new uploads.
     pub const OPTIONAL_PRIORITY: i64 = 1 << 39;
 
-    /// The lowest priority number of jobs in the extra set. They come after the captions of new videos.
+    /// The lowest priority number of imports and restores. They come after the captions of new uploads.
+    pub const BULK_PRIORITY: i64 = 3 << 38;
+
+    /// The lowest priority number of jobs in the extra set. They come after the ladders of all videos.
     pub const EXTRA_PRIORITY: i64 = 1 << 40;
 
     /// The priority number of the transcription of a whole library.
@@ -127,6 +141,11 @@ impl JobRecord {
         }
     }
 
+    /// Returns true if it belongs to an import or a restore.
+    pub fn is_bulk(&self) -> bool {
+        (Self::BULK_PRIORITY..Self::EXTRA_PRIORITY).contains(&self.priority)
+    }
+
     /// The id of the job, unique in the installation.
     pub fn id(&self) -> String {
         format!("{}/{}/{}", self.video_id, self.generation, self.kind)
@@ -146,6 +165,10 @@ impl JobRecord {
             kind,
             priority,
             cost_frames: 0,
+            work: None,
+            took_ms: None,
+            line_end: None,
+            is_short: false,
             state: JobState::Waiting,
             failures: 0,
             lost_leases: 0,
@@ -161,7 +184,7 @@ impl JobRecord {
         }
     }
 
-    /// The jobs of a plan in their initial state.
+    /// The jobs of a plan in their initial state, before they get their [`QueuePlace`](super::QueuePlace).
     pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan) -> Vec<Self> {
         let created_at = clock::now();
         let job = |kind, priority, cost_frames| Self {
@@ -169,13 +192,11 @@ impl JobRecord {
             created_at,
             ..Self::new(video_id, generation, kind, priority)
         };
-        // Lower numbers run first. All first chunks come before all second chunks, and so on, so that a long video does
-        // not starve a short one.
-        let chunks = plan
-            .grid
-            .chunks
-            .iter()
-            .map(|chunk| job(JobKind::Chunk { index: chunk.index }, 2 * i64::from(chunk.index), chunk.frames()));
+        // Among the beginnings of videos, all first chunks come before all second chunks, and so on.
+        let chunks = plan.grid.chunks.iter().map(|chunk| Self {
+            work: Some(plan.work(chunk.frames())),
+            ..job(JobKind::Chunk { index: chunk.index }, 2 * i64::from(chunk.index), chunk.frames())
+        });
         let extra = plan.grid.chunks.iter().filter(|_| !plan.extra.is_empty());
         let extra = extra.map(|chunk| {
             let priority = Self::EXTRA_PRIORITY + i64::from(chunk.index);

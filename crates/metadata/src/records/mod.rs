@@ -17,6 +17,7 @@ mod messages;
 mod packed;
 mod position_record;
 mod poster;
+mod queue_place;
 mod stream_record;
 mod tags;
 mod title;
@@ -40,6 +41,7 @@ pub use messages::{
 };
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
+pub use queue_place::{Line, QueuePlace, is_awaited_by_viewer};
 pub use stream_record::{StreamLinkTarget, StreamRecord};
 pub use tags::{TagError, checked_tags, folded_tag};
 pub use title::{Title, TitleError, title_of_file};

@@ -74,6 +74,9 @@ pub struct VideoRecord {
     /// The people who could watch it when its pending edit began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_audience: Option<FormerAudience>,
+    /// True while it is uploaded as a part of an import.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_bulk: bool,
     /// The process that is receiving the upload.
     #[serde(default, rename = "uploader")]
     pub receiving_process: Option<String>,
@@ -296,6 +299,7 @@ impl VideoRecord {
             hand_in: None,
             is_released: None,
             former_audience: None,
+            is_bulk: false,
             receiving_process: None,
             rest: UnknownFields::new(),
         }

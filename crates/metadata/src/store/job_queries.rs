@@ -23,8 +23,8 @@ pub type JobRow = (RecordKey, Stored<JobRecord>);
 static RUNNABLE: LazyLock<String> = LazyLock::new(|| {
     let cases = JobRules::ALL.map(|rules| format!("WHEN '{}' THEN {}", rules.label, condition(rules))).join(" ");
     format!(
-        "SELECT r.key, r.revision, r.value FROM jobs j JOIN records r ON r.key = j.record_key
-         JOIN videos v ON v.id = j.video_id AND v.generation = j.generation
+        "SELECT r.key, r.revision, r.value FROM jobs j INDEXED BY jobs_by_state
+         CROSS JOIN videos v ON v.id = j.video_id AND v.generation = j.generation CROSS JOIN records r ON r.key = j.record_key
          WHERE j.state = 'waiting' AND j.priority >= ?5 AND j.priority < ?2 AND j.not_before_ms <= ?1
            AND j.kind IN (SELECT value FROM json_each(?4)) AND CASE j.kind {cases} END
          ORDER BY j.priority, j.created_ms, j.id LIMIT ?3"
@@ -54,6 +54,24 @@ fn condition(rules: JobRules) -> String {
     )
 }
 
+/// Leaves out the priorities of speech and slides if a worker cannot run them, because a whole library may wait there.
+fn possible_parts(priorities: Range<i64>, abilities: &[Ability]) -> Vec<Range<i64>> {
+    let bands = [
+        (Ability::Speech, JobRecord::OPTIONAL_PRIORITY..JobRecord::BULK_PRIORITY),
+        (Ability::Speech, JobRecord::BACKGROUND_PRIORITY..JobRecord::SLIDES_PRIORITY),
+        (Ability::Slides, JobRecord::SLIDES_PRIORITY..i64::MAX),
+    ];
+    let mut parts = Vec::new();
+    let mut start = priorities.start;
+    for (_, band) in bands.into_iter().filter(|(ability, _)| !abilities.contains(ability)) {
+        parts.push(start..band.start.min(priorities.end));
+        start = start.max(band.end);
+    }
+    parts.push(start..priorities.end);
+    parts.retain(|part| !part.is_empty());
+    parts
+}
+
 impl Store {
     /// The jobs with one of these priorities that a worker with these abilities may lease at `now`, the most urgent
     /// first.
@@ -66,9 +84,17 @@ impl Store {
     ) -> Result<Vec<JobRow>, StoreError> {
         let can_run = |rules: &JobRules| rules.ability.is_none_or(|ability| abilities.contains(&ability));
         let kinds: serde_json::Value = JobRules::ALL.into_iter().filter(can_run).map(|rules| rules.label).collect();
-        let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(priorities.end).bind(limit);
-        let query = query.bind(kinds.to_string()).bind(priorities.start);
-        Ok(rows(&query.fetch_all(&self.readers).await.during("looking for work")?))
+        let mut found = Vec::new();
+        for part in possible_parts(priorities, abilities) {
+            let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(part.end).bind(limit);
+            let query = query.bind(kinds.to_string()).bind(part.start);
+            found.extend(rows(&query.fetch_all(&self.readers).await.during("looking for work")?));
+            if found.len() >= limit as usize {
+                break;
+            }
+        }
+        found.truncate(limit as usize);
+        Ok(found)
     }
 
     /// Returns true if a job with this label waits or runs.

@@ -13,6 +13,7 @@ mod packed_queries;
 mod people;
 mod projection;
 mod publications;
+mod queue_queries;
 mod reload;
 mod search_words;
 mod snapshot;

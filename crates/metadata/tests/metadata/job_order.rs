@@ -3,13 +3,13 @@
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 use triton_api::{
-    Generation, VideoId,
+    Generation, UserId, VideoId,
     rest::{job::JobState, video::VideoState},
 };
 use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, Journal, RecordKey, SqliteJournal},
-    records::{Ability, JobKind, JobRecord, VideoRecord},
+    records::{Ability, JobKind, JobRecord, Line, VideoRecord},
     store::{Durability, Store},
 };
 use triton_testkit::patched;
@@ -43,13 +43,19 @@ impl Queue {
         self.upload_as(&plan(seconds)).await
     }
 
-    /// Adds a video with the jobs of a plan.
+    /// Adds a video of a new owner, with the jobs of a plan.
     async fn upload_as(&self, plan: &Plan) -> VideoId {
+        self.add(UserId::generate(), plan, false).await
+    }
+
+    async fn add(&self, owner: UserId, plan: &Plan, is_bulk: bool) -> VideoId {
         let id = VideoId::generate();
-        let uploading = VideoRecord::uploading(id, None, "a.mp4");
+        let uploading = VideoRecord::uploading(id, Some(owner), "a.mp4");
         let record = patched(&uploading, json!({"state": VideoState::Processing, "generation": FIRST}));
         self.journal.commit(Change::new().put(RecordKey::video(id), Expect::Absent, &record).unwrap()).await.unwrap();
-        for batch in JobRecord::of_plan(id, FIRST, plan).chunks(100) {
+        let mut jobs = JobRecord::of_plan(id, FIRST, plan);
+        self.store.queue_place(&record, Line::of(plan, is_bulk)).await.unwrap().assign(plan, &mut jobs);
+        for batch in jobs.chunks(100) {
             let put = |change: Change, job: &JobRecord| {
                 change.put(RecordKey::job(id, FIRST, &job.kind.to_string()), Expect::Absent, job).unwrap()
             };
@@ -58,12 +64,26 @@ impl Queue {
         id
     }
 
+    /// Works until a video is ready, and returns the videos of the chunks on the way.
+    async fn chunks_until_ready(&self, id: VideoId) -> Vec<VideoId> {
+        let mut videos = Vec::new();
+        loop {
+            match self.run_next().await {
+                (video, JobKind::Finalize) if video == id => return videos,
+                (video, JobKind::Chunk { .. }) => videos.push(video),
+                _ => {}
+            }
+        }
+    }
+
     /// Completes the next job. `finalize` makes the video ready.
     async fn run_next(&self) -> (VideoId, JobKind) {
         let runnable = self.store.runnable_jobs(Timestamp::now(), i64::MIN..i64::MAX, &Ability::ALL, 1).await.unwrap();
         let (key, stored) = runnable.into_iter().next().unwrap();
         let mut job = stored.value;
         job.state = JobState::Done;
+        // A frame takes 40 ms, so the worker encodes in real time.
+        job.took_ms = Some(job.cost_frames * 40);
         let mut change = Change::new().put(key, Expect::At(stored.revision), &job).unwrap();
         if job.kind == JobKind::Finalize {
             let video = self.store.video(job.video_id).await.unwrap().unwrap().value;
@@ -76,22 +96,59 @@ impl Queue {
 }
 
 #[tokio::test]
-async fn long_video_does_not_delay_a_short_one() {
+async fn owners_take_turns() {
     let queue = Queue::new().await;
     let long = queue.upload(3 * 3600).await;
     for _ in 0..20 {
         assert_eq!(queue.run_next().await.0, long);
     }
-    let short = queue.upload(60).await;
-    let mut jobs_of_short = Vec::new();
-    while jobs_of_short.last() != Some(&JobKind::Finalize) {
-        let (video, kind) = queue.run_next().await;
-        assert_eq!(video, short, "{kind} of the long video ran before the short one was ready");
-        jobs_of_short.push(kind);
+    let lesson = queue.upload(320).await;
+    let videos = queue.chunks_until_ready(lesson).await;
+    assert_eq!(videos[..4], [lesson; 4]);
+    assert_eq!(videos.iter().filter(|video| **video == long).count(), 10, "320 s of it, in chunks of 32");
+}
+
+#[tokio::test]
+async fn videos_of_one_owner_finish_one_after_the_other() {
+    let queue = Queue::new().await;
+    let owner = UserId::generate();
+    let mut ids = Vec::new();
+    for seconds in [200, 60, 100] {
+        ids.push(queue.add(owner, &plan(seconds).with_early(), false).await);
     }
-    let beginning = [JobKind::Chunk { index: 0 }, JobKind::Audio { index: 0 }, JobKind::Chunk { index: 1 }];
-    assert_eq!(jobs_of_short[..3], beginning);
-    assert_eq!(queue.run_next().await.0, long);
+    for id in ids {
+        assert!(queue.chunks_until_ready(id).await.iter().all(|video| *video == id));
+    }
+}
+
+#[tokio::test]
+async fn shortest_video_does_not_wait_for_a_long_one_of_its_owner() {
+    let queue = Queue::new().await;
+    let owner = UserId::generate();
+    queue.add(owner, &plan(3600), false).await;
+    let short = queue.add(owner, &plan(5), false).await;
+    assert_eq!(queue.chunks_until_ready(short).await.len(), 4, "the first two chunks of both");
+}
+
+#[tokio::test]
+async fn import_gives_way_to_an_upload_of_the_same_owner() {
+    let queue = Queue::new().await;
+    let owner = UserId::generate();
+    let imported = queue.add(owner, &plan(60).with_early(), true).await;
+    let lesson = queue.add(owner, &plan(200).with_early(), false).await;
+    assert!(!queue.chunks_until_ready(lesson).await.contains(&imported));
+    assert_eq!(queue.run_next().await.0, imported);
+}
+
+#[tokio::test]
+async fn time_of_a_video_includes_the_work_before_it() {
+    let queue = Queue::new().await;
+    let imported = queue.add(UserId::generate(), &plan(630), true).await;
+    let lesson = queue.upload(300).await;
+    assert!(queue.store.slot_times().await.unwrap().is_empty());
+    while queue.run_next().await.1 != (JobKind::Chunk { index: 3 }) {}
+    let times = queue.store.slot_times().await.unwrap();
+    assert_eq!([lesson, imported].map(|id| times[&id].as_secs() / 10), [27, 90]);
 }
 
 #[test]

@@ -130,7 +130,7 @@ async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &PipelineEr
     if video.value.state == VideoState::Ready {
         return skip(app, leased, &error.to_string()).await;
     }
-    generation::begin::<WorkError>(app, &video.value, plan, |_| Ok(())).await?;
+    generation::begin::<WorkError>(app, &video.value, plan, leased.job.is_bulk(), |_| Ok(())).await?;
     tracing::info!(%error, "the video is encoded again with another plan");
     Ok(())
 }

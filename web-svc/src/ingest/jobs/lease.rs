@@ -3,7 +3,11 @@
 //! Every write to a leased job requires the revision of the worker's own last write. A worker that was away for longer
 //! than its lease can therefore commit nothing after another worker has leased the job.
 
-use std::{ops::Range, sync::Arc, time::Duration};
+use std::{
+    ops::Range,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use jiff::{SignedDuration, Timestamp};
 use tokio::sync::{Mutex, watch};
@@ -35,6 +39,7 @@ pub(super) struct Leased {
     current: Mutex<(JobRecord, Revision)>,
     /// The record as it was when the lease began.
     pub(super) job: JobRecord,
+    began: Instant,
     pub(super) progress: watch::Sender<f32>,
     /// Cancelled when the lease is lost, the service stops, or the job has to yield.
     pub(super) cancel: CancellationToken,
@@ -78,6 +83,7 @@ impl Leased {
             key,
             current: Mutex::new((job.clone(), revision)),
             job,
+            began: Instant::now(),
             progress: watch::Sender::new(0.0),
             cancel: app.shutdown.child_token(),
             cut_short: CancellationToken::new(),
@@ -136,6 +142,7 @@ impl Leased {
             job.lease = None;
             job.progress = 1.0;
             job.last_error = None;
+            job.took_ms = self.began.elapsed().as_millis().try_into().ok();
             job.result = result;
         })
         .await

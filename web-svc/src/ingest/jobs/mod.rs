@@ -11,6 +11,7 @@ pub mod reaper;
 pub(crate) mod routes;
 mod run_job;
 mod slides_job;
+mod slots;
 mod speech_job;
 pub(crate) mod stills_job;
 mod worker;

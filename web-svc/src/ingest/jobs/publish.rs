@@ -9,7 +9,7 @@ use triton_api::clock;
 use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{Event, Published, SourceNote, TrackRecord},
+    records::{Event, Occasion, Published, SourceNote, TrackRecord},
     store::Stored,
 };
 
@@ -86,6 +86,10 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     after.apply(Event::Encoded(published, keep, captions))?;
     if after.file_id() != video.value.file_id() {
         transcription::queue_for_upload(app, &mut after, !plan.audio.is_empty())?;
+    }
+    // Otherwise the captions of an import would come before its other videos, and beside those of new uploads.
+    if leased.job.is_bulk() && after.open_transcription().is_some_and(|one| one.occasion == Occasion::Upload) {
+        after.apply(Event::TranscriptionRequested(Occasion::Background, None))?;
     }
     slides::queue(app, &mut after, plan)?;
     if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {

@@ -41,7 +41,8 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
         tracing::info!(kind, seconds, outcome = label, "job ended");
         match outcome {
             Ok(()) => {
-                if leased.job.kind.rules().is_needed || leased.job.priority == JobRecord::HEAD_PRIORITY {
+                let is_head = leased.job.kind.early_piece().is_some_and(|piece| piece.first == 1);
+                if leased.job.kind.rules().is_needed || is_head {
                     publish::publish_beginning(&app, &leased).await;
                 }
                 false

@@ -34,6 +34,8 @@ pub(super) struct Details {
     available_until: Option<Timestamp>,
     /// True if the video waits for its release.
     pub(super) is_draft: bool,
+    /// True if its encoding gives way to other uploads.
+    pub(super) is_bulk: bool,
     /// The video whose file the upload replaces. All other details are ignored then.
     pub(super) replaces: Option<VideoId>,
     /// True if `collection` or `replaces` was not an id. The sender may have relied on the audience of that target.
@@ -86,6 +88,7 @@ impl Details {
     pub(super) fn add_query(&mut self, query: &UploadQuery) {
         self.visibility = self.visibility.or(query.visibility);
         self.collection = self.collection.or(query.collection);
+        self.is_bulk = query.bulk;
     }
 
     /// Checks that the caller may upload into the collection, and that no older service would ignore a restriction.
@@ -149,6 +152,7 @@ impl Details {
         record.available_until = self.available_until;
         record.check_times()?;
         record.is_released = self.is_draft.then_some(false);
+        record.is_bulk = self.is_bulk;
         record.replaces = self.replaces;
         record.apply(Event::Described(self.description.clone().unwrap_or_default()))
     }

@@ -42,10 +42,12 @@ pub(super) async fn queue(
         if let Some(details) = details {
             details.apply(record)?;
         }
+        record.is_bulk = false;
         record.recorded_at = record.recorded_at.or(recorded_at);
         crate::library::videos::transcription::queue_for_upload(app, record, !plan.audio.is_empty())
     };
-    Box::pin(generation::begin(app, video, &plan, complete)).await
+    let is_bulk = details.map_or(video.is_bulk, |details| details.is_bulk);
+    Box::pin(generation::begin(app, video, &plan, is_bulk, complete)).await
 }
 
 /// Removes a video whose upload failed or was cancelled, and everything it left behind. If this fails, `UploadCleaner`

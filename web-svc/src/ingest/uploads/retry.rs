@@ -38,5 +38,5 @@ async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
     }
     // Encode everything, because the failure may have come from copying the source's video track.
     let plan = generation::plan(&app, &record).await??.without_passthrough();
-    generation::begin(&app, &record, &plan, |_| Ok(())).await
+    generation::begin(&app, &record, &plan, false, |_| Ok(())).await
 }

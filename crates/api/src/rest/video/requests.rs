@@ -101,6 +101,9 @@ pub struct UploadQuery {
     /// The home of the video, unless the form or the metadata names one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
+    /// True for a part of an import. Its encoding gives way to other uploads and their captions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub bulk: bool,
 }
 
 /// The order of a video list.

@@ -1,6 +1,6 @@
 //! The backlog: videos that are queued without a plan, after a restore, a recovery, a cut or a replacement.
 //!
-//! The leader begins one whenever no other job waits, so new uploads never queue behind a whole library. A video that
+//! The leader begins one whenever no job of a restore or an import waits, and one a minute in any case. A video that
 //! somebody opens begins at once.
 
 use std::{
@@ -10,7 +10,6 @@ use std::{
 };
 
 use futures_util::FutureExt as _;
-use serde::de::IgnoredAny;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
@@ -18,10 +17,7 @@ use triton_api::{
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_metadata::{
-    journal::RecordKey,
-    records::{Event, JobRecord, VideoRecord},
-};
+use triton_metadata::records::{Event, Line, VideoRecord};
 
 use super::{apply_to, generation};
 use crate::app::App;
@@ -54,13 +50,34 @@ impl Drop for Claim {
     }
 }
 
-/// Begins a video that somebody wants to watch, if it is in the backlog.
+/// The reason why a video begins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    Viewer,
+    /// It has got other work, or it is the next of the backlog.
+    Work,
+}
+
+/// Lets a waiting video play soon, because somebody wants to watch it.
 pub(crate) fn hurry(app: &App, video: &VideoRecord) {
-    if video.state == VideoState::Queued
+    begin_soon(app, video, Cause::Viewer);
+}
+
+/// Begins a video whose work has changed, if it is in the backlog.
+pub(super) fn begin_changed(app: &App, video: &VideoRecord) {
+    begin_soon(app, video, Cause::Work);
+}
+
+fn waits(video: &VideoRecord) -> bool {
+    video.state == VideoState::Queued || (video.state == VideoState::Processing && video.published.is_none())
+}
+
+fn begin_soon(app: &App, video: &VideoRecord, cause: Cause) {
+    if waits(video)
         && let Some(claim) = app.beginning.claim(video.id)
     {
         let worker = app.clone();
-        app.tasks.spawn(async move { begin(&worker, claim).await }.boxed());
+        app.tasks.spawn(async move { begin(&worker, claim, cause).await }.boxed());
     }
 }
 
@@ -80,7 +97,8 @@ impl Backlog {
 
     async fn begin_next(&mut self) -> Result<(), ApiError> {
         let store = &self.app.store;
-        if !store.runnable_jobs(clock::now(), i64::MIN..JobRecord::OPTIONAL_PRIORITY, &[], 1).await?.is_empty() {
+        let is_busy = !store.runnable_jobs(clock::now(), Line::Bulk.priorities(), &[], 1).await?.is_empty();
+        if is_busy && self.last_attempt.elapsed() < RETRY_INTERVAL {
             return Ok(());
         }
         let limit = u32::try_from(self.postponed.len() + 1).unwrap_or(u32::MAX);
@@ -90,7 +108,7 @@ impl Backlog {
             self.postponed.clear();
         }
         if let Some(claim) = next.and_then(|id| self.app.beginning.claim(id)) {
-            if !begin(&self.app, claim).await {
+            if !begin(&self.app, claim, Cause::Work).await {
                 self.postponed.extend(next);
             }
             self.last_attempt = Instant::now();
@@ -115,21 +133,32 @@ impl BackgroundWork for Backlog {
 }
 
 /// Returns false if the video has to be tried again.
-async fn begin(app: &App, claim: Claim) -> bool {
-    let begun = Box::pin(try_begin(app, claim.1)).await;
+async fn begin(app: &App, claim: Claim, cause: Cause) -> bool {
+    let begun = Box::pin(try_begin(app, claim.1, cause)).await;
     begun.inspect_err(|error| tracing::warn!(video.id = %claim.1, ?error, "cannot begin to encode a video yet")).is_ok()
 }
 
-async fn try_begin(app: &App, id: VideoId) -> Result<(), ApiError> {
+async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError> {
     let video = app.store.video(id).await?.map(|video| video.value);
-    let Some(video) = video.filter(|video| video.state == VideoState::Queued) else { return Ok(()) };
-    if app.store.get::<IgnoredAny>(&RecordKey::plan(id, video.generation)).await?.is_some() {
-        return Ok(());
-    }
-    let begun: Result<_, ApiError> = match generation::plan(app, &video).await? {
-        Ok(plan) => generation::begin(app, &video, &plan, |_| Ok(())).await,
-        Err(refusal) => apply_to(app, id, Event::Failed(video.generation, FailureCause::File, refusal.reason)).await,
+    let Some(video) = video.filter(waits) else { return Ok(()) };
+    let begun = match app.store.plan(id, video.generation).await? {
+        Some(plan) if cause == Cause::Viewer && video.may_grow(video.generation) => {
+            generation::bring_forward(app, &video, &plan).await
+        }
+        None if video.state == VideoState::Queued => {
+            queue(app, &video, cause == Cause::Work && video.is_being_restored()).await.map(drop)
+        }
+        _ => Ok(()),
     };
     // Another process was faster, or somebody has changed the video meanwhile.
-    begun.map(drop).or_else(|error| if error.kind() == ProblemType::Conflict { Ok(()) } else { Err(error) })
+    begun.or_else(|error| if error.kind() == ProblemType::Conflict { Ok(()) } else { Err(error) })
+}
+
+async fn queue(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
+    match generation::plan(app, video).await? {
+        Ok(plan) => generation::begin(app, video, &plan, is_bulk, |_| Ok(())).await,
+        Err(refusal) => {
+            apply_to(app, video.id, Event::Failed(video.generation, FailureCause::File, refusal.reason)).await
+        }
+    }
 }

@@ -80,7 +80,7 @@ impl<'a> Commit<'a> {
         (self.is_done, self.quota_permit) = (true, None);
         let (before, after) = (&self.before.value, &*self.after);
         if after.generation != before.generation {
-            backlog::hurry(self.app, after);
+            backlog::begin_changed(self.app, after);
         }
         if after.has_left_jobs(before)
             && let Err(error) = delete_jobs(self.app, before.id, before.generation).await

@@ -1,11 +1,16 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
-use triton_api::{Generation, ProblemType, VideoId, rest::feature::Feature};
+use triton_api::{
+    Generation, ProblemType, VideoId,
+    rest::{feature::Feature, job::JobState},
+};
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
-    records::{BlobSet, Event, JobRecord, Media, Refusal, VideoRecord, Work},
+    records::{
+        BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, Refusal, VideoRecord, Work, is_awaited_by_viewer,
+    },
     store::{JobRow, Stored},
 };
 
@@ -36,6 +41,7 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
 }
 
 /// Queues the generation that follows `before`, the record for which the plan was made. `complete` adds the details of an upload.
+/// `is_bulk` is true for imports and restores.
 ///
 /// A long video has more jobs than fit into one change. So they are written first, and no worker leases them until the video
 /// switches to their generation.
@@ -46,11 +52,13 @@ pub(crate) async fn begin<E: CommitError>(
     app: &App,
     before: &VideoRecord,
     plan: &Plan,
+    is_bulk: bool,
     complete: impl Fn(&mut VideoRecord) -> Result<(), Refusal>,
 ) -> Result<VideoRecord, E> {
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id) };
-    write_jobs(app, id, next, &with_early_if_shown(app, before, plan)).await?;
+    let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
+    write_jobs(app, id, next, &with_early_if_shown(app, before, plan), place).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
         let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));
         std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
@@ -75,7 +83,13 @@ fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
 }
 
 /// Existing records are kept. If two processes with different settings do this at once, the first plan counts.
-async fn write_jobs(app: &App, id: VideoId, generation: Generation, plan: &Plan) -> Result<(), JournalError> {
+async fn write_jobs(
+    app: &App,
+    id: VideoId,
+    generation: Generation,
+    plan: &Plan,
+    place: QueuePlace,
+) -> Result<(), JournalError> {
     let commit = async |change| match app.journal.commit(change).await {
         Err(JournalError::Conflict { .. }) => Ok(()),
         ended => ended.map(drop),
@@ -83,9 +97,36 @@ async fn write_jobs(app: &App, id: VideoId, generation: Generation, plan: &Plan)
     let key = RecordKey::plan(id, generation);
     commit(Change::new().put(key.clone(), Expect::Absent, plan)?).await?;
     let plan = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)?;
-    for batch in JobRecord::of_plan(id, generation, &plan.ok_or(JournalError::Conflict { key })?).chunks(CHANGE_OPS_MAX)
-    {
+    let plan = plan.ok_or(JournalError::Conflict { key })?;
+    let mut jobs = JobRecord::of_plan(id, generation, &plan);
+    place.assign(&plan, &mut jobs);
+    for batch in jobs.chunks(CHANGE_OPS_MAX) {
         commit(batch.iter().try_fold(Change::new(), |change, job| change.put(job.key(), Expect::Absent, job))?).await?;
+    }
+    Ok(())
+}
+
+/// Moves the jobs that let a waiting video play to the front of the queue.
+pub(super) async fn bring_forward(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
+    let poster = RecordKey::job(video.id, video.generation, &JobKind::Poster.to_string());
+    let poster = app.store.get::<JobRecord>(&poster).await?;
+    // The poster has a head start whenever its video has one.
+    if poster.is_none_or(|job| job.value.priority < JobRecord::BEGINNING_PRIORITY_END) {
+        return Ok(());
+    }
+    let awaited = JobRecord::of_plan(video.id, video.generation, plan);
+    let mut change = None;
+    for first in awaited.iter().filter(|job| is_awaited_by_viewer(plan, job.kind)).take(CHANGE_OPS_MAX) {
+        if let Some(Stored { value: job, revision }) = app.store.get::<JobRecord>(&first.key()).await?
+            && job.state == JobState::Waiting
+            && job.priority > first.priority
+        {
+            let job = JobRecord { priority: first.priority, ..job };
+            change = Some(change.unwrap_or_else(Change::new).put(job.key(), Expect::At(revision), &job)?);
+        }
+    }
+    if let Some(change) = change {
+        app.journal.commit(change).await?;
     }
     Ok(())
 }
