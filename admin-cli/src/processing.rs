@@ -85,5 +85,6 @@ fn line(event: &VideoEvent) -> String {
     let mut parts = vec![format!("{} {}", enum_name(&event.video.state), percent(event.video.progress))];
     parts.extend(event.video.playable.then(|| "already playable".to_owned()));
     parts.extend(event.waiting_for.as_deref().map(|what| format!("waits for {what}")));
+    parts.extend(event.video.ready_in_minutes.map(|minutes| format!("ready in about {minutes} min")));
     parts.join(", ")
 }

@@ -24,7 +24,7 @@ use crate::{
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         videos::{
             job_summary::{JobSummaries, JobSummary},
-            lifecycle::backlog::Beginning,
+            lifecycle::{backlog::Beginning, forecast::Forecast},
         },
     },
     messages::{mail::smtp::Smtp, webhooks::sender::Sender},
@@ -55,6 +55,8 @@ pub struct App {
     pub job_summaries: JobSummaries,
     /// The videos of the backlog that this process is about to begin.
     pub beginning: Beginning,
+    /// The times at which the waiting videos will be ready.
+    pub forecast: Forecast,
     /// Runs ffmpeg.
     pub pipeline: Pipeline,
     /// Provides the program and the model for speech jobs.

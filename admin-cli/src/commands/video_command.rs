@@ -426,6 +426,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Tags", video.tags.join(", ")),
         ("Comments", if video.allow_comments { "on".to_owned() } else { String::new() }),
         ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),
+        ("Ready in", video.ready_in_minutes.map(|minutes| format!("about {minutes} min")).unwrap_or_default()),
         ("Notices", notices.map(|notice| notice.message.as_str()).collect::<Vec<_>>().join(" ")),
         ("Owner", video.owner.clone().unwrap_or_default()),
         ("Recorded", time(video.recorded_at)),

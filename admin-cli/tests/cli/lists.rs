@@ -24,6 +24,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         playable: state == VideoState::Ready,
         live: None,
         progress: if state == VideoState::Ready { 1.0 } else { 0.25 },
+        ready_in_minutes: None,
         reason: None,
         cause: None,
         duration_ms: Some(125_000),

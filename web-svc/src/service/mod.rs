@@ -59,7 +59,10 @@ use crate::{
     library::{
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         search::caption_indexer::CaptionIndexer,
-        videos::{job_summary::JobSummaries, lifecycle::backlog::Beginning},
+        videos::{
+            job_summary::JobSummaries,
+            lifecycle::{backlog::Beginning, forecast::Forecast},
+        },
     },
     operation::https::{Renewer, routes::HttpsSite},
     service::{move_storage::move_storage, recover::recover},
@@ -230,6 +233,7 @@ async fn build_app(
         mp4_indexes: Mp4Indexes::default(),
         job_summaries: JobSummaries::default(),
         beginning: Beginning::default(),
+        forecast: Forecast::default(),
         pipeline,
         tesseract,
         speech: Speech::default(),

@@ -34,6 +34,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
             VideoState::Uploading | VideoState::Failed | VideoState::Unknown => 0.0,
             VideoState::Queued | VideoState::Processing => progress,
         },
+        ready_in_minutes: None,
         reason: record.reason.clone(),
         cause: record.cause,
         duration_ms: published.map(|p| p.duration_ms),

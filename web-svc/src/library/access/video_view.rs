@@ -22,7 +22,10 @@ use triton_metadata::{
 };
 
 use super::{audience, download, loan_view};
-use crate::{app::App, library::collections::people};
+use crate::{
+    app::App,
+    library::{collections::people, videos::lifecycle::forecast},
+};
 
 /// Converts a video to its API type for a caller who may watch it.
 pub(crate) async fn view(app: &App, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
@@ -39,6 +42,7 @@ pub(crate) async fn view_through(
 ) -> Result<Video, ApiError> {
     let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
     let mut video = api_view::video(record, app.jobs_of(record).await?.progress, &prefix);
+    video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
     video.download = video.download.and(download::address(app, caller, record, home).await?);
     video.can_manage = may(caller, Action::Manage, record, home);
     video.can_own = may(caller, Action::Own, record, home);

@@ -186,6 +186,9 @@ pub struct Video {
     pub live: Option<Live>,
     /// The progress of the processing, from 0 to 1.
     pub progress: f32,
+    /// A rough estimate of the time until it is ready, while it waits or is processed. Later uploads can delay it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ready_in_minutes: Option<u32>,
     /// The reason for a failure, written for the uploader.
     pub reason: Option<String>,
     /// The cause of a failure, for programs that describe it in their own words. Null if it is unknown.

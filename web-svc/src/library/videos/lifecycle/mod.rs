@@ -8,6 +8,7 @@ mod commit;
 pub(crate) mod complete_captions;
 pub(crate) mod cuts;
 pub(crate) mod deletion;
+pub(crate) mod forecast;
 pub(crate) mod generation;
 
 use std::future::Future;
