@@ -49,6 +49,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     LIVE,
     LIVE_COSTS,
     LECTURES,
+    QUEUE,
     SLIDES,
     SPEECH,
     PARAKEET,
@@ -94,7 +95,7 @@ const EARLY: Topic = Topic {
 const TRANSCODING: Topic = Topic {
     title: "Transcoding",
     method: "The source is a generated minute of 1080p at 30 frames per second. A *plain run* is one ffmpeg process \
-             that encodes the same renditions with the same preset, the default one. Times begin with the upload.",
+             that encodes the same renditions with the plain preset `veryfast`. Times begin with the upload.",
     bound_heading: "Goal",
     goals: &[
         ratio("first-play", "time until a player has the first segment / a plain run", AtMost(0.08)),
@@ -165,7 +166,7 @@ const LIVE_COSTS: Topic = Topic {
 
 const LECTURES: Topic = Topic {
     title: "Lectures",
-    method: "Each ratio compares the default with `--ladder full`. The lecture is 64 s of generated 1080p30: slides \
+    method: "Ratios compare the default with `--ladder full`, unless they name another side. The lecture is 64 s of generated 1080p30: slides \
              with small text, a moving pointer and a camera picture of 384x216. It is not passed through. The \
              recording has its first 16 s in Matroska, at a constant 6 Mb/s. The camera footage is 16 s of a moving \
              view with noise. Processor time is that of all ffmpeg runs. Space includes the audio, but not the original.",
@@ -178,9 +179,26 @@ const LECTURES: Topic = Topic {
         ratio("lecture-first", "time until a player has the first segment of the lecture", AtMost(1.05)),
         ratio("recorded-first", "the same for the recording", AtMost(1.05)),
         ratio("camera-first", "the same for camera footage", AtMost(1.05)),
-        ratio("camera-cpu", "processor time of camera footage", AtMost(1.05)),
+        ratio("camera-cpu", "processor time of camera footage", AtMost(0.7)),
+        ratio("camera-space", "space of its renditions", AtMost(1.0)),
+        figure("camera-psnr", "loss of PSNR in its top rendition", AtMost(0.5), "dB"),
+        ratio("camera-plain", "its processor time / a plain run", AtMost(0.9)),
+        ratio("camera-peertube", "its processor time, for five renditions / PeerTube's settings, for one", AtMost(1.5)),
+        ratio("screen-peertube", "the same for the lecture's slides alone", AtMost(0.7)),
     ],
-    remarks: &["A goal of 1.05 means no slower, and allows for noise."],
+    remarks: &[
+        "A goal of 1.05 means no slower, and allows for noise. PeerTube's settings run in plain ffmpeg. PeerTube \
+                itself copies many H.264 sources instead, which costs next to nothing.",
+    ],
+};
+
+const QUEUE: Topic = Topic {
+    title: "The queue",
+    method: "Ten owners have videos of 20 minutes waiting in SQLite, and five of them import theirs. The query of a worker \
+             asks in turn for any job, for one of an upload, and for one of an import.",
+    bound_heading: "Goal",
+    goals: &[ratio("job-choice", "time to choose a job: 100,000 waiting ones / 1,000", AtMost(2.0))],
+    remarks: &[],
 };
 
 const SLIDES: Topic = Topic {

@@ -9,7 +9,7 @@ use anyhow::{Context as _, ensure};
 use triton_api::{VideoId, rest::video::VideoState};
 use triton_testkit::{WebService, clips};
 
-use super::transcode::{DEADLINE, default_preset};
+use super::transcode::DEADLINE;
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -71,7 +71,7 @@ fn source(dir: &Path, name: &str, options: &str) -> anyhow::Result<PathBuf> {
 }
 
 fn watch(bench: &Bench, source: &Path, line: Option<Line>) -> anyhow::Result<Watched> {
-    let web = bench.runtime.block_on(WebService::start(&["--x264-preset", &default_preset()]));
+    let web = bench.runtime.block_on(WebService::start_with_default_preset(&[]));
     let viewer = Viewer::launch(Player::Ours, Viewing { line, seconds: WATCHED_SECONDS, jumps_s: JUMPS_S })?;
     let id = bench.runtime.block_on(web.upload(source)).id;
     let playable_s = bench.runtime.block_on(until_playable(&web, id))?.as_secs_f64();

@@ -4,6 +4,7 @@ mod backup_speed;
 mod durable_put;
 mod early_play;
 mod first_launches;
+mod job_choice;
 mod large_library;
 mod lecture;
 mod live;
@@ -79,6 +80,7 @@ pub(crate) const CASES: &[Case] = &[
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
     },
+    Case { name: "job-choice", what: "the next of 1,000 and of 100,000 waiting jobs", run: job_choice::hundredfold },
     Case {
         name: "player",
         what: "playback on slow lines, beside hls.js and dash.js",

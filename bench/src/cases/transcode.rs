@@ -63,7 +63,7 @@ fn relative_to_plain_run(bench: &Bench, clip: &Path, rounds_max: u32) -> anyhow:
 }
 
 /// The time of one ffmpeg run for all renditions.
-fn plain(bench: &Bench, clip: &Path) -> anyhow::Result<Duration> {
+pub(super) fn plain(bench: &Bench, clip: &Path) -> anyhow::Result<Duration> {
     let rate: FrameRate = FRAME_RATE.parse()?;
     let rungs = ladder(WIDTH, HEIGHT, rate);
     let mut graph = format!("[0:v]split={}", rungs.len());
@@ -89,23 +89,17 @@ fn plain(bench: &Bench, clip: &Path) -> anyhow::Result<Duration> {
 }
 
 /// An ffmpeg command that reads a clip.
-fn ffmpeg(clip: &Path) -> Command {
+pub(super) fn ffmpeg(clip: &Path) -> Command {
     let mut command = Command::new("ffmpeg");
     command.args(["-hide_banner", "-nostdin", "-v", "error", "-y", "-i"]).arg(clip);
     command
 }
 
-/// The x264 preset that users get. Without an argument, the services of the test kit would use the fastest one.
-pub(super) fn default_preset() -> String {
-    DEFAULT_PRESET.to_owned()
-}
-
 /// The encoder options of a rendition.
 fn options(rung: &Rung) -> String {
     format!(
-        "-c:v libx264 -profile:v high -sc_threshold 0 -flags +cgop -bf 3 -preset {} -crf 23 -maxrate {} -bufsize {} \
+        "-c:v libx264 -profile:v high -sc_threshold 0 -flags +cgop -bf 3 -preset {DEFAULT_PRESET} -crf 23 -maxrate {} -bufsize {} \
          -g {GOP_FRAMES} -keyint_min {GOP_FRAMES}",
-        default_preset(),
         rung.maxrate_bps,
         u64::from(rung.maxrate_bps) * 2,
     )
@@ -120,7 +114,7 @@ pub(super) fn run(command: &mut Command) -> anyhow::Result<()> {
 /// The time from the start of the upload until a player has the first segment, and until the video is ready. The upload
 /// itself takes only a fraction of a second here.
 async fn transcode_in_service(clip: &Path) -> anyhow::Result<(Duration, Duration)> {
-    let web = WebService::start(&["--x264-preset", &default_preset()]).await;
+    let web = WebService::start_with_default_preset(&[]).await;
     let began = Instant::now();
     let id = upload_until_it_plays(&web, clip).await?;
     let first = began.elapsed();

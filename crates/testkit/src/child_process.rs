@@ -80,6 +80,13 @@ impl Program {
         self
     }
 
+    /// Undoes [`Self::env`].
+    #[must_use]
+    pub fn without_env(mut self, name: &str) -> Self {
+        self.env.retain(|(known, _)| known != name);
+        self
+    }
+
     /// Runs this program under another one, such as `strace`.
     #[must_use]
     pub fn under<T: Into<OsString>>(mut self, wrapper: &str, wrapper_args: impl IntoIterator<Item = T>) -> Self {

@@ -23,6 +23,11 @@ impl WebService {
         Self::start_with(args, |program| program).await
     }
 
+    /// Like [`Self::start`], with the encoder's settings that users get instead of the fastest ones.
+    pub async fn start_with_default_preset(args: &[&str]) -> Self {
+        Self::start_with(args, |program| program.without_env("TRITON_X264_PRESET")).await
+    }
+
     /// Like [`Self::start`], after `adapt` has changed the command.
     pub async fn start_with(args: &[&str], adapt: impl FnOnce(Program) -> Program) -> Self {
         let site = Site::reserve();

@@ -2,6 +2,7 @@
 
 pub(super) mod slide_text;
 mod sources;
+mod yardsticks;
 
 use std::{
     path::Path,
@@ -13,7 +14,7 @@ use anyhow::{Context as _, ensure};
 use triton_api::rest::video::VideoState;
 use triton_testkit::{WebService, eventually};
 
-use super::transcode::{DEADLINE, default_preset, upload_until_it_plays};
+use super::transcode::{DEADLINE, upload_until_it_plays};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -41,6 +42,8 @@ pub(super) fn beside_full_ladder(bench: &Bench) -> anyhow::Result<Outcome> {
     };
     let [auto, full] = costs(&lecture, LECTURE_SECONDS)?;
     let [camera_auto, camera_full] = costs(&camera, SHORT_SECONDS)?;
+    let screen = sources::shared_screen(dir)?;
+    let screen_auto = bench.runtime.block_on(cost(&screen, LECTURE_SECONDS, "auto"))?;
     let (auto_db, full_db) = (psnr_db(&auto.top, &lecture)?, psnr_db(&full.top, &lecture)?);
     println!("PSNR of the lecture's top rendition: {auto_db:.2} dB, and {full_db:.2} dB with the full ladder");
     let once = |goal, value| Finding { goal, value: Spread::of([value]) };
@@ -50,6 +53,11 @@ pub(super) fn beside_full_ladder(bench: &Bench) -> anyhow::Result<Outcome> {
         once("lecture-top", size(&auto.top)? / size(&full.top)?),
         once("lecture-psnr", full_db - auto_db),
         once("camera-cpu", camera_auto.cpu_seconds / camera_full.cpu_seconds),
+        once("camera-space", camera_auto.stored_bytes / camera_full.stored_bytes),
+        once("camera-psnr", psnr_db(&camera_full.top, &camera)? - psnr_db(&camera_auto.top, &camera)?),
+        once("camera-plain", camera_auto.cpu_seconds / yardsticks::plain_seconds(bench, &camera)?),
+        once("camera-peertube", camera_auto.cpu_seconds / yardsticks::peertube_seconds(&camera)?),
+        once("screen-peertube", screen_auto.cpu_seconds / yardsticks::peertube_seconds(&screen)?),
     ];
     for (goal, clip) in [("lecture-first", &lecture), ("recorded-first", &recorded), ("camera-first", &camera)] {
         findings.push(Finding { goal, value: first_picture_ratio(bench, clip)? });
@@ -58,7 +66,7 @@ pub(super) fn beside_full_ladder(bench: &Bench) -> anyhow::Result<Outcome> {
 }
 
 async fn service(ladder: &str) -> WebService {
-    WebService::start(&["--x264-preset", &default_preset(), "--ladder", ladder]).await
+    WebService::start_with_default_preset(&["--ladder", ladder]).await
 }
 
 async fn cost(clip: &Path, seconds: u32, ladder: &str) -> anyhow::Result<Cost> {
@@ -101,7 +109,7 @@ async fn download(web: &WebService, folder: &str) -> anyhow::Result<Vec<u8>> {
 fn psnr_db(rendition: &[u8], source: &Path) -> anyhow::Result<f64> {
     let file = source.with_file_name("rendition.mp4");
     std::fs::write(&file, rendition)?;
-    let graph = "[0:v]settb=1/30,setpts=N[a];[1:v]settb=1/30,setpts=N[b];[a][b]psnr";
+    let graph = "[0:v]fps=30,settb=1/30,setpts=N[a];[1:v]settb=1/30,setpts=N[b];[a][b]psnr";
     let mut command = Command::new("ffmpeg");
     command.args(["-hide_banner", "-nostdin", "-nostats", "-i"]).arg(file).arg("-i").arg(source);
     let output = command.args(["-filter_complex", graph, "-an", "-f", "null", "-"]).output()?;

@@ -9,7 +9,7 @@ use triton_testkit::{SlideShow, WebService};
 use super::{name, sources};
 use crate::{
     case_outcome::{Finding, Outcome},
-    cases::transcode::{DEADLINE, default_preset},
+    cases::transcode::DEADLINE,
     harness::Bench,
     process_usage::{cpu_time, ended_children_cpu_time},
     spread::Spread,
@@ -46,7 +46,7 @@ pub(in crate::cases) fn thirty_slides(bench: &Bench) -> anyhow::Result<Outcome> 
 
 /// The slides, and the processor time of reading them relative to the encoding.
 async fn read(clip: &Path) -> anyhow::Result<(Vec<Slide>, f64)> {
-    let mut web = WebService::start(&["--x264-preset", &default_preset()]).await;
+    let mut web = WebService::start_with_default_preset(&[]).await;
     let before = cpu_seconds(&web)?;
     let id = web.ready(web.upload(clip).await.id, DEADLINE).await.id;
     let encoding = cpu_seconds(&web)? - before;

@@ -24,6 +24,11 @@ pub(super) fn recorded_lecture(dir: &Path) -> anyhow::Result<PathBuf> {
     Ok(generate(&dir.join("recorded.mkv"), &slides()?, SHORT_SECONDS, options))
 }
 
+/// The slides alone, as the recording of a meeting has them.
+pub(super) fn shared_screen(dir: &Path) -> anyhow::Result<PathBuf> {
+    Ok(generate(&dir.join("screen.mp4"), &still_slides()?, LECTURE_SECONDS, "-crf 20"))
+}
+
 /// A camera that moves over a detailed scene.
 pub(super) fn camera(dir: &Path) -> PathBuf {
     generate(&dir.join("camera.mp4"), &moving_picture(1920, 1080), SHORT_SECONDS, "-crf 20")
@@ -38,8 +43,8 @@ fn generate(file: &Path, picture: &str, seconds: u32, options: &str) -> PathBuf 
     file.to_owned()
 }
 
-/// Slides with a title and twelve lines of small text, a pointer that never rests, and a camera picture in a corner.
-fn slides() -> anyhow::Result<String> {
+/// Slides with a title and twelve lines of small text.
+fn still_slides() -> anyhow::Result<String> {
     let words: Vec<&str> = WORDS.split(' ').collect();
     let mut text = (0_usize..).map(|at| words[(at * at / 7 + at * 5) % words.len()]);
     let mut line = |count: usize| text.by_ref().take(count).collect::<Vec<_>>().join(" ");
@@ -50,8 +55,14 @@ fn slides() -> anyhow::Result<String> {
         write!(graph, ",drawtext=text='{}':fontsize=56:fontcolor=white:y=36:{on_slide}", line(5))?;
         write!(graph, ",drawtext=text='{body}':fontsize=28:line_spacing=26:y=180:{on_slide}")?;
     }
+    Ok(format!("{graph},format=yuv420p,fps=30"))
+}
+
+/// The slides with a pointer that never rests, and a camera picture in a corner.
+fn slides() -> anyhow::Result<String> {
+    let graph = still_slides()?;
     Ok(format!(
-        "{graph},format=yuv420p,fps=30[slides];color=red:s=16x16:r=30[pointer];{}[camera];\
+        "{graph}[slides];color=red:s=16x16:r=30[pointer];{}[camera];\
          [slides][pointer]overlay=800+600*sin(t/3):550+300*sin(t/2)[screen];[screen][camera]overlay=W-w-20:H-h-20",
         moving_picture(384, 216)
     ))

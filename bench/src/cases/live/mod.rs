@@ -8,7 +8,6 @@ use anyhow::Context as _;
 use serde_json::{Value, json};
 use triton_testkit::{WebService, rtmp_argument};
 
-use super::transcode::default_preset;
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -61,8 +60,7 @@ struct Room {
 
 impl Room {
     async fn open(arguments: &[&str]) -> anyhow::Result<Self> {
-        let web =
-            WebService::start(&[&["--x264-preset", &default_preset(), &rtmp_argument()], arguments].concat()).await;
+        let web = WebService::start_with_default_preset(&[&[rtmp_argument().as_str()], arguments].concat()).await;
         let streams = format!("{}/api/v1/streams", web.origin);
         let request = reqwest::Client::new().post(&streams).json(&json!({"title": "Hall", "visibility": "public"}));
         let stream: Value = request.send().await?.error_for_status()?.json().await?;

@@ -6,7 +6,7 @@ use anyhow::{Context as _, anyhow};
 use triton_testkit::{WebService, clips};
 
 use crate::{
-    cases::transcode::{DEADLINE, default_preset},
+    cases::transcode::DEADLINE,
     harness::Bench,
     viewer::{Player, Seen, Viewer, Viewing},
 };
@@ -33,7 +33,7 @@ impl ServedVideo {
     pub(super) fn upload(bench: &Bench) -> anyhow::Result<Self> {
         let clip = clip(bench);
         bench.runtime.block_on(async {
-            let web = WebService::start(&["--x264-preset", &default_preset(), "--ladder", "full"]).await;
+            let web = WebService::start_with_default_preset(&["--ladder", "full"]).await;
             let id = web.upload(&clip).await.id;
             let playback = web.ready(id, DEADLINE).await.playback.context("the ready video does not play")?;
             Ok(Self { web, page_path: format!("/v/{id}"), hls_path: playback.hls, dash_path: playback.dash })

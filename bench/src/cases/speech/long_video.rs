@@ -13,11 +13,7 @@ use triton_api::{
 use triton_testkit::{WebService, clips};
 
 use super::{DEADLINE, POLL_INTERVAL, material::MODEL, watch};
-use crate::{
-    cases::transcode::{default_preset, upload_until_it_plays},
-    harness::Bench,
-    process_usage,
-};
+use crate::{cases::transcode::upload_until_it_plays, harness::Bench, process_usage};
 
 /// Memory is watched until this much of the video has captions, which takes about four jobs.
 const WATCHED_SECONDS: f32 = 200.0;
@@ -33,7 +29,7 @@ pub(super) struct LongVideo {
 
 pub(super) async fn measure(bench: &Bench, video: &Path) -> anyhow::Result<LongVideo> {
     let clip = clips::clip(bench.scratch(), "upload.mp4", 20, "1920x1080");
-    let web = WebService::start(&["--speech-model", MODEL, "--x264-preset", &default_preset()]).await;
+    let web = WebService::start_with_default_preset(&["--speech-model", MODEL]).await;
     let (client, pid) = (web.client(), web.process.pid());
     let id = web.upload(video).await.id;
     web.ready(id, DEADLINE).await;
