@@ -82,3 +82,13 @@ async fn variable_frame_rate_becomes_constant_without_losing_frames() {
     seen.dedup();
     assert_eq!(seen, kept, "{numbers:?}");
 }
+
+#[tokio::test]
+async fn threads_of_one_slot_on_16_or_64_cores_fit_the_address_space() {
+    for threads in [24, 96] {
+        let bench = TestBench::with_threads(threads).await;
+        make(&bench.path("a.mkv"), &numbered("25", 2, "3840:2160"), "-c:v libx264 -preset ultrafast");
+        let encoded = bench.encode_chunk(&bench.plan("a.mkv").await, 0, &bench.server.source("a.mkv")).await;
+        assert_eq!(encoded.renditions.len(), 7);
+    }
+}

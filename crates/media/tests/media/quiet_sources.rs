@@ -88,6 +88,7 @@ async fn lecture_keeps_its_passthrough_and_av1_follows_its_ladder() {
 #[tokio::test]
 async fn worker_that_does_not_know_quiet_plans_writes_the_same_init_segments() {
     let bench = TestBench::with_settings(Settings { av1: true, ..Settings::default() }).await;
+    let bench = TestBench { pipeline: bench.pipeline.for_older_workers(), ..bench };
     make_lecture(&bench, "a.mp4", FRAMES, "null", EDITOR);
     let (plan, source) = (plan(&bench, "a.mp4").await, bench.server.source("a.mp4"));
     assert!(plan.is_quiet);

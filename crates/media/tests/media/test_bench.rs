@@ -77,6 +77,12 @@ impl TestBench {
         self.pipeline.probe(&self.server.source(name), &CancellationToken::new()).await
     }
 
+    /// The plan that the service would make.
+    pub(crate) async fn plan(&self, name: &str) -> Plan {
+        let info = self.probe(name).await.unwrap();
+        self.pipeline.plan(info, &self.server.source(name), &CancellationToken::new()).await.unwrap()
+    }
+
     pub(crate) async fn encode_chunk(&self, plan: &Plan, index: u32, source: &Source) -> Encoded {
         let cancel = CancellationToken::new();
         self.pipeline.encode_chunk(plan, index, source, self.directory.path(), |_| (), &cancel).await.unwrap()

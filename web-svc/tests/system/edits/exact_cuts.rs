@@ -11,7 +11,7 @@ use crate::{
     READY_DEADLINE,
     support::{
         callers::Caller,
-        fixture::{click_times, frame_numbers, make, numbered, run, words},
+        fixture::{click_times, frame_numbers, frame_numbers_through, make, numbered, run, words},
     },
 };
 
@@ -75,6 +75,32 @@ async fn cut_may_end_with_the_last_block_of_the_audio() {
     let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
     video.cut(std::slice::from_ref(&(5000..8000))).await;
     video.assert_shows(std::slice::from_ref(&(125..200))).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn screen_without_its_repeated_pictures_is_cut_exactly() {
+    let (web, dir) = (WebService::start_with_default_preset(&[]).await, tempfile::tempdir().unwrap());
+    let clip = dir.path().join("screen.mp4");
+    // A small number at the very edge changes every 17 frames.
+    let slide =
+        "-f lavfi -i testsrc2=s=640x360:r=25,trim=end_frame=1,loop=407:1,setpts=N".split(' ').map(str::to_owned);
+    let options = "-filter_complex overlay -c:v libx264 -preset veryfast -g 500 -sc_threshold 0";
+    make(&clip, &[slide.collect(), numbered("25/17", 24, "64:16")].concat(), options);
+    let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
+    let shown = |file: &str| frame_numbers_through(file, "fps=25,crop=64:16:0:0");
+    let top = async || {
+        let renditions = video.renditions().await;
+        video.save(&video.owner, &renditions.iter().find(|(name, _)| name == "360p").unwrap().1).await
+    };
+    let whole = top().await;
+    assert_eq!(shown(&whole), (0..408).map(|frame| frame / 17).collect::<Vec<_>>());
+    assert!(frame_numbers_through(&whole, "crop=64:16:0:0").len() < 100);
+
+    // Segments begin at the frames 37, 137 and 337.
+    let cut = video.cut(&[1440..1520, 4000..14_000]).await;
+    let expected: Vec<u32> = (36..38).chain(100..350).map(|frame| frame / 17).collect();
+    assert_eq!(shown(&top().await), expected);
+    assert_eq!(shown(&video.save(&video.owner, &[cut["download"].as_str().unwrap().to_owned()]).await), expected);
 }
 
 /// Each click of the original lies at a full second.

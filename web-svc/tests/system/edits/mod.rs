@@ -5,3 +5,4 @@ mod edited_video;
 mod exact_cuts;
 mod hidden_parts;
 mod replaced_files;
+mod sound_choice;
