@@ -42,8 +42,8 @@ impl Plan {
         let video = &self.info.video;
         let pixels = u64::from(video.width) * u64::from(video.height) * video.frames;
         let is_slow = pixels >= PIXELS_MIN || video.frame_rate.seconds(video.frames) >= LONG_SECONDS;
-        let has_later_chunks = self.grid.chunks.len() > 2;
-        let early = if is_slow && has_later_chunks && !self.info.is_read_in_order { self.early_rung() } else { None };
+        let has_later_segments = self.grid.segments().len() > 2;
+        let early = if is_slow && has_later_segments && !self.info.is_read_in_order { self.early_rung() } else { None };
         Self { early, ..self }
     }
 
@@ -71,8 +71,7 @@ impl Plan {
     /// The number of frames in each segment of the early video.
     fn early_frames(&self) -> Vec<u32> {
         let fps = self.info.video.frame_rate.fps();
-        let segments = self.grid.chunks.iter().flat_map(|chunk| &chunk.segments);
-        segments.flat_map(|&frames| divide(frames, fps)).collect()
+        self.grid.segments().into_iter().flat_map(|frames| divide(frames, fps)).collect()
     }
 
     /// The frames of a piece of the early video, as a chunk that is not part of the grid.

@@ -11,7 +11,7 @@ use crate::{
     encode::{
         chunk_attempts::attempts,
         encoded::RenditionOutput,
-        segmenter::write_file,
+        segmenter::{segment_lengths, write_samples},
         video_chunk::encoder_file,
         video_encoder::{EncodeTask, Encoder},
     },
@@ -20,7 +20,7 @@ use crate::{
         messages::blames_source,
         runner::{RunError, private_directory},
     },
-    package::fragment::{FragmentError, FragmentedTrack},
+    package::fragment::{FragmentError, FragmentedTrack, total_ticks},
     plan::{Plan, frame_rate::FrameRate, grid::Chunk},
     probe::source_info::Source,
 };
@@ -114,17 +114,26 @@ impl Rest {
             return Ok(Vec::new());
         };
         let frame_ticks = self.rate.frame_ticks();
-        track.align_frames(frame_ticks)?;
+        // The last frame of a segment is never left out, so it has its own length.
+        track.hold_frames(frame_ticks, 0)?;
+        let durations = track.samples.iter().map(|sample| sample.duration_ticks / frame_ticks);
+        let lengths = segment_lengths(&self.chunk.segments, durations);
         let mut outputs = Vec::new();
         let mut start = 0;
-        for (position, (number, &frames)) in self.piece.numbers().zip(&self.chunk.segments).enumerate() {
-            let end = start + frames as usize;
-            if position >= self.written && end <= track.samples.len() {
-                let start_ticks = (self.chunk.start_frame + start as u64) * u64::from(frame_ticks);
-                let segment = write_file(&mut track, directory, start..end, number, start_ticks, frame_ticks)?;
+        let mut start_ticks = self.chunk.start_frame * u64::from(frame_ticks);
+        let segments = self.piece.numbers().zip(&self.chunk.segments).zip(lengths);
+        for (position, ((number, &frames), length)) in segments.enumerate() {
+            let samples = start..start + length;
+            let ticks = u64::from(frames) * u64::from(frame_ticks);
+            if total_ticks(&track.samples[samples.clone()]) != ticks {
+                break;
+            }
+            if position >= self.written {
+                let segment = write_samples(&mut track, directory, samples, number, start_ticks)?;
                 outputs.push(RenditionOutput::of(&track, self.piece.track.rendition(), vec![segment]));
             }
-            start = end;
+            start += length;
+            start_ticks += ticks;
         }
         self.written += outputs.len();
         Ok(outputs)

@@ -19,6 +19,8 @@ pub(crate) const FRAME_LIST: &str = "frames.txt";
 /// the picture is inverted before and after it.
 const ON_WHITE: &str = ",format=gbrap,negate,premultiply=inplace=1,negate";
 
+const STANDARD_COLOURS: &str = "setparams=color_primaries=bt709:color_trc=bt709:colorspace=bt709:range=tv";
+
 /// A range of output frames, counted from the start of the video. `end` is exclusive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Window {
@@ -52,14 +54,15 @@ pub(crate) fn video_graph(
     push_branches(&mut graph, None, &parents);
     for (index, (rung, parent)) in task.rungs.iter().zip(&parents).enumerate() {
         let matrix = if parent.is_some() { "bt709" } else { matrix };
-        push(
-            &mut graph,
-            format_args!(
-                ";[s{index}]scale={}:{}:in_color_matrix={matrix}:out_color_matrix=bt709:out_range=tv,format=yuv420p,setsar=1,\
-                 setparams=color_primaries=bt709:color_trc=bt709:colorspace=bt709:range=tv",
-                rung.width, rung.height
-            ),
-        );
+        let Rung { width, height, .. } = rung;
+        let is_standard = parent.is_some() || (task.plan.has_passthrough && video.colour == Colour::Bt709);
+        // `zscale`, which tone mapping also needs, takes a third of the time for the same picture.
+        let scale = if is_standard && tone_mapping && task.plan.tuning.is_some_and(|tuning| tuning.has_quick_search) {
+            format!("{STANDARD_COLOURS},zscale={width}:{height}:filter=bicubic:threads=1")
+        } else {
+            format!("scale={width}:{height}:in_color_matrix={matrix}:out_color_matrix=bt709:out_range=tv")
+        };
+        push(&mut graph, format_args!(";[s{index}]{scale},format=yuv420p,setsar=1,{STANDARD_COLOURS}"));
         push_branches(&mut graph, Some(index), &parents);
     }
     graph
@@ -210,7 +213,7 @@ pub(crate) fn tiles_graph(board: &Storyboard) -> String {
     let Storyboard { tiles, columns, width, height, interval_ms, .. } = *board;
     format!(
         "[0:v]fps=1000/{interval_ms}:round=up:start_time=0,\
-         scale={width}:{height}:in_color_matrix=bt709:out_color_matrix=bt601:out_range=pc,format=yuvj420p,setsar=1,\
+         scale={width}:{height}:flags=area:in_color_matrix=bt709:out_color_matrix=bt601:out_range=pc,format=yuvj420p,setsar=1,\
          tile={columns}x{}[v0]",
         tiles.div_ceil(columns)
     )

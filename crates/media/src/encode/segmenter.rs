@@ -113,7 +113,8 @@ pub(crate) fn write_file(
     write_samples(track, folder, samples, number, start_ticks)
 }
 
-fn write_samples(
+/// Like [`write_file`], for samples that have their durations.
+pub(crate) fn write_samples(
     track: &mut FragmentedTrack,
     folder: &Path,
     samples: Range<usize>,
@@ -130,7 +131,7 @@ fn write_samples(
 
 /// Distributes samples over the planned segments until they run out. Both have their durations in frames. Surplus samples
 /// go to the last segment.
-fn segment_lengths(planned: &[u32], mut durations: impl Iterator<Item = u32>) -> Vec<usize> {
+pub(crate) fn segment_lengths(planned: &[u32], mut durations: impl Iterator<Item = u32>) -> Vec<usize> {
     let mut lengths = Vec::with_capacity(planned.len());
     for &frames in planned {
         let mut missing = frames;

@@ -13,7 +13,11 @@ const X264_CRF: f32 = 23.0;
 const QUICK_SEARCH: &str = "subme=1:me=dia:weightp=0:partitions=i8x8,i4x4:aq-strength=0.7";
 /// The constant qualities with which the quick search gives about the same picture, for camera footage and for screens.
 const QUICK_CRF: f32 = 23.5;
-const QUICK_QUIET_CRF: f32 = 25.0;
+const QUICK_QUIET_CRF: f32 = 26.0;
+/// The smaller rungs of a screen are blurred by their size, so more bits would not show.
+const QUICK_SMALL_QUIET_CRF: f32 = 28.0;
+/// These save more bytes of a screen, and cost it less time, than they would for camera footage.
+const QUICK_QUIET: &str = "rc-lookahead=20:trellis=1";
 /// The threads of a small picture mostly wait for each other.
 const LINES_PER_THREAD: u32 = 250;
 /// The constant quality of the early video. Its fast preset needs more bits for the same number.
@@ -80,7 +84,7 @@ impl EncodeTask<'_> {
 
     /// Returns true if the run leaves out repeated pictures.
     pub(crate) fn skips_repeats(self) -> bool {
-        self.encoder == Encoder::X264 && self.plan.tuning.is_some_and(|tuning| tuning.skips_repeats)
+        self.encoder != Encoder::SvtAv1 && self.plan.tuning.is_some_and(|tuning| tuning.skips_repeats)
     }
 
     /// Returns the start times of all segments but the first, for `-force_key_frames`.
@@ -148,7 +152,12 @@ impl Pipeline {
         let mut crf = X264_CRF;
         if plan.tuning.is_some_and(|tuning| tuning.has_quick_search) {
             parameters.push(QUICK_SEARCH);
-            crf = if plan.is_quiet { QUICK_QUIET_CRF } else { QUICK_CRF };
+            parameters.extend(plan.is_quiet.then_some(QUICK_QUIET));
+            crf = match (plan.is_quiet, rung.height * 2 <= plan.info.video.height.min(1080)) {
+                (false, _) => QUICK_CRF,
+                (true, false) => QUICK_QUIET_CRF,
+                (true, true) => QUICK_SMALL_QUIET_CRF,
+            };
         }
         if plan.is_quiet {
             parameters.push(QUIET_KEYFRAMES);

@@ -26,8 +26,9 @@ const WIDTH_MAX: u32 = 1280;
 const POSITIONS: [f64; 4] = [0.1, 0.3, 0.5, 0.0];
 /// Mean luma (of 255) below which an image counts as black.
 const BLACK_BELOW: f64 = 24.0;
-/// Number of frames from which the most representative one is chosen.
-const CANDIDATES: u32 = 50;
+/// Number of frames from which the most representative one is chosen, and their distance.
+const CANDIDATES: u32 = 10;
+const CANDIDATE_STEP: u32 = 4;
 /// The longest wait for a keyframe. A source without any has renewed its picture by then.
 const KEYFRAME_SECONDS_MAX: f64 = 40.0;
 const IMAGE_BYTES_MAX: u64 = 16 << 20;
@@ -52,7 +53,7 @@ impl Pipeline {
         let (width, height) = poster_size(info.video.width, info.video.height);
         let is_still = info.video.held == Some(HeldFrame::Throughout);
         // All candidates are in memory at the same time, so they must be small.
-        let choose = format!("scale={width}:{height},thumbnail=n={CANDIDATES}");
+        let choose = format!("framestep={CANDIDATE_STEP},scale={width}:{height},thumbnail=n={CANDIDATES}");
         let choose = if is_still { "null" } else { &choose };
         let measure = format!(",signalstats,metadata=mode=print:key=lavfi.signalstats.YAVG:file={LUMA_FILE}");
         let mut best: Option<(f64, Bytes)> = None;

@@ -104,7 +104,9 @@ impl Pipeline {
         let directory = private_directory(OPERATION, work_dir)?;
         let failed = |error| PipelineError::transient(OPERATION, error);
         tokio::fs::write(directory.path().join(VIDEO_FILE), segments.concat()).await.map_err(failed)?;
-        let mut arguments = self.ffmpeg_local_input(VIDEO_FILE);
+        let mut arguments = self.common_arguments();
+        // The scaling hides the edges of the blocks.
+        arguments.words("-protocol_whitelist file -threads 1 -skip_loop_filter all -f mov -i").word(VIDEO_FILE);
         arguments.option("-filter_complex", tiles_graph(board));
         // Only this limit ends a run that hangs, so it does not grow with the length of the video.
         let media_seconds = f64::from(board.tiles);

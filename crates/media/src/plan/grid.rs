@@ -72,11 +72,15 @@ impl Grid {
         Self::with_first_segment(u64::from(rate.gop_frames() * GOPS_PER_SEGMENT), frames, rate)
     }
 
-    /// Like [`Grid::with_short_start`], but the segments after the second one are twice as long.
+    /// Like [`Grid::with_short_start`], but the segments after the second one are twice as long. Only the first chunk is
+    /// short, because screens have few keyframes, and each chunk decodes from the one before it.
     pub(crate) fn with_long_segments(frames: u64, rate: FrameRate) -> Self {
         let short = Self::with_short_start(frames, rate).boundaries();
         let long: Vec<u64> = short.iter().take(2).chain(short.iter().skip(2).step_by(2)).copied().collect();
-        Self::from_boundaries(&long, frames)
+        let mut size = 1;
+        Self::grouped(&Self::from_boundaries(&long, frames).segments(), |_| {
+            std::mem::replace(&mut size, CHUNK_SEGMENTS)
+        })
     }
 
     fn with_first_segment(first_frames: u64, frames: u64, rate: FrameRate) -> Self {
@@ -103,8 +107,13 @@ impl Grid {
 
     /// The same segments in so few chunks that each may decode the source from its start.
     pub(crate) fn in_few_chunks(&self) -> Self {
-        let segments: Vec<u32> = self.chunks.iter().flat_map(|chunk| chunk.segments.clone()).collect();
+        let segments = self.segments();
         Self::grouped(&segments, |_| segments.len().div_ceil(FEW_CHUNKS_MAX).max(CHUNK_SEGMENTS))
+    }
+
+    /// The number of frames in each segment.
+    pub(crate) fn segments(&self) -> Vec<u32> {
+        self.chunks.iter().flat_map(|chunk| chunk.segments.clone()).collect()
     }
 
     /// `chunk_size` gets the number of segments that are left.

@@ -20,7 +20,7 @@ const PRUNED_LINES_MIN: u32 = 600;
 pub struct Tuning {
     /// True if x264 searches less for motion than its preset would.
     pub has_quick_search: bool,
-    /// True if a picture of the ladder stays on screen instead of its repetitions.
+    /// True if a picture in H.264 stays on screen instead of its repetitions.
     pub skips_repeats: bool,
     /// True if all audio renditions have one channel. Players do not change between tracks with different channels.
     pub is_mono: bool,
@@ -119,6 +119,11 @@ pub(crate) mod tests {
             |fits_any_line| plan(Demuxer::Mov, 60, &[]).for_quiet_source(Quiet { fits_any_line, ..Quiet::default() });
         assert_eq!(lines(&quiet(true)), [1080]);
         assert_eq!(lines(&quiet(false)), [1080, 480]);
+    }
+
+    #[test]
+    fn minute_of_a_screen_has_early_renditions_despite_its_long_chunk() {
+        assert!(plan(Demuxer::Mov, 60, &[]).for_quiet_source(Quiet::default()).with_early().early.is_some());
     }
 
     #[test]

@@ -27,6 +27,8 @@ const OPERATION: &str = "probe the source";
 const PACKETS_MAX: u32 = 20_000;
 /// The times in seconds at which the size of a frame is read, as intervals of one packet.
 const GROWTH_INTERVALS: &str = "5%+#1,20%+#1,60%+#1";
+/// No call is shorter.
+const GROWTH_SECONDS_MIN: f64 = 3.5;
 /// The longest output accepted from ffprobe. Real ones are far shorter, even for a file with the most streams allowed.
 const REPORT_BYTES_MAX: usize = 4 << 20;
 
@@ -104,7 +106,9 @@ impl Pipeline {
         stream: &Stream,
         first: &Frame,
     ) -> Result<Option<Frame>, PipelineError> {
-        if !probe.demuxer.may_change_size(stream.codec()) || !stream.has_square_pixels() {
+        let seconds = stream.duration.as_deref().and_then(|seconds| seconds.parse::<f64>().ok());
+        let is_brief = probe.demuxer == Demuxer::Mov && seconds.is_some_and(|seconds| seconds < GROWTH_SECONDS_MIN);
+        if is_brief || !probe.demuxer.may_change_size(stream.codec()) || !stream.has_square_pixels() {
             return Ok(None);
         }
         let options = "-show_entries frame=width,height -of json -read_intervals";
