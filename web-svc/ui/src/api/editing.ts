@@ -33,6 +33,10 @@ export function undoCuts(id: string): Promise<Video> {
   return changed(api.DELETE('/api/v1/videos/{id}/cuts', { params: { path: { id } } }));
 }
 
+export function chooseSound(id: string, mended: boolean): Promise<Video> {
+  return changed(api.PUT('/api/v1/videos/{id}/sound', { params: { path: { id } }, body: { mended } }));
+}
+
 export function cancelReplacement(id: string): Promise<Video> {
   return changed(api.DELETE('/api/v1/videos/{id}/file', { params: { path: { id } } }));
 }

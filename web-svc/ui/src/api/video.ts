@@ -98,6 +98,16 @@ export function noticesOf({ notices = [] }: Partial<Video>): Video['notices'] {
   return notices;
 }
 
+/** Returns true for the kinds of notices that tell of mended sound. */
+export function isMendedSound(kind: string): boolean {
+  return ['sound-raised', 'sound-centred', 'sound-track-changed'].includes(kind);
+}
+
+/** The server's estimate of the time until the video is ready, if that is more than a minute. It includes the queue. */
+export function readyIn_ms({ ready_in_minutes }: Video): number | null {
+  return ready_in_minutes && ready_in_minutes > 1 ? ready_in_minutes * 60_000 : null;
+}
+
 /** The collection that records what the person watches. During an upgrade, an older web service may answer, which knows no loans. */
 export function attendanceOf({ id, attendance, loan, home, takes_attendance }: Video): Schemas['AttendanceNote'] | null {
   if (attendance || loan || !takes_attendance) return attendance ?? null;

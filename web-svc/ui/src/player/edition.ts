@@ -1,13 +1,15 @@
 /** Notices that a video has been cut or replaced while it plays, and finds the same moment in the new version. */
 
 import type { TimeRange } from '../api/editing';
-import { isActive, isGrowing, pendingEdit, type Video } from '../api/video';
+import { isActive, isGrowing, isMendedSound, noticesOf, pendingEdit, type Video } from '../api/video';
 
 export interface Edition {
   /** Null while the video grows, because its length is then an estimate. */
   duration_ms: number | null;
   /** Null while cuts are pending, because the server then names those instead of the ones that play. */
   keep: TimeRange[] | null;
+  /** Only the people who manage the video learn this, and not while a change is pending. */
+  isSoundMended?: boolean;
 }
 
 const EVERYTHING = [{ start_ms: 0, end_ms: Number.MAX_SAFE_INTEGER }];
@@ -18,12 +20,14 @@ const LAST_MS = 1_000;
 export function editionOf(video: Video, wasLive = false): Edition {
   const keep = video.cuts?.pending ? null : (video.cuts?.keep ?? EVERYTHING);
   const isEstimate = isGrowing(video) || (wasLive && isActive(video) && !pendingEdit(video));
-  return { duration_ms: isEstimate ? null : (video.duration_ms ?? null), keep };
+  const sound = noticesOf(video).find(({ kind }) => isMendedSound(kind) || kind === 'sound-as-recorded');
+  return { duration_ms: isEstimate ? null : (video.duration_ms ?? null), keep, isSoundMended: sound && isMendedSound(sound.kind) };
 }
 
 /** Returns true if the player has to load the video again. */
 export function differs(loaded: Edition, latest: Edition): boolean {
   if (loaded.duration_ms === null || latest.duration_ms === null || latest.keep === null) return false;
+  if (latest.isSoundMended !== undefined && loaded.isSoundMended === !latest.isSoundMended) return true;
   return loaded.duration_ms !== latest.duration_ms || (loaded.keep !== null && JSON.stringify(loaded.keep) !== JSON.stringify(latest.keep));
 }
 

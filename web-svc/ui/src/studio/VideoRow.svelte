@@ -3,12 +3,12 @@
   import { tick } from 'svelte';
   import { AUDIENCES } from '../api/audiences';
   import { explainFailure } from '../api/problem';
-  import { isActive, isPlayable, pendingEdit, TITLE_CHARS_MAX, type Video } from '../api/video';
+  import { isActive, isPlayable, pendingEdit, readyIn_ms, TITLE_CHARS_MAX, type Video } from '../api/video';
   import { originOf } from '../cards/origin';
   import Thumbnail from '../cards/Thumbnail.svelte';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
-  import { formatAgo, formatBytes, formatVideoDate } from '../lib/format';
+  import { formatAbout, formatAgo, formatBytes, formatVideoDate } from '../lib/format';
   import { watchPath } from '../lib/route';
   import { m } from '../paraglide/messages';
   import { widestVisibility } from '../sharing/reach';
@@ -109,10 +109,12 @@
             </span>
           </p>
         {:else if isActive(video) && !video.live}
+          {@const left_ms = readyIn_ms(video)}
           <p class="state">
             <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>
             {#if video.state === 'uploading'}{m.home_arriving()}
             {:else if edit}{edit === 'cuts' ? m.cut_state() : m.replace_state()}
+            {:else if left_ms !== null}{(isPlayable(video) ? m.watch_more_in : m.watch_ready_in)({ time: formatAbout(left_ms) })}
             {:else}{isPlayable(video) ? m.watch_more_soon() : m.home_plays_soon()}{/if}
           </p>
         {/if}

@@ -2,7 +2,7 @@
   import { CircleAlert, CircleCheck, FileX, Film, Layers, Link, Pause, Play, Share2, TriangleAlert, WifiOff, X, type IconNode } from 'lucide';
   import { AUDIENCES } from '../api/audiences';
   import { explainFailure } from '../api/problem';
-  import { isPlayable, isTranscribing, thumbnailUrl, type Video } from '../api/video';
+  import { isPlayable, isTranscribing, readyIn_ms, thumbnailUrl, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import ProgressBar from '../components/ProgressBar.svelte';
   import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../lib/format';
@@ -81,8 +81,9 @@
       return { text: [m.upload_failed(), explainFailure(received)].filter(Boolean).join(' '), tone: 'danger', icon: CircleAlert };
     }
     if (received.state === 'ready') return { text: isTranscribing(received) ? m.upload_ready_captions() : m.upload_ready(), tone: 'good', icon: CircleCheck };
+    const left_ms = readyIn_ms(received) ?? item.processing_ms;
+    if (received.state === 'queued' && left_ms !== null) return { text: m.watch_ready_in({ time: formatAbout(left_ms) }) };
     if (!isPlayable(received)) return { text: received.state === 'queued' ? m.upload_queued() : m.upload_soon() };
-    const left_ms = item.processing_ms;
     const text = left_ms === null ? m.upload_playable() : m.upload_playable_in({ time: formatAbout(left_ms) });
     return { text, tone: 'good', icon: CircleCheck };
   }

@@ -1,7 +1,8 @@
 <script lang="ts">
   import { Info, MapPin } from 'lucide';
   import { changeVideo } from '../api/client';
-  import { noticesOf, pendingEdit, type Video } from '../api/video';
+  import { chooseSound } from '../api/editing';
+  import { isMendedSound, noticesOf, pendingEdit, type Video } from '../api/video';
   import StopReason from '../broadcast/StopReason.svelte';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
@@ -21,6 +22,14 @@
     'unreadable-subtitles': m.watch_notice_unreadable_subtitles,
     'broadcast-captions': m.watch_notice_broadcast_captions,
     spherical: m.watch_notice_spherical,
+    'video-track-left-out': m.watch_notice_video_track_left_out,
+    'audio-track-left-out': m.watch_notice_audio_track_left_out,
+    'high-frame-rate': m.watch_notice_high_frame_rate,
+    'sound-raised': m.watch_notice_sound_raised,
+    'sound-centred': m.watch_notice_sound_centred,
+    'sound-track-changed': m.watch_notice_sound_track_changed,
+    'sound-as-recorded': m.watch_notice_sound_as_recorded,
+    'sound-pending': m.watch_notice_sound_pending,
     recovered: m.watch_notice_recovered,
     waiting: m.watch_notice_waiting,
     'failed-edit': m.watch_notice_failed_edit,
@@ -28,14 +37,23 @@
 
   const attempt = new Attempt();
   let allowsDownload = $derived(video.allow_download);
+  let latest = $derived(video);
   // Only the original has the location. The page has one text for all notices of a kind.
   const notices = $derived(
     new Map(
-      noticesOf(video)
+      noticesOf(latest)
         .filter(({ kind }) => kind !== 'location' || allowsDownload)
         .map(({ kind, message }) => [kind, message]),
     ),
   );
+
+  /** One button undoes all mending. */
+  const lastMended = $derived([...notices.keys()].findLast(isMendedSound));
+
+  async function changeSound(): Promise<void> {
+    latest = await chooseSound(video.id, lastMended === undefined);
+    onChange?.(latest);
+  }
 
   async function turnDownloadsOff(): Promise<void> {
     const changed = await changeVideo(video.id, { allow_download: false }, null);
@@ -62,6 +80,10 @@
         {#if kind === 'location'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
             {m.watch_downloads_off()}
+          </button>
+        {:else if (kind === lastMended || kind === 'sound-as-recorded') && pendingEdit(video) !== 'file'}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(changeSound)}>
+            {kind === lastMended ? m.watch_sound_undo() : m.watch_sound_mend()}
           </button>
         {:else if kind === 'recovered' && pendingEdit(video)}
           <div>{m.collections_release_later()}</div>

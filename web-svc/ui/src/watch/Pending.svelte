@@ -1,10 +1,11 @@
 <script lang="ts">
   import { CircleAlert, RotateCw } from 'lucide';
   import { explainFailure } from '../api/problem';
-  import type { Video } from '../api/video';
+  import { readyIn_ms, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import Notice from '../components/Notice.svelte';
   import { Attempt } from '../lib/attempt.svelte';
+  import { formatAbout } from '../lib/format';
   import { m } from '../paraglide/messages';
 
   interface Props {
@@ -14,6 +15,7 @@
   const { video, onRetry }: Props = $props();
   const retrying = new Attempt();
   const reason = $derived(explainFailure(video));
+  const left_ms = $derived(readyIn_ms(video));
   const text = $derived(video.live ? m.live_starting() : video.state === 'uploading' ? m.watch_arriving() : video.state === 'queued' ? m.watch_queued() : m.watch_soon());
 </script>
 
@@ -33,6 +35,7 @@
   {:else}
     <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>
     <h2 role="status">{text}</h2>
+    {#if left_ms !== null}<p>{m.watch_ready_in({ time: formatAbout(left_ms) })}</p>{/if}
     <p class="muted">{m.watch_soon_hint()}</p>
   {/if}
 </div>

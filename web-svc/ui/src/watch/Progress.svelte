@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Video } from '../api/video';
+  import { readyIn_ms, type Video } from '../api/video';
   import { formatAbout } from '../lib/format';
   import { m } from '../paraglide/messages';
 
@@ -14,10 +14,11 @@
 
   // svelte-ignore state_referenced_locally
   const first = { progress: video.progress, time_ms: Date.now() };
-  const left_ms = $derived.by(() => {
+  const measured_ms = $derived.by(() => {
     const [done, spent_ms] = [video.progress - first.progress, Date.now() - first.time_ms];
     return done < MEASURED_MIN || spent_ms < MEASURED_MIN_MS ? null : ((1 - video.progress) / done) * spent_ms;
   });
+  const left_ms = $derived(readyIn_ms(video) ?? measured_ms);
 </script>
 
 {#if video.live}
