@@ -36,8 +36,8 @@ impl Pipeline {
     /// Every segment has its planned length, because players know it already. If the source ends earlier, its last frame stays.
     ///
     /// # Errors
-    /// The errors of `on_segment`, [`PipelineError::Cancelled`] after `cancel`, and [`PipelineError::Transient`] for every other
-    /// failure. The ladder decides if the source is at fault.
+    /// The errors of `on_segment`, [`PipelineError::Cancelled`] after `cancel`, [`PipelineError::SeekFailed`], and
+    /// [`PipelineError::Transient`] for every other failure. The ladder decides if the source is at fault.
     ///
     /// # Cancel safety
     /// Dropping the future kills ffmpeg and removes the files.
@@ -54,7 +54,7 @@ impl Pipeline {
         let chunk = chunk.ok_or_else(|| PipelineError::transient(OPERATION, "the plan has no such piece"))?;
         let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::Early, rungs: Encoder::Early.rungs(plan) };
         let _memory = self.encoding_memory.acquire(task.encoder.memory_mib(task.rungs), true, cancel).await?;
-        let _urgency = self.precedence.claim();
+        let urgency = self.precedence.claim();
         let mut rest = Rest { piece, chunk: chunk.clone(), rate: plan.info.video.frame_rate, written: 0 };
         for attempt in attempts(task) {
             let directory = private_directory(OPERATION, work_dir)?;
@@ -62,14 +62,14 @@ impl Pipeline {
             loop {
                 // Cancel safe: the run is only borrowed.
                 let outcome = tokio::time::timeout(CHECK_INTERVAL, &mut run).await.ok();
-                let has_ended = outcome.is_some();
-                match outcome {
+                let messages = match outcome {
                     Some(Err(RunError::Failed { stderr, .. })) if blames_source(&stderr) => break,
                     Some(Err(RunError::EnoughOutput)) => break,
                     Some(Err(error)) => return Err(error.for_operation(OPERATION).into()),
                     _ if attempt.has_landed_too_late(directory.path()) => break,
-                    _ => {}
-                }
+                    Some(Ok(stderr)) => Some(stderr),
+                    None => None,
+                };
                 let outputs;
                 (rest, outputs) = rest.cut_in_background(directory.path()).await?;
                 if source.is_broken() {
@@ -79,12 +79,22 @@ impl Pipeline {
                 for output in outputs {
                     on_segment(output).await?;
                 }
-                if rest.written == chunk.segments.len() {
-                    return Ok(());
-                }
-                if has_ended {
+                let Some(messages) = messages else { continue };
+                if rest.written < chunk.segments.len() {
                     break;
                 }
+                // The ladder would notice damage from seeks, too, but it may wait in the queue for hours.
+                drop(urgency);
+                let background = self.in_background();
+                return Ok(Box::pin(background.check_seek(
+                    task,
+                    &attempt,
+                    &messages,
+                    source,
+                    directory.path(),
+                    cancel,
+                ))
+                .await?);
             }
         }
         Err(PipelineError::transient(OPERATION, "no frames could be decoded there").into())

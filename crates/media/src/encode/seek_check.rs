@@ -29,7 +29,7 @@ const FROM_START_SECONDS_MAX: f64 = 600.0;
 
 impl Pipeline {
     /// Checks the attempt that has run in `directory`, and has printed `stderr`.
-    pub(super) async fn check_seek(
+    pub(crate) async fn check_seek(
         &self,
         task: EncodeTask<'_>,
         attempt: &Attempt,

@@ -108,7 +108,9 @@ impl Grid {
     /// The same segments in so few chunks that each may decode the source from its start.
     pub(crate) fn in_few_chunks(&self) -> Self {
         let segments = self.segments();
-        Self::grouped(&segments, |_| segments.len().div_ceil(FEW_CHUNKS_MAX).max(CHUNK_SEGMENTS))
+        let later_size = segments.len().div_ceil(FEW_CHUNKS_MAX).max(CHUNK_SEGMENTS);
+        let mut first_sizes = FIRST_CHUNKS.into_iter();
+        Self::grouped(&segments, |_| first_sizes.next().unwrap_or(later_size))
     }
 
     /// The number of frames in each segment.
@@ -201,9 +203,9 @@ mod tests {
     }
 
     #[test]
-    fn twelve_hours_keep_their_segments_in_eight_chunks() {
+    fn twelve_hours_keep_their_segments_in_four_short_chunks_and_eight_long_ones() {
         let grid = Grid::with_short_start(12 * 3600 * 25, FrameRate::ALL[2]);
-        assert_eq!(grid.in_few_chunks().chunks.len(), 8);
+        assert_eq!(grid.in_few_chunks().chunks.len(), 12);
         assert_eq!(grid.in_few_chunks().boundaries(), grid.boundaries());
     }
 
