@@ -102,8 +102,10 @@ x-web: &web
     TRITON_REPLICAS: ${TRITON_REPLICAS:-3}
     # The sandbox of ffmpeg is complete with Linux 6.7 or newer. `required` refuses to start without a complete one.
     TRITON_SANDBOX: ${TRITON_SANDBOX:-auto}
-    # Only the worker transcribes. Several engines that each expect all cores slow each other down.
+    # Only the worker transcribes videos. Several engines that each expect all cores slow each other down.
     TRITON_SPEECH_MODEL: "off"
+    # The web service that receives a broadcast writes its captions.
+    TRITON_LIVE_SPEECH_MODEL: ${TRITON_SPEECH_MODEL:-auto}
     TRITON_SLIDES: ${TRITON_SLIDES:-on}
     HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}

@@ -175,6 +175,10 @@ pub struct Config {
         value_name = "auto|tiny|base|small|parakeet|DIR|off"
     )]
     speech_model: ModelChoice,
+    /// The model for live captions in a web service that transcribes no videos, as with `--speech-model off`. It takes the
+    /// same values, and is prepared when the first broadcast needs it
+    #[arg(long, env = "TRITON_LIVE_SPEECH_MODEL", default_value = "off", value_name = "MODEL")]
+    pub live_speech_model: ModelChoice,
     /// Find the slides in videos, and read their text for the search. This needs the program tesseract
     #[arg(long, global = true, env = "TRITON_SLIDES", default_value = "on", value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
     slides: String,

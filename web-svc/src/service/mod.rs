@@ -310,7 +310,7 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
             .boxed(),
         );
     }
-    if let Some(preparer) = config.speech_model().and_then(|choice| Preparer::new(&app, choice, &config.data_dir)) {
+    if let Some(preparer) = Preparer::new(&app, config.speech_model(), &config.live_speech_model, &config.data_dir) {
         tasks.spawn(background::run(preparer, app.shutdown.clone()));
     }
     let (slots, _) = config.slots_and_threads();

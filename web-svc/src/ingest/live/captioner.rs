@@ -51,7 +51,7 @@ pub(super) async fn caption<T>(run: &Run) -> T {
         if run.output.has_captions() {
             run.app.speech.want();
             match run.output.aired().await {
-                _ if !run.app.speech.is_ready() => problem = Some(CaptionProblem::NoCaptions),
+                _ if !run.app.speech.is_ready_for_broadcasts() => problem = Some(CaptionProblem::NoCaptions),
                 None => {}
                 Some(format) => {
                     if let Err(error) = Box::pin(caption_until_off(run, &format, back_ms)).await {

@@ -35,14 +35,25 @@ enum Supply {
     /// Speech recognition is off, or the preparer is still at work.
     #[default]
     Missing,
-    Ready(Engines, Vec<StoredModel>),
+    Ready(Engines, Vec<StoredModel>, Purpose),
     /// A job has found a problem that the preparer has not seen yet.
     Withdrawn(SpeechError),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    JobsAndBroadcasts,
+    Broadcasts,
 }
 
 impl Speech {
     /// Returns true if the program and the model are usable, so that this worker may lease speech jobs.
     pub fn is_ready(&self) -> bool {
+        matches!(*self.supply.borrow(), Supply::Ready(.., Purpose::JobsAndBroadcasts))
+    }
+
+    /// Returns true if this process can write live captions.
+    pub fn is_ready_for_broadcasts(&self) -> bool {
         matches!(*self.supply.borrow(), Supply::Ready(..))
     }
 
@@ -50,7 +61,7 @@ impl Speech {
     /// without any error.
     pub async fn engines(&self) -> Result<Engines, PipelineError> {
         let (engines, models) = match &*self.supply.borrow() {
-            Supply::Ready(engines, models) => (engines.clone(), models.clone()),
+            Supply::Ready(engines, models, _) => (engines.clone(), models.clone()),
             _ => return Err(PipelineError::Environment("speech recognition is not ready on this machine".to_owned())),
         };
         for model in models {

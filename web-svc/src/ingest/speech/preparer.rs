@@ -19,7 +19,7 @@ use triton_media::{
 use triton_metadata::{membership::Membership, store::Store};
 
 use super::{
-    ModelChoice, Speech, Supply,
+    ModelChoice, Purpose, Speech, Supply,
     download::Download,
     error::SpeechError,
     model_store::{ModelStore, PARAKEET_MIB, Source, StoredModel},
@@ -43,6 +43,7 @@ pub struct Preparer {
     store: Store,
     membership: Membership,
     model: Model,
+    purpose: Purpose,
     models: ModelStore,
     pipeline: Pipeline,
     whisper: Program,
@@ -65,10 +66,20 @@ impl ModelChoice {
 }
 
 impl Preparer {
-    /// The work for `app.speech`, or `None` if speech recognition is off.
-    pub fn new(app: &App, choice: &ModelChoice, data_dir: &Path) -> Option<Self> {
+    /// The work for `app.speech`, or `None` if speech recognition is off. A model for jobs serves broadcasts, too.
+    pub fn new(
+        app: &App,
+        for_jobs: Option<&ModelChoice>,
+        for_broadcasts: &ModelChoice,
+        data_dir: &Path,
+    ) -> Option<Self> {
+        let (model, purpose) = match for_jobs.and_then(ModelChoice::for_this_machine) {
+            Some(model) => (model, Purpose::JobsAndBroadcasts),
+            None => (for_broadcasts.for_this_machine()?, Purpose::Broadcasts),
+        };
         Some(Self {
-            model: choice.for_this_machine()?,
+            model,
+            purpose,
             speech: app.speech.clone(),
             store: app.store.clone(),
             membership: app.membership.clone(),
@@ -82,10 +93,13 @@ impl Preparer {
         })
     }
 
-    /// Returns the models, or `None` if one would have to be downloaded and nothing needs it.
+    /// Returns the models, or `None` if they can wait until something needs them.
     async fn prepare(&mut self) -> Result<Option<Vec<StoredModel>>, SpeechError> {
         if let Supply::Withdrawn(error) = self.speech.supply.send_replace(Supply::Missing) {
             return Err(error);
+        }
+        if self.purpose == Purpose::Broadcasts && !self.speech.is_wanted() {
+            return Ok(None);
         }
         let mut stored = Vec::new();
         let mut missing = Vec::new();
@@ -154,8 +168,7 @@ impl Preparer {
         let announce = |bytes: u64| {
             let percent = u8::try_from((left_bytes.start + bytes) * 100 / left_bytes.end).unwrap_or(100);
             let progress = f32::from(percent) / 100.0;
-            self.membership
-                .set_speech(Some(SpeechStatus { progress, ..status(&self.model, SpeechState::Downloading) }));
+            self.publish(SpeechStatus { progress, ..status(&self.model, SpeechState::Downloading) });
         };
         // A failure stays on the Machines page until the next attempt brings data.
         if self.state != SpeechState::Failed {
@@ -179,8 +192,15 @@ impl Preparer {
         };
         let whisper = engine(Family::Whisper).expect("every setting has a Whisper model");
         let engines = Engines { whisper, parakeet: engine(Family::Parakeet) };
-        self.speech.supply.send_replace(Supply::Ready(engines, stored));
+        self.speech.supply.send_replace(Supply::Ready(engines, stored, self.purpose));
         tracing::info!(model = self.model.name(), "speech recognition is ready");
+    }
+
+    /// The cluster takes any status as a promise to run speech jobs.
+    fn publish(&self, status: SpeechStatus) {
+        if self.purpose == Purpose::JobsAndBroadcasts {
+            self.membership.set_speech(Some(status));
+        }
     }
 
     fn note_failure(&mut self, error: &SpeechError) {
@@ -220,7 +240,7 @@ impl BackgroundWork for Preparer {
             }
         };
         self.state = status.state;
-        self.membership.set_speech(Some(status));
+        self.publish(status);
     }
 }
 

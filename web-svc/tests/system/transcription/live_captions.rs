@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_testkit::{WebService, clips, eventually, rtmp_argument};
+use triton_testkit::{WebService, clips, eventually, rtmp_argument, speech_model_dir};
 
 use super::{
     DEADLINE,
@@ -75,6 +75,21 @@ async fn broadcast_has_captions_until_a_cut_removes_its_live_generation() {
     room.ready(&path).await;
     assert_eq!(owner.get(&segment).await.0, 404);
     web.tidy_until(|| async { stored() == 0 }).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn service_with_only_a_live_model_captions_the_broadcast_but_not_its_recording() {
+    let model = format!("--live-speech-model={}", speech_model_dir().display());
+    let web = WebService::start_with(&[model.as_str(), &rtmp_argument()], on_one_core).await;
+    let room = Room::of(&People::of(&web).await.owner, json!({"title": "Tides", "live_captions": true})).await;
+    let _sender = room.send("-re -stream_loop -1", &lecture(&room), "").await;
+    let path = room.next_video("").await;
+    let video = room.wait(&path, |video| video["playable"] == true).await;
+    segment_with(&room, &video, "ocean").await;
+
+    room.end(&path).await;
+    room.ready(&path).await;
+    assert_eq!(room.owner.json(&path).await["transcription"], Value::Null);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
