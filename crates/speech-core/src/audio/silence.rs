@@ -6,6 +6,10 @@ use super::{FRAME_SAMPLES, SECOND};
 const INAUDIBLE_DB: f32 = -75.0;
 /// Background noise stays this close to its lowest level. Syllables rise further, even if the speaker is far away.
 const NOISE_RANGE_DB: f32 = 9.0;
+/// In a noisy room, soft syllables rise less. So the range is at most this share of the distance to the loudest sound.
+const NOISE_RANGE_SHARE: f32 = 0.25;
+/// Even steady noise varies almost this much.
+const NOISE_RANGE_MIN_DB: f32 = 6.0;
 /// Steady sound counts as background noise only if something nearby is this much louder.
 const CONTRAST_DB: f32 = 15.0;
 
@@ -33,7 +37,8 @@ pub(super) fn find_sound(levels_db: &[f32]) -> Vec<bool> {
         // Taking the highest dip lets the noise level change abruptly, as it does at an edit.
         let noise = highest(around(&dips, index, SECOND / 2));
         let loudest = highest(around(levels_db, index, 10 * SECOND));
-        level > f32::min(noise + NOISE_RANGE_DB, loudest - CONTRAST_DB).max(INAUDIBLE_DB)
+        let range = (NOISE_RANGE_SHARE * (loudest - noise)).clamp(NOISE_RANGE_MIN_DB, NOISE_RANGE_DB);
+        level > f32::min(noise + range, loudest - CONTRAST_DB).max(INAUDIBLE_DB)
     };
     levels_db.iter().enumerate().map(is_sound).collect()
 }

@@ -41,6 +41,14 @@ fn a_distant_speaker_and_steady_sound_are_not_silence() {
 }
 
 #[test]
+fn soft_syllables_in_a_noisy_room_are_not_silence() {
+    let soft = [tone(5, 0.024), tone(5, 0.01)].concat().repeat(20);
+    let after_a_bump = |rest: Vec<f32>| Audio::new([tone(5, 0.2), rest].concat()).len();
+    assert_eq!(after_a_bump(soft), 205);
+    assert!(after_a_bump(tone(200, 0.01)) < SECOND);
+}
+
+#[test]
 fn only_the_end_of_the_recording_ends_a_piece_without_a_cut() {
     let audio = Audio::new(recording(&[(1000, 20), (200, 0)]));
     assert_eq!(audio.original_piece_end(true), None);
