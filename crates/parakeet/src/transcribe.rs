@@ -40,7 +40,7 @@ pub fn transcribe(
         let framing = if would_repeat { Framing::Bare } else { Framing::Pauses };
         let hear_again = |part: Range<usize>| {
             let found = hear(part.clone(), framing)?;
-            Ok(if found.len() * SOUND_PER_WORD_MAX >= audio.sound_in(part) { found } else { Vec::new() })
+            Ok(if found.len() * SOUND_PER_WORD_MAX >= audio.activity_in(part) { found } else { Vec::new() })
         };
         words.extend(fill_gaps(audio, heard, &window, MISSED_SOUND_MIN, hear_again)?);
     }
@@ -105,6 +105,18 @@ mod tests {
             Ok(tokens)
         };
         assert_eq!(text(&transcribe(&counting(8), forgetful).unwrap()).replace('.', ""), " 0 1 2 3 4 5 6 7");
+    }
+
+    #[test]
+    fn skipped_voice_is_heard_again_although_only_its_peaks_stand_out() {
+        let heard = |dip_frames: usize| {
+            let peak = [[0.5, -0.5].repeat(FRAME_SAMPLES), vec![0.0; dip_frames * FRAME_SAMPLES]].concat();
+            let tokens = |texts: &[&str]| texts.iter().map(|&text| Word { text: text.into(), frames: 0..2 }).collect();
+            let mut answers = [tokens(&[" One"]), tokens(&[" two", " three", " four"])].into_iter();
+            text(&transcribe(&Audio::new(peak.repeat(12)), |_, _| Ok(answers.next().unwrap())).unwrap())
+        };
+        assert_eq!(heard(SECOND / 5), " One two three four");
+        assert_eq!(heard(SECOND), " One", "a ticking clock");
     }
 
     #[test]

@@ -34,7 +34,7 @@ pub fn fill_gaps(
     for next in heard.into_iter().map(Some).chain([None]) {
         let start = words.last().map_or(range.start, |word| word.frames.end);
         let end = next.as_ref().map_or(range.end, |word| word.frames.start);
-        if start < end && audio.sound_in(start..end) >= sound_min {
+        if start < end && audio.activity_in(start..end) >= sound_min {
             let mut found = Vec::new();
             for part in audio.parts(start..end) {
                 found.extend(hear(part)?);

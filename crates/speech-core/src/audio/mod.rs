@@ -20,6 +20,8 @@ pub const FRAME_SAMPLES: usize = 16_000 / SECOND;
 pub const MIN_SOUND: usize = SECOND / 10;
 /// This much silence stays before and after each sound, so that soft ends of words and pauses remain audible.
 const MARGIN: usize = SECOND * 3 / 10;
+/// The loudest moments of two syllables are at most this far apart.
+const SYLLABLE: usize = SECOND * 3 / 10;
 
 /// Reads raw 16-bit samples.
 pub(crate) fn read(path: &Path) -> Result<Vec<f32>> {
@@ -76,6 +78,13 @@ impl Audio {
     /// The number of frames that are not silent.
     pub fn sound_in(&self, range: Range<usize>) -> usize {
         self.frames[range].iter().filter(|frame| frame.is_sound).count()
+    }
+
+    /// Like [`Self::sound_in`], with the dips between syllables. In a noisy room, only the peaks of a voice count as sound.
+    pub fn activity_in(&self, range: Range<usize>) -> usize {
+        let sounds: Vec<usize> = range.filter(|&index| self.frames[index].is_sound).collect();
+        let runs = sounds.chunk_by(|before, after| after - before <= SYLLABLE);
+        runs.map(|run| run[run.len() - 1] + 1 - run[0]).sum()
     }
 
     /// The length of a range without the silence at its end. The range may reach beyond the audio.
