@@ -39,6 +39,9 @@ pub(super) struct Part {
     pub(super) start_ms: u64,
     pub(super) language: Language,
     pub(super) certainty: f32,
+    /// True if the language is so clear that somebody must speak, although noise lowers the certainty.
+    #[serde(default)]
+    pub(super) has_voice: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -58,7 +61,11 @@ impl Span {
 
 impl Part {
     fn is_speech(&self) -> bool {
-        self.certainty >= if self.language.as_str() == "en" { CERTAINTY_MIN } else { SPEECH_CERTAINTY_MIN }
+        if self.language.as_str() == "en" {
+            self.has_voice || self.certainty >= CERTAINTY_MIN
+        } else {
+            self.certainty >= SPEECH_CERTAINTY_MIN
+        }
     }
 
     fn contradicts(&self, known: &Language) -> bool {
@@ -121,6 +128,7 @@ mod tests {
             start_ms,
             language: tag.parse().unwrap(),
             certainty,
+            has_voice: false,
         };
         let parts: Vec<Part> = (300..).step_by(10_000).zip(parts).map(part).collect();
         let spans = spans(&parts, &"en".parse().unwrap(), 40_000);
@@ -159,10 +167,17 @@ mod tests {
     }
 
     #[test]
+    fn voice_in_a_noisy_room_is_clear() {
+        let part = Part { start_ms: 0, language: "en".parse().unwrap(), certainty: 0.54, has_voice: true };
+        assert!(spans(&[part], &"en".parse().unwrap(), 10_000)[0].is_clear);
+    }
+
+    #[test]
     fn broadcast_takes_a_likely_first_language_and_leaves_it_only_for_a_certain_one() {
         let mut known = None;
         let heard = [("nn", 0.3), ("de", 0.6), ("en", 0.6), ("yi", 0.9), ("en", 0.9)].map(|(tag, certainty)| {
-            known = next_language(known.take(), Part { start_ms: 0, language: tag.parse().unwrap(), certainty });
+            let part = Part { start_ms: 0, language: tag.parse().unwrap(), certainty, has_voice: false };
+            known = next_language(known.take(), part);
             known.as_ref().map_or(String::new(), ToString::to_string)
         });
         assert_eq!(heard, ["", "de", "de", "de", "en"]);

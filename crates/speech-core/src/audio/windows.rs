@@ -20,6 +20,17 @@ impl Audio {
         self.split(range, PART)
     }
 
+    /// Cuts at a pause in the middle third. Returns `None` if a half could be shorter than a second.
+    pub fn halves(&self, range: Range<usize>) -> Option<[Range<usize>; 2]> {
+        let third = range.len() / 3;
+        if third < SECOND {
+            return None;
+        }
+        let candidates = range.start + third..range.end - third;
+        let cut = quietest(candidates, |index| self.loudness_around(self.frames[index].original_index));
+        Some([range.start..cut, cut..range.end])
+    }
+
     /// Cuts at every silence that was shortened.
     pub fn utterances(&self, range: Range<usize>) -> Vec<Range<usize>> {
         let mut end = range.start;

@@ -24,6 +24,7 @@ pub(crate) struct Part {
     language: &'static str,
     /// The probability that somebody speaks this language.
     certainty: f32,
+    has_voice: bool,
 }
 
 /// Judges the audio in parts of about ten seconds.
@@ -33,7 +34,12 @@ pub(crate) fn languages(model: &mut Whisper, audio: &Audio) -> Result<Vec<Part>>
         if audio.sound_in(part.clone()) >= PART_SOUND_MIN {
             let hearing = model.identify(audio.samples(part.clone()))?;
             let start_ms = audio.original_ms(part.start..part.start + 1).start;
-            parts.push(Part { start_ms, language: hearing.likeliest.0.code(), certainty: certainty(&hearing) });
+            parts.push(Part {
+                start_ms,
+                language: hearing.likeliest.0.code(),
+                certainty: certainty(&hearing),
+                has_voice: hearing.has_voice(),
+            });
         }
     }
     Ok(parts)

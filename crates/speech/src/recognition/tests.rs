@@ -55,6 +55,32 @@ fn speech_that_music_has_hidden_is_found_in_a_shorter_part() {
 }
 
 #[test]
+fn voice_without_words_is_heard_again_in_halves() {
+    let mumbling = || hearing(" (|mumbling|)");
+    assert_eq!(transcript(&sound(10), [mumbling(), mumbling(), hearing(" Hello| there")]).len(), 2);
+    assert!(transcript(&sound(2), [mumbling()]).is_empty());
+}
+
+#[test]
+fn doubtful_sentence_counts_if_each_half_of_the_audio_has_its_half() {
+    let count = |answers: &[&str]| {
+        let doubtful = |tokens: &&str| Hearing { tokens: hearing(tokens).tokens, ..music() };
+        transcript(&sound(10), answers.iter().map(doubtful).collect::<Vec<_>>()).len()
+    };
+    let sentence = " See| you| in| the| next| video";
+    assert_eq!(count(&[sentence, " See| you| in|.", " A| next| video"]), 6);
+    assert_eq!(count(&[sentence; 3]), 0);
+    assert_eq!(count(&[sentence, " See| you| in", " [|Music|]"]), 0);
+    assert_eq!(count(&[" Thanks| for| watching"]), 0);
+}
+
+#[test]
+fn one_believable_half_confirms_a_doubtful_sentence() {
+    let doubtful = Hearing { tokens: hearing(" Most| rivers| begin| as| melting| snow").tokens, ..music() };
+    assert_eq!(transcript(&sound(10), [doubtful, music(), hearing(" as| melting| snow")]).len(), 6);
+}
+
+#[test]
 fn each_repetition_of_a_dictation_is_heard() {
     let audio = Audio::new([tone(SECOND * 4 / 5, 0.1), tone(2 * SECOND, 0.0)].concat().repeat(2));
     let once = || timed(" Write| this", &[25, 40]);

@@ -10,6 +10,7 @@ use triton_speech_core::{
 };
 
 use super::{Language, Listener, MIN_SOUND};
+use crate::text::Hearing;
 
 /// Less sound than this between two words is a breath, or an error in their times.
 const MIN_MISSED_SOUND: usize = SECOND;
@@ -17,6 +18,8 @@ const MIN_MISSED_SOUND: usize = SECOND;
 const RETRIES: u8 = 2;
 /// A window with more utterances than this has single words, which the model cannot understand alone.
 const UTTERANCES_MAX: usize = 12;
+/// The halves of a shorter text are too short to confirm it.
+const CONFIRMABLE_WORDS_MIN: usize = 6;
 
 pub(crate) fn transcribe(model: &mut impl Listener, audio: &Audio, language: Language) -> Result<Vec<TimedWord>> {
     let mut piece = Piece { model, audio, language };
@@ -45,6 +48,9 @@ impl<L: Listener> Piece<'_, L> {
         }
         let heard = place(hearing.words(), &range);
         let would_repeat = heard.is_empty() && self.audio.parts(range.clone()).len() == 1;
+        if retries > 0 && would_repeat {
+            return self.retry_in_halves(range, &hearing);
+        }
         if retries == 0 || would_repeat {
             return Ok(heard);
         }
@@ -63,6 +69,43 @@ impl<L: Listener> Piece<'_, L> {
         // Filled gaps repeat some words, so a few more of them prove nothing.
         Ok(if apart.len() * 5 > filled.len() * 4 { apart } else { filled })
     }
+
+    /// The same audio would give the same answer, but its halves can confirm a doubtful text, or reveal one.
+    fn retry_in_halves(&mut self, range: Range<usize>, hearing: &Hearing) -> Result<Vec<Word>> {
+        let doubtful = place(hearing.unproven_words(), &range);
+        if doubtful.len() >= CONFIRMABLE_WORDS_MIN && self.is_confirmed(&doubtful, &range)? {
+            return Ok(doubtful);
+        }
+        let mut words = Vec::new();
+        if hearing.has_voice() {
+            for half in self.audio.halves(range).into_iter().flatten() {
+                words.extend(self.decode(half, 0)?);
+            }
+        }
+        Ok(words)
+    }
+
+    /// Each half of real speech has its half of the words. For music, the model invents the whole phrase again, or another one.
+    fn is_confirmed(&mut self, words: &[Word], range: &Range<usize>) -> Result<bool> {
+        let (first, second) = words.split_at(words.len() / 2);
+        let cut = second[0].frames.start;
+        let mut both_agree = true;
+        for (expected, half) in [(first, range.start..cut), (second, cut..range.end)] {
+            let hearing = self.model.listen(self.audio.samples(half), self.language)?;
+            // One half is enough if it is believable by itself.
+            if mostly_agree(expected, &hearing.words()) {
+                return Ok(true);
+            }
+            both_agree &= mostly_agree(expected, &hearing.unproven_words());
+        }
+        Ok(both_agree)
+    }
+}
+
+fn mostly_agree(expected: &[Word], heard: &[Word]) -> bool {
+    let heard: Vec<String> = heard.iter().map(letters).collect();
+    let shared = expected.iter().filter(|word| heard.contains(&letters(word))).count();
+    2 * shared > expected.len().max(heard.len())
 }
 
 fn repeats_two_words(words: &[Word]) -> bool {

@@ -116,6 +116,7 @@ impl Whisper {
             no_speech,
             language_probability: languages[language.0],
             likeliest: (Language(likeliest), languages[likeliest]),
+            is_multilingual: self.languages > 0,
         })
     }
 }

@@ -19,6 +19,7 @@ fn of_bytes(tokens: impl IntoIterator<Item = Vec<u8>>) -> Hearing {
         no_speech: 0.01,
         language_probability: 0.99,
         likeliest: (Language::ENGLISH, 0.99),
+        is_multilingual: true,
     }
 }
 
@@ -89,6 +90,22 @@ fn a_short_text_needs_evidence_of_speech() {
     assert!(judged(thanks, 5, 0.02, 0.4), "a language with close relatives");
     let long: Vec<String> = (0..LONG_TEXT_TOKENS).map(|number| format!(" {number}")).collect();
     assert!(judged(&long.join("|"), 20, 0.6, 0.3), "speech over music");
+}
+
+#[test]
+fn a_clear_language_proves_a_sentence_in_a_noisy_room() {
+    let noisy = |tokens| Hearing { no_speech: 0.45, ..hearing(tokens) };
+    let sentence = || noisy(" Most| rivers| begin| as| rain| or| melting| snow|.");
+    assert_eq!(sentence().words().len(), 8);
+    for doubtful in [
+        noisy(" Thanks| for| watching|!"),
+        Hearing { no_speech: 0.8, ..sentence() },
+        Hearing { language_probability: 0.75, likeliest: (Language::ENGLISH, 0.75), ..sentence() },
+        Hearing { language_probability: 0.01, ..sentence() },
+        Hearing { is_multilingual: false, ..sentence() },
+    ] {
+        assert_eq!(text(&doubtful), "", "{doubtful:?}");
+    }
 }
 
 fn any_token() -> impl Strategy<Value = (Vec<u8>, usize)> {
