@@ -9,7 +9,7 @@ use std::{io::Write, path::Path};
 
 use triton_speech_core::{
     Error, Result,
-    encoding::{BLOCK, Encoding},
+    encoding::{BLOCK, Encoding, Q6_BLOCK},
     model_folder,
     safetensors::Weights,
 };
@@ -62,14 +62,24 @@ pub fn convert(folder: &Path, target: &Path) -> Result<()> {
     })
 }
 
-/// Only matrices get 8 bits. The engine cannot quantise convolutions, and would make a private copy of those in 16 bits.
 fn converted(source: &str, shape: &[usize]) -> Result<Tensor> {
     if shape.iter().fold(1_usize, |count, &size| count.saturating_mul(size.max(1))) > VALUES_MAX {
         return Err(Error::BadModel(format!("the tensor {source} is too large")));
     }
     let name = engine_name(source);
-    let is_matrix = matches!(shape, [_, columns] if columns % BLOCK == 0) && !name.contains("pos_bias");
-    Ok(Tensor { name, shape: shape.to_vec(), encoding: if is_matrix { Encoding::Q8 } else { Encoding::F32 } })
+    Ok(Tensor { encoding: encoding(&name, shape), name, shape: shape.to_vec() })
+}
+
+/// Only matrices are quantised. The engine cannot quantise convolutions, and would make a private copy of those in 16 bits.
+fn encoding(name: &str, shape: &[usize]) -> Encoding {
+    // The engine has a faster matrix product for 6 bits, but only for these processors.
+    let prefers_6_bits = cfg!(target_arch = "x86_64") && name.starts_with("enc.blocks.");
+    match shape {
+        _ if name.contains("pos_bias") => Encoding::F32,
+        [_, columns] if prefers_6_bits && columns % Q6_BLOCK == 0 => Encoding::Q6,
+        [_, columns] if columns % BLOCK == 0 => Encoding::Q8,
+        _ => Encoding::F32,
+    }
 }
 
 fn engine_name(source: &str) -> String {

@@ -65,6 +65,15 @@ fn biases_are_added_and_matrices_get_8_bits() {
 }
 
 #[test]
+#[cfg(target_arch = "x86_64")]
+fn only_the_matrices_of_the_encoder_get_6_bits() {
+    let encoding = |source| converted(source, &[8, 1024]).unwrap().encoding;
+    assert!(matches!(encoding("encoder.layers.0.self_attn.q_proj.weight"), Encoding::Q6));
+    assert!(matches!(encoding("encoder.layers.0.self_attn.bias_u"), Encoding::F32));
+    assert!(matches!(encoding("joint.head.weight"), Encoding::Q8));
+}
+
+#[test]
 fn digits_are_no_control_tokens() {
     let kinds = [3_i32, 1, 3].map(i32::to_le_bytes).concat();
     assert!(contains(&file_of(&folder()).unwrap(), &kinds));

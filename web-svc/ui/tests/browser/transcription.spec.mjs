@@ -162,7 +162,7 @@ test('the Machines page offers Parakeet beside Whisper, and credits it when it r
   const session = await openSession();
   const { page } = session;
   const offer = page.getByText('--speech-model parakeet');
-  const credit = page.getByText('Parakeet TDT 0.6B v3 by NVIDIA, licensed under CC BY 4.0, converted to 8 bits');
+  const credit = page.getByText('Parakeet TDT 0.6B v3 by NVIDIA, licensed under CC BY 4.0, converted to 6 or 8 bits');
   const health = await session.send('GET', '/admin/health');
   for (const model of ['base', 'parakeet']) {
     // The real models would have to be downloaded.
