@@ -111,6 +111,7 @@ impl World {
             (VideoState::Ready, None),
             "the work does not end"
         );
+        assert_eq!(self.keeps_sound[&self.video.generation], self.video.original.keeps_sound, "the wrong sound plays");
         assert_eq!(self.video.shown_slides().is_some(), self.video.slides.is_some() && !self.video.slides_hidden);
     }
 

@@ -16,7 +16,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 34;
+const KINDS_OF_EVENTS: usize = 35;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -55,6 +55,7 @@ fn kind(event: &Event<'_>) -> usize {
         Event::SlidesHidden(..) => 31,
         Event::Broadcast(..) => 32,
         Event::EarlyExpired(..) => 33,
+        Event::SoundChosen { .. } => 34,
     }
 }
 

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use rand::{Rng as _, seq::IndexedRandom as _};
 use serde_json::json;
+use triton_api::rest::file_notice::{FileNotice, kind};
 use triton_api::{
     Generation, VideoId, clock,
     rest::video::{FailureCause, VideoState},
@@ -65,7 +66,7 @@ impl World {
 
     fn edit_files(&mut self) {
         let former = self.video.former_files.choose(&mut self.rng).map(|former| former.original.id(self.video.id));
-        match (self.rng.random_range(0..16), former) {
+        match (self.rng.random_range(0..18), former) {
             (0..2, _) => {
                 let (captions, blobs) = self.move_captions(WHOLE);
                 if self.commit(Event::CutsUndone(captions), blobs) {
@@ -95,6 +96,7 @@ impl World {
             }
             (9, Some(file)) => drop(self.commit(Event::FormerFileDeleted(file), Vec::new())),
             (10, Some(_)) => drop(self.commit(Event::FormerFilesExpired(jiff::Timestamp::MAX), Vec::new())),
+            (number @ (16 | 17), _) => drop(self.commit(Event::SoundChosen { is_mended: number == 16 }, Vec::new())),
             (11, _) if self.video.broadcast.is_some() => {
                 self.commit(Event::Broadcast(BroadcastEvent::Expired), Vec::new());
             }
@@ -175,6 +177,13 @@ impl World {
             Work::Encode => (self.video.file_in_work().id(self.video.id), WHOLE),
             Work::Cut(uncut, keep) => (self.plans[&uncut.generation].0, set_of(keep)),
         };
+        let keeps_sound = match self.video.work() {
+            Work::Encode => self.video.file_in_work().keeps_sound,
+            Work::Cut(uncut, _) => self.keeps_sound[&uncut.generation],
+        };
+        if !self.plans.contains_key(&self.video.next_generation()) {
+            self.keeps_sound.insert(self.video.next_generation(), keeps_sound);
+        }
         self.plans.entry(self.video.next_generation()).or_insert(source);
         Outcome::Plain(Event::Planned(self.video.next_generation()))
     }
@@ -258,8 +267,10 @@ impl World {
                     let written = self.written_words();
                     self.truth.files.get_mut(&next).unwrap().inherited.extend(written);
                 }
-                let is_committed =
-                    self.commit(Event::Encoded(published(generation, set), ranges(set), captions), blobs);
+                let kind = if self.keeps_sound[&generation] { kind::SOUND_AS_RECORDED } else { kind::SOUND_RAISED };
+                let notices = vec![FileNotice { kind: kind.to_owned(), message: String::new() }];
+                let complete = Published { notices, ..published(generation, set) };
+                let is_committed = self.commit(Event::Encoded(complete, ranges(set), captions), blobs);
                 if is_committed && self.video.state == VideoState::Ready {
                     self.truth.playing = self.truth.replacement.take().unwrap_or(self.truth.playing);
                     self.file().shown = self.file().wanted;

@@ -74,6 +74,8 @@ pub(super) struct World {
     pub(super) trash: BTreeSet<BlobSet>,
     /// The file and the parts of each planned generation.
     pub(super) plans: BTreeMap<Generation, (VideoId, u8)>,
+    /// For each generation, true if it has the sound of the recording. All others have mended sound.
+    pub(super) keeps_sound: BTreeMap<Generation, bool>,
     /// The first jobs of all transcriptions and readings of slides.
     pub(super) jobs: Vec<JobRecord>,
     /// Results that can arrive at any later time, and any number of times.
@@ -97,6 +99,7 @@ impl World {
             storage: Storage::default(),
             trash: BTreeSet::new(),
             plans: BTreeMap::new(),
+            keeps_sound: BTreeMap::new(),
             jobs: Vec::new(),
             outcomes: Vec::new(),
             copy: None,
