@@ -48,6 +48,7 @@ SAMPLES = {
     "DAY": "2126-07-12",
     "--slides": "on off",
     "--live-captions": "on off",
+    "--live-speech-model": "auto off",
     "--speech-model": "auto tiny base small parakeet off",
     **dict.fromkeys(["--video", "--collection", "--reply-to", "VIDEO", "FILE_ID"], UNKNOWN_ID),
 }
