@@ -15,6 +15,8 @@ export function configureAdaptation(player: shaka.Player): void {
   const segments = new VideoSegments(player.getNetworkingEngine());
   player.configure({
     abrFactory: () => new QualityManager(player, segments),
+    // On televisions and in WebKitGTK, shaka would refuse a video whose only quality is larger than the screen.
+    ignoreHardwareResolution: true,
     streaming: {
       bufferingGoal: connection().saveData ? SAVING_AHEAD_S : AHEAD_S,
       bufferBehind: 60,
