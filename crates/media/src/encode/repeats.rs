@@ -2,8 +2,8 @@
 
 use crate::{Chunk, FrameRate};
 
-/// Some players stall if a picture stays for much longer.
-const PICTURE_SECONDS_MAX: f64 = 0.4;
+/// In `WebKitGTK`, every picture lasts one frame, whatever its segment says. Longer gaps would tear its buffer apart.
+const GAP_MS_MAX: u32 = 80;
 /// A picture is repeated if the sum of its differences stays within this in each block of 8x8. That is less than one level.
 const BLOCK_DIFFERENCE_MAX: u32 = 63;
 
@@ -12,6 +12,11 @@ const BLOCK_DIFFERENCE_MAX: u32 = 63;
 /// The first and the last frame of each segment stay. `mpdecimate` cannot be told so, and it ignores the edges of a picture.
 /// So it gets a margin, with a mark that changes at these frames.
 pub(super) fn without_repeats(chunk: &Chunk, rate: FrameRate) -> String {
+    let dropped_max = GAP_MS_MAX * rate.timescale() / (1000 * rate.frame_ticks());
+    // For `mpdecimate`, 0 would mean no limit.
+    if dropped_max == 0 {
+        return String::new();
+    }
     let mut kept = Vec::new();
     let mut end = 0;
     for frames in &chunk.segments {
@@ -19,7 +24,6 @@ pub(super) fn without_repeats(chunk: &Chunk, rate: FrameRate) -> String {
         kept.extend([end.saturating_sub(1), end]);
     }
     kept.dedup();
-    let dropped_max = rate.frames_in(PICTURE_SECONDS_MAX).max(2) - 1;
     format!(
         ",pad=iw+40:ih+8:32:0,drawbox=8:0:8:8:white:fill:enable='mod({},2)',\
          mpdecimate=max={dropped_max}:hi={BLOCK_DIFFERENCE_MAX}:lo={BLOCK_DIFFERENCE_MAX},crop=iw-40:ih-8:32:0",

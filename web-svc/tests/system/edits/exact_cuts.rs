@@ -94,7 +94,7 @@ async fn screen_without_its_repeated_pictures_is_cut_exactly() {
     };
     let whole = top().await;
     assert_eq!(shown(&whole), (0..408).map(|frame| frame / 17).collect::<Vec<_>>());
-    assert!(frame_numbers_through(&whole, "crop=64:16:0:0").len() < 100);
+    assert!(frame_numbers_through(&whole, "crop=64:16:0:0").len() < 408 / 2);
 
     // Segments begin at the frames 37, 137 and 337.
     let cut = video.cut(&[1440..1520, 4000..14_000]).await;
