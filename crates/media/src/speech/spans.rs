@@ -61,11 +61,8 @@ impl Span {
 
 impl Part {
     fn is_speech(&self) -> bool {
-        if self.language.as_str() == "en" {
-            self.has_voice || self.certainty >= CERTAINTY_MIN
-        } else {
-            self.certainty >= SPEECH_CERTAINTY_MIN
-        }
+        let certainty_min = if self.language.as_str() == "en" { CERTAINTY_MIN } else { SPEECH_CERTAINTY_MIN };
+        self.has_voice || self.certainty >= certainty_min
     }
 
     fn contradicts(&self, known: &Language) -> bool {

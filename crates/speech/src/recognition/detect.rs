@@ -31,7 +31,7 @@ pub(crate) struct Part {
 pub(crate) fn languages(model: &mut Whisper, audio: &Audio) -> Result<Vec<Part>> {
     let mut parts = Vec::new();
     for part in audio.parts(0..audio.len()) {
-        if audio.sound_in(part.clone()) >= PART_SOUND_MIN {
+        if audio.activity_in(part.clone()) >= PART_SOUND_MIN {
             let hearing = model.identify(audio.samples(part.clone()))?;
             let start_ms = audio.original_ms(part.start..part.start + 1).start;
             parts.push(Part {
@@ -77,7 +77,13 @@ fn first_language(model: &mut impl Listener, audio: &Audio, end: usize) -> Resul
         if guess != Language::ENGLISH && hearing.may_be_speech() {
             hearing = model.listen(audio.samples(part.clone()), guess)?;
         }
-        let Some(first_word) = hearing.words().into_iter().next() else { continue };
+        let Some(first_word) = hearing.words().into_iter().next() else {
+            // Only a piece with a language is transcribed, and so heard again.
+            if hearing.has_voice() {
+                return Ok(Some((guess, part.end)));
+            }
+            continue;
+        };
         let start = (part.start + first_word.frames.start).min(part.end - 1);
         let window = audio.windows(start..audio.len()).swap_remove(0);
         if window.end > part.end {

@@ -105,6 +105,12 @@ fn the_language_comes_from_the_speech_after_the_music() {
 }
 
 #[test]
+fn voice_without_words_has_a_language() {
+    let mumbling = Hearing { no_speech: 0.55, ..hearing(" (|mumbling|)") };
+    assert_eq!(detect(&mut Script([mumbling].into()), &sound(10), 10 * SECOND).unwrap(), Some(Language::ENGLISH));
+}
+
+#[test]
 fn the_main_language_wins_over_a_greeting_and_over_a_quotation() {
     for (heard, main) in [("en de de", "de"), ("en de en", "en"), ("en en", "en")] {
         let clear = |code| Hearing { likeliest: (Language::parse(code).unwrap(), 0.99), ..hearing(" Hallo") };

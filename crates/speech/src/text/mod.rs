@@ -76,7 +76,7 @@ impl Hearing {
         self.no_speech < 0.5
     }
 
-    /// Returns true if somebody speaks, even if the model has found no word. In noise, it doubts speech sooner than its language.
+    /// Returns true if somebody speaks, even if the model has found no word. The language stays clear in noise.
     pub(crate) fn has_voice(&self) -> bool {
         self.is_multilingual && self.no_speech < NO_SPEECH_MAX && self.likeliest.1 >= CLEAR_LANGUAGE
     }
