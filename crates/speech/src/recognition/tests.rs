@@ -81,6 +81,13 @@ fn one_believable_half_confirms_a_doubtful_sentence() {
 }
 
 #[test]
+fn invented_phrase_does_not_confirm_itself() {
+    let phrase = hearing(" I| will| see| you| all| next| time");
+    let doubtful = Hearing { tokens: phrase.tokens.clone(), ..music() };
+    assert!(transcript(&sound(10), [doubtful, music(), phrase]).is_empty());
+}
+
+#[test]
 fn each_repetition_of_a_dictation_is_heard() {
     let audio = Audio::new([tone(SECOND * 4 / 5, 0.1), tone(2 * SECOND, 0.0)].concat().repeat(2));
     let once = || timed(" Write| this", &[25, 40]);

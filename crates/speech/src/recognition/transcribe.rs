@@ -105,7 +105,9 @@ impl<L: Listener> Piece<'_, L> {
 fn mostly_agree(expected: &[Word], heard: &[Word]) -> bool {
     let heard: Vec<String> = heard.iter().map(letters).collect();
     let shared = expected.iter().filter(|word| heard.contains(&letters(word))).count();
-    2 * shared > expected.len().max(heard.len())
+    // An invented phrase that comes again in full also has most words of its longer half.
+    let is_half = 2 * heard.len() <= 3 * expected.len();
+    is_half && 2 * shared > expected.len().max(heard.len())
 }
 
 fn repeats_two_words(words: &[Word]) -> bool {
