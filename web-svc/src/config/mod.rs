@@ -176,7 +176,7 @@ pub struct Config {
     )]
     speech_model: ModelChoice,
     /// The model for live captions in a web service that transcribes no videos, as with `--speech-model off`. It takes the
-    /// same values, and is prepared when the first broadcast needs it
+    /// same values, and is ignored in a service that has a model for videos
     #[arg(long, env = "TRITON_LIVE_SPEECH_MODEL", default_value = "off", value_name = "MODEL")]
     pub live_speech_model: ModelChoice,
     /// Find the slides in videos, and read their text for the search. This needs the program tesseract

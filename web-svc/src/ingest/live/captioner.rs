@@ -93,6 +93,7 @@ impl Captioner<'_> {
             let uses_parakeet = recognizer.uses_parakeet(language.as_ref());
             let step_ms = if uses_parakeet { PARAKEET_STEP_MS } else { WHISPER_STEP_MS };
             if language.is_none() && !uses_parakeet {
+                self.run.figures().report.caption_problem = None;
                 windows = LiveWindows::starting_at(self.edge_ms().saturating_sub(LANGUAGE_MS));
             } else if let Some(window) = windows.next(self.edge_ms(), step_ms) {
                 skipped_at = window.has_skipped.then(Instant::now).or(skipped_at);

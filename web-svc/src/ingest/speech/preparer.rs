@@ -98,9 +98,6 @@ impl Preparer {
         if let Supply::Withdrawn(error) = self.speech.supply.send_replace(Supply::Missing) {
             return Err(error);
         }
-        if self.purpose == Purpose::Broadcasts && !self.speech.is_wanted() {
-            return Ok(None);
-        }
         let mut stored = Vec::new();
         let mut missing = Vec::new();
         for (family, model) in self.model.parts().await {
@@ -149,6 +146,9 @@ impl Preparer {
     async fn is_needed(&self) -> bool {
         if self.speech.is_wanted() {
             return true;
+        }
+        if self.purpose == Purpose::Broadcasts {
+            return false;
         }
         let result = self.store.has_open_jobs("speech").await;
         result.inspect_err(|error| tracing::warn!(%error, "cannot look for speech jobs")).unwrap_or(false)
