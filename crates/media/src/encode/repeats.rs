@@ -2,8 +2,6 @@
 
 use crate::{Chunk, FrameRate};
 
-/// In `WebKitGTK`, every picture lasts one frame, whatever its segment says. Longer gaps would tear its buffer apart.
-const GAP_MS_MAX: u32 = 80;
 /// A picture is repeated if the sum of its differences stays within this in each block of 8x8. That is less than one level.
 const BLOCK_DIFFERENCE_MAX: u32 = 63;
 
@@ -12,7 +10,7 @@ const BLOCK_DIFFERENCE_MAX: u32 = 63;
 /// The first and the last frame of each segment stay. `mpdecimate` cannot be told so, and it ignores the edges of a picture.
 /// So it gets a margin, with a mark that changes at these frames.
 pub(super) fn without_repeats(chunk: &Chunk, rate: FrameRate) -> String {
-    let dropped_max = GAP_MS_MAX * rate.timescale() / (1000 * rate.frame_ticks());
+    let dropped_max = rate.skipped_frames_max();
     // For `mpdecimate`, 0 would mean no limit.
     if dropped_max == 0 {
         return String::new();

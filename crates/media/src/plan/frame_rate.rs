@@ -83,6 +83,13 @@ impl FrameRate {
         self.timescale / 500
     }
 
+    /// The number of repeated pictures that may be left out in a row.
+    pub(crate) fn skipped_frames_max(self) -> u32 {
+        /// In `WebKitGTK`, every picture lasts one frame, whatever its segment says. Longer gaps would tear its buffer apart.
+        const GAP_MS_MAX: u32 = 80;
+        GAP_MS_MAX * self.timescale / (1000 * self.frame_ticks)
+    }
+
     /// The time at which frame `frame` begins, in seconds.
     #[expect(clippy::cast_precision_loss, reason = "a video has far fewer than 2^52 ticks")]
     pub fn seconds(self, frame: u64) -> f64 {

@@ -49,7 +49,7 @@ impl Plan {
         let has_even_size = video.read_size.is_some_and(|size| size.iter().all(|side| side % 2 == 0));
         let is_comparable = has_even_size && COMPARABLE_FORMATS.contains(&video.pixel_format.as_str());
         // Television captions are spread over all frames.
-        tuning.skips_repeats = is_comparable && !video.has_captions;
+        tuning.skips_repeats = is_comparable && !video.has_captions && video.frame_rate.skipped_frames_max() > 0;
         if !self.has_passthrough && !quiet.has_bursts {
             self.grid = Grid::with_long_segments(video.frames, video.frame_rate);
         }
@@ -119,6 +119,16 @@ pub(crate) mod tests {
             |fits_any_line| plan(Demuxer::Mov, 60, &[]).for_quiet_source(Quiet { fits_any_line, ..Quiet::default() });
         assert_eq!(lines(&quiet(true)), [1080]);
         assert_eq!(lines(&quiet(false)), [1080, 480]);
+    }
+
+    #[test]
+    fn slow_screen_keeps_its_repeated_pictures() {
+        let skips_repeats = |rate: &str| {
+            let mut plan = plan(Demuxer::Mov, 60, &[]);
+            plan.info.video.frame_rate = rate.parse().unwrap();
+            plan.for_quiet_source(Quiet::default()).tuning.unwrap().skips_repeats
+        };
+        assert_eq!(["10", "15"].map(skips_repeats), [false, true]);
     }
 
     #[test]

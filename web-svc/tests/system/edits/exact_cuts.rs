@@ -79,7 +79,8 @@ async fn cut_may_end_with_the_last_block_of_the_audio() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn screen_without_its_repeated_pictures_is_cut_exactly() {
-    let (web, dir) = (WebService::start_with_default_preset(&[]).await, tempfile::tempdir().unwrap());
+    let web = WebService::start_with_default_preset(&[]).await;
+    let dir = tempfile::tempdir().unwrap();
     let clip = dir.path().join("screen.mp4");
     // A small number at the very edge changes every 17 frames.
     let slide =
@@ -94,7 +95,9 @@ async fn screen_without_its_repeated_pictures_is_cut_exactly() {
     };
     let whole = top().await;
     assert_eq!(shown(&whole), (0..408).map(|frame| frame / 17).collect::<Vec<_>>());
-    assert!(frame_numbers_through(&whole, "crop=64:16:0:0").len() < 408 / 2);
+    // WebKitGTK needs every third frame.
+    let kept = frame_numbers_through(&whole, "crop=64:16:0:0").len();
+    assert!((408 / 3..408 / 2).contains(&kept), "{kept}");
 
     // Segments begin at the frames 37, 137 and 337.
     let cut = video.cut(&[1440..1520, 4000..14_000]).await;
