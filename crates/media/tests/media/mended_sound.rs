@@ -42,7 +42,8 @@ async fn quiet_voice_is_equally_loud_in_early_and_final_audio() {
     assert_eq!((kinds(&plan), plan.is_mono()), (vec![kind::SOUND_RAISED], true));
     let mut published = bench.publish_audio("a.mkv", plan).await;
     let piece = EarlyPiece { track: EarlyTrack::Audio(0), first: 3, count: 1 };
-    let (source, cancel) = (bench.server.source("a.mkv"), CancellationToken::new());
+    let source = bench.server.source("a.mkv");
+    let cancel = CancellationToken::new();
     let early = bench.pipeline.encode_early_audio(&published.plan, piece, &source, bench.directory.path(), &cancel);
     publish_output(&published.root, &early.await.unwrap().renditions[0], &mut published.audio);
     for track in &published.audio {

@@ -47,7 +47,8 @@ async fn stream_that_states_its_parameters_only_once_is_read_in_order() {
     make(&bench.path("a.mp4"), &input(&bench.path("a.h264")), "-c copy");
 
     let plan = Plan::new(bench.probe("a.mp4").await.unwrap());
-    let (source, cancel) = (bench.server.source("a.mp4"), CancellationToken::new());
+    let source = bench.server.source("a.mp4");
+    let cancel = CancellationToken::new();
     let error =
         bench.pipeline.encode_chunk(&plan, 2, &source, bench.directory.path(), |_| (), &cancel).await.unwrap_err();
     assert!(matches!(error, PipelineError::SeekFailed(_)), "{error}");

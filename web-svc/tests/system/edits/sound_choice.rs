@@ -19,7 +19,8 @@ async fn loud_tones(video: &EditedVideo) -> usize {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn choice_of_the_sound_holds_with_and_without_cuts() {
-    let (web, dir) = (WebService::start(&[]).await, tempfile::tempdir().unwrap());
+    let web = WebService::start(&[]).await;
+    let dir = tempfile::tempdir().unwrap();
     let clip = dir.path().join("quiet.mkv");
     let tones =
         ["-f", "lavfi", "-i", "aevalsrc='0.03*between(mod(t,1),0.4,0.5)*sin(2*PI*1000*t)':d=4"].map(str::to_owned);
