@@ -11,6 +11,10 @@ use crate::{
 const X264_CRF: f32 = 23.0;
 /// Halves the time of `veryfast`. The weaker adaptive quantization wins back the bytes that this costs.
 const QUICK_SEARCH: &str = "subme=1:me=dia:weightp=0:partitions=i8x8,i4x4:aq-strength=0.7";
+/// Small pictures move by fractions of a pixel, and would need up to a quarter more bytes. They are for the poorest lines,
+/// and cost little time. The init segment is that of the quick search.
+const FINE_SEARCH: &str = "me=dia:weightp=0:aq-strength=0.7";
+const FINE_SEARCH_LINES_MAX: u32 = 360;
 /// The constant qualities with which the quick search gives about the same picture, for camera footage and for screens.
 const QUICK_CRF: f32 = 23.5;
 const QUICK_QUIET_CRF: f32 = 26.0;
@@ -151,7 +155,8 @@ impl Pipeline {
         let mut parameters = Vec::new();
         let mut crf = X264_CRF;
         if plan.tuning.is_some_and(|tuning| tuning.has_quick_search) {
-            parameters.push(QUICK_SEARCH);
+            let is_fine = !plan.is_quiet && rung.width.min(rung.height) <= FINE_SEARCH_LINES_MAX;
+            parameters.push(if is_fine { FINE_SEARCH } else { QUICK_SEARCH });
             parameters.extend(plan.is_quiet.then_some(QUICK_QUIET));
             crf = match (plan.is_quiet, rung.height * 2 <= plan.info.video.height.min(1080)) {
                 (false, _) => QUICK_CRF,
