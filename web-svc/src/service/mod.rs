@@ -222,6 +222,7 @@ async fn build_app(
         }
         metadata.membership.set_reads_slides(tesseract.is_some());
     }
+    metadata.store.cache_records();
     Ok(App {
         store: metadata.store.clone(),
         captions: CaptionIndex::new(&config.data_dir.join("captions.db"), &metadata.store),

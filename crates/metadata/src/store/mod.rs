@@ -12,8 +12,8 @@ mod message_queries;
 mod packed_queries;
 mod people;
 mod projection;
-mod publications;
 mod queue_queries;
+mod read_caches;
 mod reload;
 mod search_words;
 mod snapshot;
@@ -193,7 +193,7 @@ pub struct Store {
 struct Feed {
     changes: broadcast::Sender<Changed>,
     revision: watch::Sender<Revision>,
-    publications: publications::PublicationCache,
+    caches: read_caches::ReadCaches,
 }
 
 /// The schema changes in `migrations`. They are listed here because the macro of sqlx that finds them doubles the time
@@ -272,11 +272,8 @@ impl Store {
         transaction.commit().await.map_err(open)?;
         let readers = pool(READERS).connect_with(options.read_only(true)).await.map_err(open)?;
         let (changes, _) = broadcast::channel(CHANGES_BUFFERED);
-        let feed = Feed {
-            changes,
-            revision: watch::Sender::new(Revision::ZERO),
-            publications: publications::PublicationCache::default(),
-        };
+        let feed =
+            Feed { changes, revision: watch::Sender::new(Revision::ZERO), caches: read_caches::ReadCaches::default() };
         let store = Self { readers, writer, feed };
         store.feed.revision.send_replace(store.revision().await?);
         Ok(store)
@@ -310,16 +307,6 @@ impl Store {
             .await
             .during("reading the revision")?;
         Ok(revision_from(row.get(0)))
-    }
-
-    /// One record.
-    pub async fn get<T: DeserializeOwned>(&self, key: &RecordKey) -> Result<Option<Stored<T>>, StoreError> {
-        let row = sqlx::query("SELECT revision, value FROM records WHERE key = ?")
-            .bind(key.as_str())
-            .fetch_optional(&self.readers)
-            .await
-            .during("reading a record")?;
-        row.map(|row| decode(key.clone(), row.get(0), row.get::<&str, _>(1))).transpose()
     }
 
     /// Those of these records that exist, and that this version can read.

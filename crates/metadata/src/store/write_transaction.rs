@@ -19,7 +19,7 @@ pub struct WriteTransaction {
 impl WriteTransaction {
     pub(super) async fn begin(writer: &SqlitePool, feed: Feed) -> Result<Self, StoreError> {
         let mut transaction = writer.begin_with("BEGIN IMMEDIATE").await.during("beginning a change")?;
-        feed.publications.finish_commit();
+        feed.caches.finish_earlier_commits();
         let row = sqlx::query("SELECT value FROM meta WHERE name = 'revision'")
             .fetch_one(&mut *transaction)
             .await
@@ -110,9 +110,9 @@ impl WriteTransaction {
     /// Commits the change and notifies the subscribers.
     pub async fn commit(self) -> Result<(), StoreError> {
         let Self { transaction, revision, feed, changed } = self;
-        feed.publications.begin_commit(changed.iter().flat_map(|changed| changed.keys.iter()));
+        let number = feed.caches.begin_commit(changed.iter().flat_map(|changed| changed.keys.iter()));
         transaction.commit().await.during("committing a change")?;
-        feed.publications.finish_commit();
+        feed.caches.finish_commit(number);
         for changed in changed {
             // Sending fails only if there are no subscribers.
             feed.changes.send(changed).ok();

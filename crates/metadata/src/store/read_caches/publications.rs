@@ -11,8 +11,11 @@ use std::{
 use sqlx::Row;
 use triton_api::{CollectionId, UserId, VideoId};
 
-use super::{During, MediaState, Publication, Store, StoreError};
-use crate::{journal::RecordKey, records::VideoRecord};
+use crate::{
+    journal::RecordKey,
+    records::VideoRecord,
+    store::{During, MediaState, Publication, Store, StoreError},
+};
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
 const CACHED_VIDEOS_MAX: usize = 16 * 1024;
@@ -123,38 +126,38 @@ impl PublicationCache {
 impl Store {
     /// The media state of a video, if it is cached.
     pub fn cached_media_state(&self, id: VideoId) -> Option<MediaState> {
-        self.feed.publications.get(id).ok()
+        self.feed.caches.publications.get(id).ok()
     }
 
     /// The media state of a video, usually from the cache.
     pub async fn media_state(&self, id: VideoId) -> Result<MediaState, StoreError> {
-        let changes = match self.feed.publications.get(id) {
+        let changes = match self.feed.caches.publications.get(id) {
             Ok(video) => return Ok(video),
             Err(changes) => changes,
         };
         let video = self.read_media_state(id).await?;
         // Anybody can request ids that do not exist. Caching them would evict the real ones.
         if video.publication != Publication::Unknown {
-            self.feed.publications.insert(id, video.clone(), changes);
+            self.feed.caches.publications.insert(id, video.clone(), changes);
         }
         Ok(video)
     }
 
     /// The access epoch of a person, if it is cached.
     pub fn cached_access_epoch(&self, id: UserId) -> Option<u32> {
-        self.feed.publications.get_person(id).ok()
+        self.feed.caches.publications.get_person(id).ok()
     }
 
     /// The access epoch of a person, usually from the cache. `None` if they have no account.
     pub async fn access_epoch(&self, id: UserId) -> Result<Option<u32>, StoreError> {
-        let changes = match self.feed.publications.get_person(id) {
+        let changes = match self.feed.caches.publications.get_person(id) {
             Ok(epoch) => return Ok(Some(epoch)),
             Err(changes) => changes,
         };
         let query = sqlx::query_scalar("SELECT ifnull(value ->> 'access_epoch', 0) FROM records WHERE key = ?");
         let epoch = query.bind(RecordKey::user(id).to_string()).fetch_optional(&self.readers).await;
         let epoch = epoch.during("reading the access epoch of a person")?;
-        Ok(epoch.inspect(|epoch| self.feed.publications.insert_person(id, *epoch, changes)))
+        Ok(epoch.inspect(|epoch| self.feed.caches.publications.insert_person(id, *epoch, changes)))
     }
 
     async fn read_media_state(&self, id: VideoId) -> Result<MediaState, StoreError> {
