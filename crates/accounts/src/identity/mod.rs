@@ -11,7 +11,7 @@ use std::sync::Arc;
 use axum::extract::FromRequestParts;
 use http::request::Parts;
 use triton_api::{
-    ProblemType, UserId,
+    ProblemType, RecordKind, UserId,
     rest::{
         account::{Role, Scope, User},
         mail::MailNotices,
@@ -105,11 +105,12 @@ impl Identity {
         match self {
             Self::Anonymous { .. } | Self::Operator { is_signed: true } => false,
             Self::Operator { is_signed: false } => *record == RecordKey::protected(),
-            Self::Person(person) => {
-                *record == person.credential
-                    || [RecordKey::user(person.id), RecordKey::site_settings()].contains(record)
-                    || record.as_str().starts_with(RecordKey::PLATFORMS_PREFIX)
-            }
+            // Every open stream asks this for every changed record, so most kinds must not build a key.
+            Self::Person(person) => match record.kind() {
+                RecordKind::User => *record == RecordKey::user(person.id),
+                RecordKind::Site => *record == RecordKey::site_settings(),
+                _ => *record == person.credential || record.as_str().starts_with(RecordKey::PLATFORMS_PREFIX),
+            },
         }
     }
 

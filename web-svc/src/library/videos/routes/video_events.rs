@@ -57,6 +57,7 @@ pub(super) async fn events(
         app,
         id: permit.id(),
         through,
+        collections: Vec::new(),
         caller,
         changes,
         last: None,
@@ -81,6 +82,8 @@ struct Follower {
     app: App,
     id: VideoId,
     through: Option<CollectionId>,
+    /// The home and the borrowers of the video.
+    collections: Vec<CollectionId>,
     caller: Identity,
     changes: Receiver<Changed>,
     /// The last event that was sent.
@@ -130,6 +133,7 @@ impl Follower {
         // The caller may have signed out or lost access since the last event.
         let Some(caller) = self.app.accounts.current(&self.caller).await? else { return Ok(Current::SignedOut) };
         let Some(video) = visible_video(&self.app, &caller, self.id).await? else { return Ok(Current::Deleted) };
+        self.collections = video.loans.iter().map(|loan| loan.collection).chain(video.collection).collect();
         let jobs = self.app.jobs_of(&video).await?;
         self.pause = jobs.age_max.max(EVENT_INTERVAL_MIN);
         let collections = self.app.store.collections_of(&video).await?;
@@ -137,12 +141,14 @@ impl Follower {
         Ok(Current::Video(Box::new(VideoEvent { video, waiting_for: jobs.waiting_for })))
     }
 
-    /// Waits for a change of this video, its jobs, a collection or the caller's permissions, but not forever. Returns `None` when the
+    /// Waits for a change of this video, its jobs, its collections or the caller's permissions, but not forever. Returns `None` when the
     /// service stops.
     async fn changed(&mut self) -> Option<()> {
         let own = self.id.to_string();
         let is_relevant = |key: &RecordKey| {
-            concerns(key, &own) || key.kind() == RecordKind::Collection || self.caller.depends_on(key)
+            concerns(key, &own)
+                || key.collection_id().is_some_and(|id| self.collections.contains(&id))
+                || self.caller.depends_on(key)
         };
         // All are cancel safe: a token, a timer and a broadcast receiver.
         tokio::select! {
