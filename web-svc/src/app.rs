@@ -29,7 +29,11 @@ use crate::{
     },
     messages::{mail::smtp::Smtp, webhooks::sender::Sender},
     operation::https::Https,
-    teaching::{comments::CommentRates, lti::Lti, statistics::Reports},
+    teaching::{
+        comments::{CommentRates, SharedThreads},
+        lti::Lti,
+        statistics::Reports,
+    },
 };
 
 /// The state of the service. Cloning is cheap.
@@ -77,6 +81,8 @@ pub struct App {
     pub(crate) reports: Reports,
     /// Limits how fast people write comments.
     pub(crate) comment_rates: CommentRates,
+    /// Caches the discussions that people follow.
+    pub(crate) shared_threads: SharedThreads,
     /// Sends the requests of webhooks.
     pub(crate) webhooks: Sender,
     /// Talks to learning platforms.

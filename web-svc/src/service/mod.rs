@@ -67,7 +67,7 @@ use crate::{
     operation::https::{Renewer, routes::HttpsSite},
     service::{move_storage::move_storage, recover::recover},
     teaching::{
-        comments::CommentRates,
+        comments::{CommentRates, SharedThreads},
         statistics::{self, Reports},
     },
 };
@@ -245,6 +245,7 @@ async fn build_app(
         quota_checks: Arc::new(Semaphore::new(1)),
         reports: Reports::default(),
         comment_rates: CommentRates::default(),
+        shared_threads: SharedThreads::default(),
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
         work_dir: Arc::new(dirs::fresh_work_dir(&config.data_dir)?),

@@ -8,7 +8,9 @@ mod discussion;
 mod pages;
 mod rates;
 pub(crate) mod routes;
+mod shared_threads;
 pub(crate) mod sweep;
+mod thread_list;
 mod writing;
 
 use triton_accounts::{Identity, is_visible};
@@ -19,11 +21,11 @@ use triton_metadata::{
     store::StoreError,
 };
 
-pub(crate) use self::rates::CommentRates;
 use self::{
     discussion::{Found, Visit},
     writing::REPLIES_MAX,
 };
+pub(crate) use self::{rates::CommentRates, shared_threads::SharedThreads};
 use crate::app::App;
 
 /// The text of a comment, if the caller may read it now. A `collection` must be that of its discussion.

@@ -1,7 +1,13 @@
 //! The routes of comments, discussions and open questions.
 
-use axum::{extract::State, response::IntoResponse};
-use http::{StatusCode, header::LOCATION};
+use axum::{
+    extract::State,
+    response::{IntoResponse, Response},
+};
+use http::{
+    HeaderMap, StatusCode,
+    header::{CACHE_CONTROL, ETAG, IF_NONE_MATCH, LOCATION},
+};
 use serde::Deserialize;
 use triton_accounts::Identity;
 use triton_api::{
@@ -43,12 +49,14 @@ struct CommentPath {
 /// List the comments of a discussion.
 ///
 /// Each collection has its own discussion of a video, and so does the video's own audience. The list is empty while comments
-/// are off. To follow a broadcast, ask for the first page every second.
+/// are off. To follow a broadcast, ask for the first page every second, with the last `ETag` in `If-None-Match`.
 #[utoipa::path(
     get, path = route::COMMENTS, tag = "videos", operation_id = "listComments",
     params(("id" = VideoId, Path, description = "The id of the video."), CommentQuery),
     responses(
-        (status = 200, description = "One page of threads.", body = CommentPage),
+        (status = 200, description = "One page of threads.", body = CommentPage,
+         headers(("etag" = String, description = "The version of this page for this caller."))),
+        (status = 304, description = "The page has not changed."),
         (status = 401, description = "Nobody is signed in."),
         (status = 404, description = "The video or the discussion does not exist."),
     )
@@ -57,9 +65,18 @@ async fn list(
     State(app): State<App>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     query: Result<Query<CommentQuery>, ApiError>,
-) -> Result<Json<CommentPage>, ApiError> {
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
     let visit = Visit::new(&app, &caller, &video.value, &collections)?;
-    Box::pin(pages::page(&visit, &query?.0)).await.map(Json)
+    let known = headers.get(IF_NONE_MATCH).and_then(|tags| tags.to_str().ok());
+    let parts = Box::pin(pages::read(&visit, &query?.0, known.is_some().then_some(video.revision))).await?;
+    let digest = parts.digest(&visit, video.revision);
+    let etag = [(ETAG, format!("W/\"{digest}\""))];
+    // Some proxies that compress add a suffix to the tag.
+    if known.is_some_and(|tags| tags.contains(&digest)) {
+        return Ok((StatusCode::NOT_MODIFIED, etag, [(CACHE_CONTROL, "no-store")]).into_response());
+    }
+    Ok((etag, Json(parts.into_page(&visit))).into_response())
 }
 
 /// Write a comment.
@@ -157,7 +174,7 @@ async fn edit_discussion(
     let patch = patch?.0;
     Box::pin(writing::set_closed(&visit, patch)).await?;
     let query = CommentQuery { collection: patch.collection, own: patch.own, ..CommentQuery::default() };
-    Box::pin(pages::page(&visit, &query)).await.map(Json)
+    Ok(Json(Box::pin(pages::read(&visit, &query, None)).await?.into_page(&visit)))
 }
 
 /// List the open questions in your discussions.

@@ -20,7 +20,7 @@ use triton_metadata::{
 
 use super::{
     discussion::{Discussion, Found, Visit},
-    pages,
+    thread_list,
 };
 use crate::{
     base::events::{self, Event},
@@ -55,7 +55,7 @@ pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Commen
             Some(thread) => continue_thread(visit, thread, new).await?,
             None => (comment.record.clone(), Change::new(), notices_of_thread(visit, &comment.record)),
         };
-        let view = pages::view(visit.video, visit.person, &comment, &thread);
+        let view = thread_list::view(visit.video, visit.person, &comment, &thread);
         let change = change.put(CommentRecord::key(id), Expect::Absent, &comment.record)?;
         // The receivers of events keep links, which have to fit the recording of a broadcast.
         let at_ms = if comment.record.live_at_ms.is_some() { comment.record.at_ms } else { view.at_ms };
@@ -209,7 +209,7 @@ pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch)
     })
     .await?;
     let Found { discussion, thread, .. } = find(visit, id).await?;
-    let thread = pages::with_replies(visit, &discussion, vec![thread]).await?.pop().ok_or_else(|| no_comment(id))?;
+    let thread = thread_list::whole_thread(visit, &discussion, thread).await?.ok_or_else(|| no_comment(id))?;
     Ok(thread.replies.iter().find(|reply| reply.id == id).cloned().unwrap_or(thread))
 }
 

@@ -2,6 +2,7 @@
 
 mod audiences;
 mod ends;
+mod polls;
 mod threads;
 
 use reqwest::Method;
@@ -33,7 +34,10 @@ async fn write(author: &Caller, video: &str, comment: Value, status: u16) -> Str
 
 /// The texts of the first page, each thread followed by its replies.
 async fn read(reader: &Caller, video: &str, query: &str) -> Vec<String> {
-    let page = reader.json(&format!("{video}/comments?{query}")).await;
+    let path = format!("{video}/comments?{query}");
+    let page = reader.json(&path).await;
+    let polled = reader.request(Method::GET, &path).header("if-none-match", "\"former\"").send().await.unwrap();
+    assert_eq!(polled.json::<Value>().await.unwrap(), page, "those who follow the discussion get the same page");
     let threads = page["items"].as_array().unwrap().iter();
     let comments = threads.flat_map(|thread| std::iter::once(thread).chain(thread["replies"].as_array().unwrap()));
     comments.map(|comment| comment["text"].as_str().unwrap().to_owned()).collect()

@@ -1,6 +1,7 @@
 /** Comments, discussions and open questions. */
 
 import { api, bodyOf } from './operations';
+import { revalidating } from './revalidation';
 import type { components, paths } from './schema';
 
 type Schemas = components['schemas'];
@@ -20,7 +21,7 @@ export function choiceOf({ collection, own }: Discussion): DiscussionChoice {
 }
 
 export function listComments(id: string, query: CommentQuery): Promise<CommentPage> {
-  return bodyOf(api.GET('/api/v1/videos/{id}/comments', { params: { path: { id }, query } }));
+  return bodyOf(api.GET('/api/v1/videos/{id}/comments', { params: { path: { id }, query }, fetch: revalidating }));
 }
 
 export function addComment(id: string, body: NewComment): Promise<Comment> {

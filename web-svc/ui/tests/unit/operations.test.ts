@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { changeUser, endSession, getSession, listUsers } from '../../src/api/accounts';
 import { isAborted, whenSignedOut } from '../../src/api/client';
+import { listComments } from '../../src/api/comments';
 import { api } from '../../src/api/operations';
 import { RequestFailed } from '../../src/api/problem';
 
@@ -62,4 +63,12 @@ it('the caller can abort a call', async () => {
   const call = api.GET('/api/v1/session', { signal: stop.signal });
   stop.abort();
   await expect(call).rejects.toSatisfy(isAborted);
+});
+
+it('an unchanged discussion is not loaded again', async () => {
+  const page = { items: [{ text: 'Hello' }] };
+  vi.stubGlobal('fetch', async () => Response.json(page, { headers: { etag: '"1"' } }));
+  await listComments('video', {});
+  vi.stubGlobal('fetch', async ({ headers }) => new Response(null, { status: headers.get('if-none-match') === '"1"' ? 304 : 500 }));
+  expect(await listComments('video', {})).toEqual(page);
 });

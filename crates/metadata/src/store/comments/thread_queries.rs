@@ -1,6 +1,6 @@
 //! Reads threads. An index has each order, so the cost of a page does not depend on the size of the discussion.
 
-use std::ops::Range;
+use std::{collections::HashSet, ops::Range};
 
 use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, sqlite::SqliteRow};
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The threads of a discussion that a person may read, from the most to the fewest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum ThreadAccess {
     All,
     /// Those that are not private, and the person's own.
@@ -96,6 +96,17 @@ impl Store {
         let rows = query.push(" ORDER BY c.at_ms LIMIT 1)").build().fetch_all(&self.readers).await;
         let mark = |row: &SqliteRow| Some((row.get::<&str, _>(0).parse().ok()?, row.get::<i64, _>(1).unsigned_abs()));
         Ok(rows.during("reading the moments of comments")?.iter().filter_map(mark).collect())
+    }
+
+    /// The people who take part in a private thread. All others with [`ThreadAccess::Audience`] read the same threads.
+    pub async fn people_in_private_threads(&self, id: DiscussionId) -> Result<HashSet<UserId>, StoreError> {
+        let mut query = QueryBuilder::new(
+            "SELECT DISTINCT c.author, c.sender FROM comments c WHERE c.thread IS NULL AND c.is_private",
+        );
+        push_discussion(&mut query, id);
+        let rows = query.build().fetch_all(&self.readers).await.during("looking for private threads")?;
+        let people = rows.iter().flat_map(|row| [row.get::<Option<&str>, _>(0), row.get(1)]);
+        Ok(people.filter_map(|id| id?.parse().ok()).collect())
     }
 
     /// The numbers of all comments in a discussion, and of those that a person has written.
