@@ -25,6 +25,7 @@ use crate::{
         videos::{
             job_summary::{JobSummaries, JobSummary},
             lifecycle::{backlog::Beginning, forecast::Forecast},
+            watch_positions::PositionWriter,
         },
     },
     messages::{mail::smtp::Smtp, webhooks::sender::Sender},
@@ -79,6 +80,8 @@ pub struct App {
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
     pub(crate) reports: Reports,
+    /// Commits watch positions in batches.
+    pub(crate) position_writer: PositionWriter,
     /// Limits how fast people write comments.
     pub(crate) comment_rates: CommentRates,
     /// Caches the discussions that people follow.

@@ -62,6 +62,7 @@ use crate::{
         videos::{
             job_summary::JobSummaries,
             lifecycle::{backlog::Beginning, forecast::Forecast},
+            watch_positions::PositionWriter,
         },
     },
     operation::https::{Renewer, routes::HttpsSite},
@@ -244,6 +245,7 @@ async fn build_app(
         tasks: TaskTracker::new(),
         quota_checks: Arc::new(Semaphore::new(1)),
         reports: Reports::default(),
+        position_writer: PositionWriter::new(metadata.store.clone(), Arc::clone(&metadata.journal)),
         comment_rates: CommentRates::default(),
         shared_threads: SharedThreads::default(),
         membership: metadata.membership.clone(),

@@ -3,7 +3,9 @@
 //! Each pause writes a small record. About once a day, the leader packs these into the person's history. Records have the time of
 //! the original, so cuts change none of them.
 
-use std::{cmp::Reverse, time::Duration};
+mod position_writer;
+
+use std::cmp::Reverse;
 
 use jiff::Timestamp;
 use triton_accounts::Identity;
@@ -15,6 +17,8 @@ use triton_metadata::{
     store::{Store, StoreError, Stored},
 };
 
+use self::position_writer::NewPosition;
+pub(crate) use self::position_writer::PositionWriter;
 use crate::{app::App, library::access::visible_video};
 
 /// The number of positions that a history keeps. As many again can wait to be packed.
@@ -23,8 +27,6 @@ const POSITIONS_MAX: usize = 500;
 const POSITIONS_READ_MAX: u32 = 600;
 /// The number of old positions that one change deletes.
 const OLD_POSITIONS_PER_CHANGE: u32 = 100;
-/// Players repeat the position when a paused viewer leaves. This is saved only once.
-const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 
 /// A video that a person has watched.
 #[derive(Debug)]
@@ -63,21 +65,7 @@ pub(crate) async fn save(app: &App, person: UserId, video: &VideoRecord, positio
     // Players can report a time shortly after the end.
     let position_ms = video.timeline().to_original(position_ms.min(published.duration_ms));
     let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
-    let mut others = merged(HistoryRecord::default(), app.store.unpacked_positions(person, POSITIONS_READ_MAX).await?);
-    if let Some(at) = others.iter().position(|(id, _)| *id == video.id) {
-        let (_, former) = others.remove(at);
-        let age = position.watched_at.duration_since(former.watched_at).unsigned_abs();
-        if former.position_ms == position.position_ms && age < REPEATED_WITHIN {
-            return Ok(());
-        }
-    }
-    let mut change = Change::new().put(RecordKey::position(person, video.id), Expect::Anything, &position)?;
-    let surplus = surplus(&app.store, others.into_iter().map(|(id, _)| id).collect(), POSITIONS_MAX - 1).await?;
-    for old in surplus.into_iter().take(OLD_POSITIONS_PER_CHANGE as usize) {
-        change = change.delete(RecordKey::position(person, old), Expect::Anything);
-    }
-    app.journal.commit(change).await?;
-    Ok(())
+    app.position_writer.save(&app.tasks, NewPosition { person, video: video.id, position }).await
 }
 
 /// The videos to forget so that `kept` remain: first those that no longer exist, then those watched longest ago.

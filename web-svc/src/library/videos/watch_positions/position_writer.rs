@@ -1,0 +1,210 @@
+//! Commits the positions of many viewers together. Each request waits for its commit, so an acknowledged position is durable.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+
+use serde::de::IgnoredAny;
+use tokio::{
+    sync::{Mutex, mpsc, oneshot},
+    time::{Instant, timeout_at},
+};
+use tokio_util::task::TaskTracker;
+use triton_api::{UserId, VideoId};
+use triton_http::ApiError;
+use triton_metadata::{
+    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, RecordKey},
+    records::{HistoryRecord, PositionRecord},
+    store::Store,
+};
+
+use super::{POSITIONS_MAX, POSITIONS_READ_MAX, merged, surplus};
+
+/// The time between two commits, unless a batch is full sooner.
+const INTERVAL: Duration = Duration::from_millis(500);
+/// Each position may displace an old one.
+const BATCH_MAX: usize = CHANGE_OPS_MAX / 2;
+/// Further requests wait for a place.
+const QUEUED_MAX: usize = 4096;
+/// Players repeat the position when a paused viewer leaves. This is saved only once.
+const REPEATED_WITHIN: Duration = Duration::from_secs(60);
+
+pub(super) struct NewPosition {
+    pub(super) person: UserId,
+    pub(super) video: VideoId,
+    pub(super) position: PositionRecord,
+}
+
+type Queued = (NewPosition, oneshot::Sender<Result<(), ApiError>>);
+
+/// Cloning is cheap.
+#[derive(Clone)]
+pub(crate) struct PositionWriter {
+    queue: mpsc::Sender<Queued>,
+    /// One of the waiting requests has it, and works for all.
+    committer: Arc<Mutex<Committer>>,
+}
+
+struct Committer {
+    store: Store,
+    journal: Arc<dyn Journal>,
+    queue: mpsc::Receiver<Queued>,
+    due_at: Instant,
+    /// The person who was alone in the last batch. Nobody is worth waiting for if they are the next one, too.
+    only_person: Option<UserId>,
+}
+
+impl PositionWriter {
+    pub(crate) fn new(store: Store, journal: Arc<dyn Journal>) -> Self {
+        let (sender, queue) = mpsc::channel(QUEUED_MAX);
+        let committer = Committer { store, journal, queue, due_at: Instant::now(), only_person: None };
+        Self { queue: sender, committer: Arc::new(Mutex::new(committer)) }
+    }
+
+    /// # Cancel safety
+    /// A queued position is still committed, and so are the others of its batch.
+    pub(super) async fn save(&self, tasks: &TaskTracker, new: NewPosition) -> Result<(), ApiError> {
+        let (reply, mut outcome) = oneshot::channel();
+        self.queue.reserve().await.map_err(ApiError::internal)?.send((new, reply));
+        let committer = Arc::clone(&self.committer);
+        let task = tasks.spawn(async move {
+            loop {
+                // Cancel safe: the receiver is polled further, and the lock is no longer needed.
+                tokio::select! {
+                    biased;
+                    outcome = &mut outcome => return outcome.map_err(ApiError::internal)?,
+                    mut committer = committer.lock() => Box::pin(committer.answer_batch()).await,
+                }
+            }
+        });
+        task.await.map_err(ApiError::internal)?
+    }
+}
+
+impl Committer {
+    async fn answer_batch(&mut self) {
+        let (batch, mut replies): (Vec<_>, Vec<_>) = self.next_batch().await.into_iter().unzip();
+        let Some(first) = replies.pop() else { return };
+        let outcome = self.commit(&batch).await;
+        if outcome.is_err() {
+            // Otherwise, the queue would wait for one timeout of the journal after the other.
+            replies.extend(std::iter::from_fn(|| self.queue.try_recv().ok()).map(|(_, reply)| reply));
+        }
+        // Only one request logs the cause.
+        for reply in replies {
+            reply.send(outcome.as_ref().copied().map_err(|error| ApiError::new(error.kind(), error.detail()))).ok();
+        }
+        first.send(outcome).ok();
+    }
+
+    async fn next_batch(&mut self) -> Vec<Queued> {
+        let Ok(first) = self.queue.try_recv() else { return Vec::new() };
+        let person = first.0.person;
+        let due_at = if self.only_person == Some(person) { Instant::now() } else { self.due_at };
+        let mut batch = vec![first];
+        while batch.len() < BATCH_MAX
+            && let Ok(Some(next)) = timeout_at(due_at, self.queue.recv()).await
+        {
+            batch.push(next);
+        }
+        self.only_person = batch.iter().all(|(new, _)| new.person == person).then_some(person);
+        self.due_at = Instant::now() + INTERVAL;
+        batch
+    }
+
+    async fn commit(&self, batch: &[NewPosition]) -> Result<(), ApiError> {
+        let latest: BTreeMap<_, _> =
+            batch.iter().map(|new| (RecordKey::position(new.person, new.video), new)).collect();
+        let mut change = None::<Change>;
+        let mut displaced = BTreeSet::new();
+        for (key, new) in &latest {
+            let Some(videos) = self.displaced_by(new).await? else { continue };
+            change = Some(change.unwrap_or_default().put(key.clone(), Expect::Anything, &new.position)?);
+            displaced.extend(videos.into_iter().map(|video| RecordKey::position(new.person, video)));
+        }
+        let Some(mut change) = change else { return Ok(()) };
+        for key in displaced.into_iter().filter(|key| !latest.contains_key(key)).take(CHANGE_OPS_MAX - latest.len()) {
+            change = change.delete(key, Expect::Anything);
+        }
+        self.journal.commit(change).await?;
+        Ok(())
+    }
+
+    /// The videos to forget for a position. `None` if it is known already, or its person was removed while it waited.
+    async fn displaced_by(&self, new: &NewPosition) -> Result<Option<Vec<VideoId>>, ApiError> {
+        let NewPosition { person, video, position } = new;
+        if *person != UserId::LOCAL && self.store.get::<IgnoredAny>(&RecordKey::user(*person)).await?.is_none() {
+            return Ok(None);
+        }
+        let mut others =
+            merged(HistoryRecord::default(), self.store.unpacked_positions(*person, POSITIONS_READ_MAX).await?);
+        if let Some(at) = others.iter().position(|(id, _)| id == video) {
+            let (_, former) = others.remove(at);
+            let age = position.watched_at.duration_since(former.watched_at).unsigned_abs();
+            if former.position_ms == position.position_ms && age < REPEATED_WITHIN {
+                return Ok(None);
+            }
+        }
+        Ok(Some(surplus(&self.store, others.into_iter().map(|(id, _)| id).collect(), POSITIONS_MAX - 1).await?))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::future::join_all;
+    use triton_api::clock;
+    use triton_metadata::{journal::SqliteJournal, store::Durability};
+
+    use super::*;
+
+    async fn open(dir: &tempfile::TempDir) -> Store {
+        Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap()
+    }
+
+    /// Saves the positions 0, 1 and so on at once. Returns the number of acknowledged ones.
+    async fn save(store: &Store, person: UserId, videos: &[VideoId]) -> usize {
+        let writer = PositionWriter::new(store.clone(), Arc::new(SqliteJournal::new(store.clone())));
+        let tasks = TaskTracker::new();
+        let saves = videos.iter().zip(0..).map(|(&video, position_ms)| {
+            let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
+            writer.save(&tasks, NewPosition { person, video, position })
+        });
+        join_all(saves).await.into_iter().flatten().count()
+    }
+
+    #[tokio::test]
+    async fn hundred_positions_need_two_commits() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = open(&dir).await;
+        let videos: Vec<_> = (0..100).map(|_| VideoId::generate()).collect();
+        assert_eq!(save(&store, UserId::LOCAL, &videos).await, 100);
+        assert_eq!(store.unpacked_positions(UserId::LOCAL, 200).await.unwrap().len(), 100);
+        assert_eq!(store.revision().await.unwrap().get(), 2);
+    }
+
+    #[tokio::test]
+    async fn last_position_in_a_batch_wins() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = open(&dir).await;
+        assert_eq!(save(&store, UserId::LOCAL, &[VideoId::generate(); 3]).await, 3);
+        assert_eq!(store.unpacked_positions(UserId::LOCAL, 9).await.unwrap()[0].1.value.position_ms, 2);
+    }
+
+    #[tokio::test]
+    async fn failed_batch_is_not_acknowledged() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = open(&dir).await;
+        store.close().await;
+        assert_eq!(save(&store, UserId::LOCAL, &[VideoId::generate(); 3]).await, 0);
+    }
+
+    #[tokio::test]
+    async fn removed_person_gets_no_record() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = open(&dir).await;
+        save(&store, UserId::generate(), &[VideoId::generate()]).await;
+        assert_eq!(store.revision().await.unwrap().get(), 0);
+    }
+}
