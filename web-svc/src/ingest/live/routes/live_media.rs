@@ -20,6 +20,21 @@ use crate::{
 const PLAYLIST_FILE: &str = "index.m3u8";
 const WEBVTT_TYPE: &str = "text/vtt; charset=utf-8";
 
+pub(crate) async fn dash(
+    app: &App,
+    playable: &Playable,
+    broadcast: &BroadcastRecord,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let (manifest, hash) = app.live.audience(playable.id()).await.dash_manifest(app, broadcast).await;
+    let etag = immutable_content::etag(hash)?;
+    let meta = ContentMeta {
+        media_type: "application/dash+xml",
+        cache_control: playable.cache_control(Freshness::Revalidate),
+    };
+    Content { etag: &etag, len_bytes: manifest.len() as u64, meta }.answer_from(&manifest, headers)
+}
+
 pub(crate) async fn file(
     app: &App,
     playable: &Playable,

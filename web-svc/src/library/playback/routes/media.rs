@@ -64,8 +64,7 @@ pub(super) async fn dash(
     let is_open_player = uri.query() == Some(LiveFormat::DASH_QUERY);
     let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
     if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
-        let manifest = app.live.audience(playable.id()).await.dash_manifest(&app, broadcast).await;
-        return text(&playable, &headers, "application/dash+xml", manifest);
+        return live_media::dash(&app, &playable, broadcast, &headers).await;
     }
     let choice = if uri.query() == Some(WITH_LADDER_QUERY) { WhileEarly::Both } else { WhileEarly::Early };
     let (presentation, _) = presentation(&app, &playable, choice).await?;

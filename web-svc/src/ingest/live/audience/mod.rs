@@ -1,8 +1,14 @@
 //! Serves the viewers of one broadcast in this process: finds its newest segment, keeps its playlists and its poster, and counts them.
 //!
-//! Web services do not know each other, so each one asks the storage for the next segment when its viewers ask.
+//! Web services do not know each other, so each one asks the storage for the next segment.
 
-use std::{collections::BTreeMap, sync::Mutex, time::Duration};
+mod edge_follower;
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
 
 use bytes::Bytes;
 use tokio::time::{Instant, timeout};
@@ -14,11 +20,12 @@ use triton_media::{
 };
 use triton_metadata::records::BroadcastRecord;
 
+use self::edge_follower::{EdgeFollower, Newest};
 use super::{SLICE_BYTES_MAX, claim, read_place, run::lock};
 use crate::app::App;
 
-/// The time for which an answer of the storage serves all viewers.
-const EDGE_AGE_MAX: Duration = Duration::from_millis(100);
+/// A DASH manifest tells players the time, so it must not grow old while segments fail to arrive.
+const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
 const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
 /// The segments whose requests count as viewers.
@@ -27,6 +34,7 @@ const RECENT_TIME: Duration = Duration::from_secs(10);
 
 pub(crate) struct Audience {
     id: VideoId,
+    follower: EdgeFollower,
     state: tokio::sync::Mutex<State>,
     /// The latest attempt to make a poster, and its time.
     poster: tokio::sync::Mutex<Option<(Instant, Option<Bytes>)>>,
@@ -36,12 +44,17 @@ pub(crate) struct Audience {
 
 #[derive(Default)]
 struct State {
-    segments: u32,
-    checked_at: Option<Instant>,
-    /// The newest segment that a DASH player has asked about.
-    place: Place,
+    manifest: Option<Manifest>,
     /// By their kind and their form, each with the edge that it shows.
     playlists: BTreeMap<(TrackKind, PlaylistForm), (LiveEdge, Bytes)>,
+}
+
+struct Manifest {
+    /// The edge, and true if it is in a gap.
+    shown: (LiveEdge, bool),
+    built_at: Instant,
+    text: Bytes,
+    hash: blake3::Hash,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,20 +74,21 @@ pub(crate) enum PlaylistForm {
 impl Audience {
     pub(super) fn new(id: VideoId) -> Self {
         let (state, poster) = (tokio::sync::Mutex::default(), tokio::sync::Mutex::default());
-        Self { id, state, poster, requests: Mutex::default() }
+        Self { id, follower: EdgeFollower::default(), state, poster, requests: Mutex::default() }
     }
 
-    pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> String {
-        let Some(format) = &broadcast.format else { return String::new() };
+    /// The DASH manifest and its tag. It is built once per segment, however many viewers ask.
+    pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> (Bytes, blake3::Hash) {
+        let shown @ (edge, is_in_gap) = self.edge(app, broadcast).await;
         let mut state = self.state.lock().await;
-        let edge = self.edge(app, broadcast, &mut state).await;
-        if edge.since.is_some() && state.place.number != edge.segments {
-            let place = timeout(STORAGE_WAIT_MAX, read_place(app, self.id, broadcast, edge.segments)).await;
-            state.place = place.ok().and_then(Result::ok).unwrap_or(Place::of(edge.segments, &[]));
-        }
-        let is_in_gap = state.place.is_filler;
-        drop(state);
-        format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, clock::now())
+        state.manifest.take_if(|known| known.shown != shown || known.built_at.elapsed() > MANIFEST_AGE_MAX);
+        let manifest = state.manifest.get_or_insert_with(|| {
+            let write =
+                |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, clock::now());
+            let text = Bytes::from(broadcast.format.as_ref().map(write).unwrap_or_default());
+            Manifest { shown, built_at: Instant::now(), hash: blake3::hash(&text), text }
+        });
+        (manifest.text.clone(), manifest.hash)
     }
 
     /// Each form is built once per segment, however many viewers ask.
@@ -85,8 +99,8 @@ impl Audience {
         kind: TrackKind,
         form: PlaylistForm,
     ) -> (LiveEdge, Bytes) {
+        let (edge, _) = self.edge(app, broadcast).await;
         let mut state = self.state.lock().await;
-        let edge = self.edge(app, broadcast, &mut state).await;
         if let Some(known) = state.playlists.get(&(kind, form)).filter(|(shown, _)| *shown == edge) {
             return known.clone();
         }
@@ -100,7 +114,8 @@ impl Audience {
 
     /// The number of segments that viewers can get.
     pub(crate) async fn segments(&self, app: &App, broadcast: &BroadcastRecord) -> u32 {
-        self.edge(app, broadcast, &mut *self.state.lock().await).await.segments
+        let (edge, _) = self.edge(app, broadcast).await;
+        edge.segments
     }
 
     /// A recent frame as a JPEG picture.
@@ -143,19 +158,35 @@ impl Audience {
         requests.values().filter(|(_, since)| since.elapsed() < RECENT_TIME).map(|(count, _)| *count).max().unwrap_or(0)
     }
 
-    async fn edge(&self, app: &App, broadcast: &BroadcastRecord, state: &mut State) -> LiveEdge {
+    /// The edge, and true if its last segment is a filler.
+    async fn edge(&self, app: &App, broadcast: &BroadcastRecord) -> (LiveEdge, bool) {
+        let reached = broadcast.reached().segments;
         if broadcast.is_over() {
-            return LiveEdge { segments: broadcast.reached().segments, since: None };
+            return (LiveEdge { segments: reached, since: None }, false);
         }
-        state.segments = state.segments.max(broadcast.reached().segments);
-        if broadcast.stop.is_none() && state.checked_at.is_none_or(|at| at.elapsed() >= EDGE_AGE_MAX) {
-            // Without the storage, viewers get the segments that are known.
-            let counted = claim::count_segments(&app.ring, self.id, broadcast, &mut state.segments);
-            timeout(STORAGE_WAIT_MAX, counted).await.ok();
-            state.checked_at = Some(Instant::now());
-        }
-        LiveEdge { segments: state.segments, since: Some(broadcast.started_at) }
+        let id = self.id;
+        let new_look = || {
+            let app = Arc::new(app.clone());
+            move |last| look(Arc::clone(&app), id, last)
+        };
+        let newest = self.follower.newest(&app.tasks, &app.shutdown, new_look).await;
+        (LiveEdge { segments: newest.segments.max(reached), since: Some(broadcast.started_at) }, newest.is_filler)
     }
+}
+
+/// Without the storage, viewers get the segments that are known.
+async fn look(app: Arc<App>, id: VideoId, last: Newest) -> Newest {
+    let broadcast = app.store.media_state(id).await.ok().and_then(|state| state.broadcast);
+    let Some(broadcast) = broadcast.filter(|broadcast| !broadcast.is_over()) else { return last };
+    let mut segments = last.segments.max(broadcast.reached().segments);
+    if broadcast.stop.is_none() {
+        timeout(STORAGE_WAIT_MAX, claim::count_segments(&app.ring, id, &broadcast, &mut segments)).await.ok();
+    }
+    if segments == last.segments {
+        return last;
+    }
+    let place = timeout(STORAGE_WAIT_MAX, read_place(&app, id, &broadcast, segments)).await;
+    Newest { segments, is_filler: matches!(place, Ok(Ok(Place { is_filler: true, .. }))) }
 }
 
 /// RFC 1952, without a name or a time.
