@@ -33,6 +33,7 @@ struct Parts {
     cause: Option<Cause>,
     headers: HeaderMap,
     needs_code: bool,
+    busy: bool,
 }
 
 impl ApiError {
@@ -42,12 +43,19 @@ impl ApiError {
         if matches!(kind.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::TOO_MANY_REQUESTS) {
             headers.insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_SECONDS));
         }
-        Self(Box::new(Parts { kind, detail: detail.into(), cause: None, headers, needs_code: false }))
+        Self(Box::new(Parts { kind, detail: detail.into(), cause: None, headers, needs_code: false, busy: false }))
     }
 
     /// A 500, caused by a bug or a broken machine. The cause is only logged.
     pub fn internal(cause: impl Into<Cause>) -> Self {
         Self::new(ProblemType::Internal, "").with_cause(cause)
+    }
+
+    /// A 503 for a request that had no effect, because too many people ask at once.
+    pub fn busy(detail: impl Into<String>) -> Self {
+        let mut error = Self::new(ProblemType::Unavailable, detail);
+        error.0.busy = true;
+        error
     }
 
     /// Nothing exists at this URL.
@@ -110,8 +118,8 @@ impl From<Problem> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let Parts { kind, detail, cause, headers, needs_code } = *self.0;
-        let mut problem = Problem { needs_code, ..Problem::new(kind, &*detail) };
+        let Parts { kind, detail, cause, headers, needs_code, busy } = *self.0;
+        let mut problem = Problem { needs_code, busy, ..Problem::new(kind, &*detail) };
         if problem.status == StatusCode::INTERNAL_SERVER_ERROR.as_u16() {
             "The service failed. Try again. If it fails again, search its log for the request id."
                 .clone_into(&mut problem.detail);

@@ -2,12 +2,17 @@
 
 use std::{
     fmt,
+    future::ready,
+    sync::Arc,
     time::{Duration, Instant},
 };
 
 use moka::future::Cache;
+use tokio::sync::RwLock;
 use triton_api::{ProblemType, rest::account::folded_name};
 use triton_http::{ApiError, ClientAddress};
+
+use super::HASHES_MAX;
 
 /// The number of wrong passwords in a row, per user name and guesser.
 pub(crate) const WRONG_MAX: u32 = 10;
@@ -46,6 +51,8 @@ impl fmt::Display for Guesser {
 #[derive(Debug, Clone)]
 pub(crate) struct LoginLimits {
     wrong: Cache<(Option<String>, Guesser), u32>,
+    /// The last attempts before a limit run alone, so that parallel guesses cannot exceed it.
+    running: Arc<RwLock<()>>,
 }
 
 /// Forgets wrong passwords five minutes after the first one. Later attempts do not extend the wait.
@@ -59,7 +66,8 @@ impl<K, V> moka::Expiry<K, V> for SinceFirst {
 
 impl Default for LoginLimits {
     fn default() -> Self {
-        Self { wrong: Cache::builder().max_capacity(REMEMBERED_MAX).expire_after(SinceFirst).build() }
+        let wrong = Cache::builder().max_capacity(REMEMBERED_MAX).expire_after(SinceFirst).build();
+        Self { wrong, running: Arc::default() }
     }
 }
 
@@ -70,37 +78,42 @@ impl LoginLimits {
         if wrong.is_some_and(|count| count >= WRONG_MAX) { Err(too_many()) } else { Ok(()) }
     }
 
-    /// Counts an attempt as a wrong one until [`Self::clear`]. Returns an error if there were too many.
-    pub(crate) async fn count(&self, subject: &str, guesser: &Guesser) -> Result<(), ApiError> {
-        for (subject, max) in [(Some(folded_name(subject)), WRONG_MAX), (None, WRONG_PER_GUESSER_MAX)] {
-            let counted = self.wrong.entry((subject, guesser.clone())).and_upsert_with(|count| {
-                let before = count.map_or(0, moka::Entry::into_value);
-                std::future::ready(before.saturating_add(1).min(max + 1))
-            });
-            if counted.await.into_value() > max {
-                return Err(too_many());
-            }
+    /// The number of wrong passwords that are still allowed. Returns an error instead of 0.
+    pub(super) async fn attempts_left(&self, subject: &str, guesser: &Guesser) -> Result<u32, ApiError> {
+        let for_subject = self.wrong.get(&(Some(folded_name(subject)), guesser.clone())).await.unwrap_or(0);
+        let in_all = self.wrong.get(&(None, guesser.clone())).await.unwrap_or(0);
+        let left = WRONG_MAX.saturating_sub(for_subject).min(WRONG_PER_GUESSER_MAX.saturating_sub(in_all));
+        if left == 0 { Err(too_many()) } else { Ok(left) }
+    }
+
+    /// Runs `verify` if the limits allow it, and counts a wrong password. At most [`HASHES_MAX`] calls may run at once.
+    pub(super) async fn attempt(
+        self,
+        subject: String,
+        guesser: Guesser,
+        verify: impl Future<Output = Result<bool, ApiError>>,
+    ) -> Result<bool, ApiError> {
+        let beside_others = self.running.read().await;
+        if self.attempts_left(&subject, &guesser).await? as usize >= HASHES_MAX {
+            return Ok(self.count(&subject, &guesser, verify.await?).await);
         }
-        Ok(())
+        drop(beside_others);
+        let _alone = self.running.write().await;
+        self.attempts_left(&subject, &guesser).await?;
+        Ok(self.count(&subject, &guesser, verify.await?).await)
     }
 
-    /// Forgets the wrong passwords for a subject after the right one, and the attempt with the right one.
-    pub(crate) async fn clear(&self, subject: &str, guesser: &Guesser) {
-        self.wrong.invalidate(&(Some(folded_name(subject)), guesser.clone())).await;
-        self.subtract((None, guesser.clone())).await;
-    }
-
-    /// Takes back an attempt whose password could not be checked.
-    pub(crate) async fn uncount(&self, subject: &str, guesser: &Guesser) {
-        self.subtract((Some(folded_name(subject)), guesser.clone())).await;
-        self.subtract((None, guesser.clone())).await;
-    }
-
-    async fn subtract(&self, key: (Option<String>, Guesser)) {
-        let one_less = |count: Option<moka::Entry<_, u32>>| {
-            std::future::ready(count.map_or(0, moka::Entry::into_value).saturating_sub(1))
-        };
-        self.wrong.entry(key).and_upsert_with(one_less).await;
+    /// Returns `is_right`. The right password ends a row of wrong ones.
+    async fn count(&self, subject: &str, guesser: &Guesser, is_right: bool) -> bool {
+        let for_subject = (Some(folded_name(subject)), guesser.clone());
+        if is_right {
+            self.wrong.invalidate(&for_subject).await;
+            return true;
+        }
+        for key in [for_subject, (None, guesser.clone())] {
+            self.wrong.entry(key).and_upsert_with(|count| ready(count.map_or(0, moka::Entry::into_value) + 1)).await;
+        }
+        false
     }
 }
 
@@ -113,33 +126,67 @@ pub(crate) fn too_many() -> ApiError {
 
 #[cfg(test)]
 mod tests {
+    use tokio::task::yield_now;
+
     use super::*;
+
+    fn network(address: &str) -> Guesser {
+        ClientAddress::new(address.parse().unwrap()).into()
+    }
+
+    fn school() -> Guesser {
+        network("203.0.113.5")
+    }
+
+    async fn is_checked(limits: &LoginLimits, name: &str, guesser: Guesser, is_right: bool) -> bool {
+        let verify = async {
+            yield_now().await;
+            Ok(is_right)
+        };
+        limits.clone().attempt(name.to_owned(), guesser, verify).await.is_ok()
+    }
+
+    async fn after_nine_wrong() -> LoginLimits {
+        let limits = LoginLimits::default();
+        for _ in 0..9 {
+            assert!(is_checked(&limits, "anna", school(), false).await);
+        }
+        limits
+    }
 
     #[tokio::test]
     async fn eleventh_wrong_password_in_a_row_is_refused() {
-        let limits = LoginLimits::default();
-        let network = |address: &str| Guesser::from(ClientAddress::new(address.parse().unwrap()));
-        let client = &network("203.0.113.5");
-        for _ in 0..9 {
-            limits.count("anna", client).await.unwrap();
-        }
-        limits.clear("anna", client).await;
+        let limits = after_nine_wrong().await;
+        assert!(is_checked(&limits, "anna", school(), true).await);
         for _ in 0..10 {
-            limits.count(" Anna", client).await.unwrap();
+            assert!(is_checked(&limits, " Anna", school(), false).await);
         }
-        assert_eq!(limits.count("anna", client).await.unwrap_err().kind(), ProblemType::TooManyRequests);
-        assert!(limits.count("ben", client).await.is_ok());
-        assert!(limits.count("anna", &network("203.0.113.6")).await.is_ok());
+        assert!(!is_checked(&limits, "anna", school(), false).await);
+        assert!(is_checked(&limits, "ben", school(), false).await);
+        assert!(is_checked(&limits, "anna", network("203.0.113.6"), false).await);
+    }
+
+    #[tokio::test]
+    async fn parallel_guesses_do_not_exceed_the_limit() {
+        let limits = after_nine_wrong().await;
+        let guess = || is_checked(&limits, "anna", school(), false);
+        assert_eq!(tokio::join!(guess(), guess()), (true, false));
+    }
+
+    #[tokio::test]
+    async fn parallel_right_passwords_do_not_count() {
+        let limits = after_nine_wrong().await;
+        let sign_in = || is_checked(&limits, "anna", school(), true);
+        assert_eq!(tokio::join!(sign_in(), sign_in()), (true, true));
     }
 
     #[tokio::test]
     async fn known_browser_may_go_on_after_others_at_its_address_have_guessed() {
         let limits = LoginLimits::default();
-        let school = Guesser::from(ClientAddress::new("203.0.113.5".parse().unwrap()));
         for number in 0..100 {
-            limits.count(&format!("invented {number}"), &school).await.unwrap();
+            assert!(is_checked(&limits, &format!("invented {number}"), school(), false).await);
         }
-        assert!(limits.count("anna", &school).await.is_err());
-        assert!(limits.count("anna", &Guesser::KnownBrowser("x".to_owned())).await.is_ok());
+        assert!(!is_checked(&limits, "anna", school(), true).await);
+        assert!(is_checked(&limits, "anna", Guesser::KnownBrowser("x".to_owned()), true).await);
     }
 }

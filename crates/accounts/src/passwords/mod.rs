@@ -12,7 +12,11 @@ use argon2::{
     password_hash::{self, phc::PasswordHash},
 };
 use http::HeaderMap;
-use tokio::{sync::Semaphore, task::spawn_blocking, time::timeout};
+use tokio::{
+    sync::{Semaphore, SemaphorePermit},
+    task::spawn_blocking,
+    time::timeout,
+};
 use triton_api::{
     ProblemType,
     rest::account::{PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN},
@@ -52,18 +56,19 @@ impl Accounts {
     ) -> Result<bool, ApiError> {
         let guesser = &guesser.into();
         self.check_guesses(subject, guesser).await?;
-        // Count the attempt before the slow check, so that parallel guesses cannot exceed the limit.
-        self.login_limits().count(subject, guesser).await?;
-        let is_right = match verify(password, stored).await {
-            Ok(is_right) => is_right,
-            Err(error) => {
-                self.login_limits().uncount(subject, guesser).await;
-                return Err(error);
-            }
-        };
-        if is_right {
-            self.login_limits().clear(subject, guesser).await;
-        }
+        self.login_limits().attempts_left(subject, guesser).await?;
+        let permit = wait_for(&PERMITS).await?;
+        let attempt = self.login_limits().clone().attempt(
+            subject.to_owned(),
+            guesser.clone(),
+            verify(password.to_owned(), stored),
+        );
+        // The attempt counts, and keeps its permit, even if the client disconnects.
+        let attempt = tokio::spawn(async move {
+            let _permit = permit;
+            attempt.await
+        });
+        let is_right = attempt.await.map_err(ApiError::internal)??;
         match WrongPasswords::of(self, subject, guesser) {
             Some(shared) if is_right => shared.clear().await?,
             Some(shared) => shared.add().await,
@@ -124,16 +129,19 @@ async fn hash_unchecked(password: &str) -> Result<String, ApiError> {
 
 async fn hash_with(permits: &Semaphore, password: &str) -> Result<String, ApiError> {
     let password = password.to_owned();
-    run(permits, move || hash_now(&password)).await?.map_err(|error| ApiError::internal(error.to_string()))
+    let _permit = wait_for(permits).await?;
+    let hash = spawn_blocking(move || hash_now(&password)).await.map_err(ApiError::internal)?;
+    hash.map_err(|error| ApiError::internal(error.to_string()))
 }
 
 /// Returns true if the password matches the stored hash. Without a hash, this takes just as long and returns false.
-async fn verify(password: &str, stored: Option<String>) -> Result<bool, ApiError> {
-    let forms = forms(password);
+/// The caller has one of the [`PERMITS`].
+async fn verify(password: String, stored: Option<String>) -> Result<bool, ApiError> {
+    let forms = forms(&password);
     if forms.is_empty() {
         return Ok(false);
     }
-    run(&PERMITS, move || {
+    spawn_blocking(move || {
         let is_known = stored.is_some();
         let Some(hash) = stored.or_else(|| UNKNOWN.clone()) else { return false };
         let Ok(hash) = PasswordHash::new(&hash) else { return false };
@@ -141,6 +149,7 @@ async fn verify(password: &str, stored: Option<String>) -> Result<bool, ApiError
         is_known && is_right
     })
     .await
+    .map_err(ApiError::internal)
 }
 
 /// The forms in which a password may have been stored: as typed, composed and decomposed. Some devices send `ü` as one
@@ -161,13 +170,12 @@ fn hash_now(password: &str) -> password_hash::Result<String> {
     Ok(Argon2::default().hash_password(password.as_bytes())?.to_string())
 }
 
-async fn run<T: Send + 'static>(permits: &Semaphore, work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
-    let Ok(Ok(_permit)) = timeout(WAIT_MAX, permits.acquire()).await else { return Err(busy()) };
-    spawn_blocking(work).await.map_err(ApiError::internal)
+async fn wait_for(permits: &Semaphore) -> Result<SemaphorePermit<'_>, ApiError> {
+    timeout(WAIT_MAX, permits.acquire()).await.ok().and_then(Result::ok).ok_or_else(busy)
 }
 
 fn busy() -> ApiError {
-    ApiError::new(ProblemType::Unavailable, "Too many passwords are being checked at once. Try again in a moment.")
+    ApiError::busy("Too many passwords are being checked at once. Try again in a moment.")
 }
 
 #[cfg(test)]
@@ -175,6 +183,11 @@ mod tests {
     use tokio::task::{JoinSet, yield_now};
 
     use super::*;
+
+    async fn verify(password: &str, stored: Option<String>) -> Result<bool, ApiError> {
+        let _permit = wait_for(&PERMITS).await?;
+        super::verify(password.to_owned(), stored).await
+    }
 
     #[tokio::test]
     async fn only_the_right_password_is_accepted() {

@@ -168,6 +168,9 @@ pub struct Problem {
     /// wrong ones.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_code: bool,
+    /// True if nothing is broken, but too many people ask at once. The request had no effect, so repeat it after `Retry-After`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub busy: bool,
 }
 
 impl Problem {
@@ -180,6 +183,7 @@ impl Problem {
             detail: detail.into(),
             instance: None,
             needs_code: false,
+            busy: false,
         }
     }
 

@@ -47,6 +47,7 @@ export function parseProblem(status: number, contentType: string | null, body: s
       detail: field('detail'),
       instance: field('instance'),
       needs_code: 'needs_code' in value && value.needs_code === true,
+      busy: 'busy' in value && value.busy === true,
     };
   } catch {
     return fallback;

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { changeUser, endSession, getSession, listUsers } from '../../src/api/accounts';
+import { changeUser, endSession, getSession, listUsers, signIn } from '../../src/api/accounts';
 import { isAborted, whenSignedOut } from '../../src/api/client';
 import { listComments } from '../../src/api/comments';
 import { api } from '../../src/api/operations';
@@ -71,4 +71,20 @@ it('an unchanged discussion is not loaded again', async () => {
   await listComments('video', {});
   vi.stubGlobal('fetch', async ({ headers }) => new Response(null, { status: headers.get('if-none-match') === '"1"' ? 304 : 500 }));
   expect(await listComments('video', {})).toEqual(page);
+});
+
+it('a sign-in is repeated while the server is busy', async () => {
+  const refusals = [Response.json({ busy: true }, { status: 503 })];
+  vi.stubGlobal('setTimeout', (action) => action());
+  vi.stubGlobal('fetch', async (prepared) => {
+    const { name } = await prepared.json();
+    return refusals.pop() ?? Response.json({ user: { name } });
+  });
+  expect(await signIn('ada', 'secret')).toEqual({ user: { name: 'ada' } });
+});
+
+it('a sign-in is not repeated if the server is broken', async () => {
+  const requests = answerWith({}, 503);
+  await expect(signIn('ada', 'secret')).rejects.toBeInstanceOf(RequestFailed);
+  expect(requests).toHaveLength(1);
 });
