@@ -5,8 +5,9 @@ use std::{sync::LazyLock, time::Duration};
 use moka::future::Cache;
 use triton_api::LinkId;
 use triton_http::{ApiError, ClientAddress};
+use unicode_normalization::UnicodeNormalization as _;
 
-use super::{check_length, hash_unchecked, login_limits::Guesser};
+use super::{check_length, hash_unchecked, login_limits::Guesser, wrong_passwords::WrongPasswords};
 use crate::Accounts;
 
 /// The time for which a right password is not checked again. It is short, because only a check resets the number of
@@ -17,7 +18,7 @@ const REMEMBERED_MAX: u64 = 10_000;
 
 /// The right passwords that clients have just sent, as fast hashes. While a video is being processed, the pages of
 /// guests send theirs every few seconds, and the slow hashes would delay everybody who signs in.
-static REMEMBERED: LazyLock<Cache<blake3::Hash, ()>> =
+static REMEMBERED: LazyLock<Cache<blake3::Hash, blake3::Hash>> =
     LazyLock::new(|| Cache::builder().max_capacity(REMEMBERED_MAX).time_to_live(MEMORY).build());
 
 impl Accounts {
@@ -38,13 +39,20 @@ impl Accounts {
         let (subject, guesser) = (link.to_string(), Guesser::from(client));
         // Check the limits first. Otherwise, a client that is locked out could still guess a remembered password.
         self.check_guesses(&subject, &guesser).await?;
-        let remembered = blake3::hash(format!("{client}\n{stored}\n{password}").as_bytes());
-        if REMEMBERED.contains_key(&remembered) {
-            return Ok(true);
+        let key = blake3::hash(format!("{client}\n{stored}").as_bytes());
+        let typed = blake3::keyed_hash(key.as_bytes(), password.nfc().collect::<String>().as_bytes());
+        if let Some(right) = REMEMBERED.get(&key).await {
+            // A wait for the slow hash would show that a guess is wrong before it counts.
+            let is_right = typed == right;
+            self.login_limits().quick_attempt(&subject, &guesser, is_right).await?;
+            if !is_right && let Some(shared) = WrongPasswords::of(self, &subject, &guesser) {
+                shared.add().await;
+            }
+            return Ok(is_right);
         }
         let is_right = self.check_password(&subject, guesser, password, Some(stored.to_owned())).await?;
         if is_right {
-            REMEMBERED.insert(remembered, ()).await;
+            REMEMBERED.insert(key, typed).await;
         }
         Ok(is_right)
     }
@@ -99,6 +107,7 @@ mod tests {
         let check = async |password: &str| accounts.check_link_password(link, client, password, &stored).await;
 
         assert!(check("piano").await.unwrap());
+        let _all_permits = PERMITS.acquire_many(u32::try_from(HASHES_MAX).unwrap()).await.unwrap();
         for _ in 0..WRONG_MAX {
             assert!(!check("violin").await.unwrap());
         }

@@ -88,19 +88,30 @@ impl LoginLimits {
 
     /// Runs `verify` if the limits allow it, and counts a wrong password. At most [`HASHES_MAX`] calls may run at once.
     pub(super) async fn attempt(
-        self,
-        subject: String,
-        guesser: Guesser,
+        &self,
+        subject: &str,
+        guesser: &Guesser,
         verify: impl Future<Output = Result<bool, ApiError>>,
     ) -> Result<bool, ApiError> {
         let beside_others = self.running.read().await;
-        if self.attempts_left(&subject, &guesser).await? as usize >= HASHES_MAX {
-            return Ok(self.count(&subject, &guesser, verify.await?).await);
+        if self.attempts_left(subject, guesser).await? as usize >= HASHES_MAX {
+            return Ok(self.count(subject, guesser, verify.await?).await);
         }
         drop(beside_others);
         let _alone = self.running.write().await;
-        self.attempts_left(&subject, &guesser).await?;
-        Ok(self.count(&subject, &guesser, verify.await?).await)
+        self.attempts_left(subject, guesser).await?;
+        Ok(self.count(subject, guesser, verify.await?).await)
+    }
+
+    /// Like [`Self::attempt`], for a result that needed no hash. Any number of calls may run at once. Pages repeat the right
+    /// password every few seconds, so it ends no row of wrong ones here.
+    pub(super) async fn quick_attempt(&self, subject: &str, guesser: &Guesser, is_right: bool) -> Result<(), ApiError> {
+        let _alone = self.running.write().await;
+        self.attempts_left(subject, guesser).await?;
+        if !is_right {
+            self.count(subject, guesser, false).await;
+        }
+        Ok(())
     }
 
     /// Returns `is_right`. The right password ends a row of wrong ones.
@@ -143,7 +154,7 @@ mod tests {
             yield_now().await;
             Ok(is_right)
         };
-        limits.clone().attempt(name.to_owned(), guesser, verify).await.is_ok()
+        limits.attempt(name, &guesser, verify).await.is_ok()
     }
 
     async fn after_nine_wrong() -> LoginLimits {

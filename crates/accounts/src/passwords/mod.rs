@@ -54,27 +54,25 @@ impl Accounts {
         password: &str,
         stored: Option<String>,
     ) -> Result<bool, ApiError> {
-        let guesser = &guesser.into();
-        self.check_guesses(subject, guesser).await?;
-        self.login_limits().attempts_left(subject, guesser).await?;
+        let guesser = guesser.into();
+        self.check_guesses(subject, &guesser).await?;
+        self.login_limits().attempts_left(subject, &guesser).await?;
         let permit = wait_for(&PERMITS).await?;
-        let attempt = self.login_limits().clone().attempt(
-            subject.to_owned(),
-            guesser.clone(),
-            verify(password.to_owned(), stored),
-        );
+        let accounts = self.clone();
+        let subject = subject.to_owned();
+        let verification = verify(password.to_owned(), stored);
         // The attempt counts, and keeps its permit, even if the client disconnects.
         let attempt = tokio::spawn(async move {
-            let _permit = permit;
-            attempt.await
+            let is_right = accounts.login_limits().attempt(&subject, &guesser, verification).await?;
+            drop(permit);
+            match WrongPasswords::of(&accounts, &subject, &guesser) {
+                Some(shared) if is_right => shared.clear().await?,
+                Some(shared) => shared.add().await,
+                None => {}
+            }
+            Ok(is_right)
         });
-        let is_right = attempt.await.map_err(ApiError::internal)??;
-        match WrongPasswords::of(self, subject, guesser) {
-            Some(shared) if is_right => shared.clear().await?,
-            Some(shared) => shared.add().await,
-            None => {}
-        }
-        Ok(is_right)
+        attempt.await.map_err(ApiError::internal)?
     }
 
     /// Checks the password of a person who is signed in, before a change that an open browser alone must not make.
