@@ -113,6 +113,8 @@ pub(crate) async fn with_added(
 
 /// Removes a video from a person's history.
 pub(crate) async fn forget(app: &App, person: UserId, video: VideoId) -> Result<(), ApiError> {
+    // A waiting position would bring the video back.
+    app.position_writer.flush().await;
     let (key, history_key) = (RecordKey::position(person, video), RecordKey::history(person));
     decide(&*app.journal, || async {
         let unpacked = app.store.get::<serde::de::IgnoredAny>(&key).await?;

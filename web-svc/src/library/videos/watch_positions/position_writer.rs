@@ -26,7 +26,7 @@ use super::{POSITIONS_MAX, POSITIONS_READ_MAX, merged, surplus};
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Each position may displace an old one.
 const BATCH_MAX: usize = CHANGE_OPS_MAX / 2;
-/// Further requests wait for a place.
+/// Further requests wait until the queue is shorter.
 const QUEUED_MAX: usize = 4096;
 /// Players repeat the position when a paused viewer leaves. This is saved only once.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
@@ -43,7 +43,7 @@ type Queued = (NewPosition, oneshot::Sender<Result<(), ApiError>>);
 #[derive(Clone)]
 pub(crate) struct PositionWriter {
     queue: mpsc::Sender<Queued>,
-    /// One of the waiting requests has it, and works for all.
+    /// The request that holds the lock commits for all waiting ones.
     committer: Arc<Mutex<Committer>>,
 }
 
@@ -52,7 +52,7 @@ struct Committer {
     journal: Arc<dyn Journal>,
     queue: mpsc::Receiver<Queued>,
     due_at: Instant,
-    /// The person who was alone in the last batch. Nobody is worth waiting for if they are the next one, too.
+    /// The person who was alone in the last batch. A single viewer does not wait for others.
     only_person: Option<UserId>,
 }
 
@@ -61,6 +61,11 @@ impl PositionWriter {
         let (sender, queue) = mpsc::channel(QUEUED_MAX);
         let committer = Committer { store, journal, queue, due_at: Instant::now(), only_person: None };
         Self { queue: sender, committer: Arc::new(Mutex::new(committer)) }
+    }
+
+    /// Waits for the requests that are queued for the lock.
+    pub(super) async fn flush(&self) {
+        drop(self.committer.lock().await);
     }
 
     /// # Cancel safety
