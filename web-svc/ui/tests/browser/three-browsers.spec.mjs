@@ -59,7 +59,7 @@ async function signIn({ installation, visitor }) {
 }
 
 async function upload(site) {
-  await site.visitor.chooseFile('//input[@aria-label="Video files"]', prepared('long.mp4'));
+  await site.visitor.chooseFile('//input[@aria-label="Video files"]', prepared('smooth.mp4'));
   await site.visitor.find('//li[@data-stage="received"]');
   const id = await site.visitor.driver.evaluate(() => document.querySelector('li[data-stage]').dataset.video);
   site.video = `videos/${id}`;
