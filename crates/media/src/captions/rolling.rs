@@ -26,8 +26,8 @@ pub struct RollingCaptions {
 }
 
 impl RollingCaptions {
-    /// A segment without a cue.
-    pub const EMPTY: &str = "WEBVTT\n";
+    /// A segment without a cue. Apple's players need the map, and the empty line after it.
+    pub const EMPTY: &str = "WEBVTT\nX-TIMESTAMP-MAP=MPEGTS:0,LOCAL:00:00:00.000\n\n";
 
     /// Each word begins with a space if its script has spaces.
     pub fn add(&mut self, words: Vec<String>) {
@@ -48,7 +48,8 @@ impl RollingCaptions {
         match text.trim() {
             "" => Self::EMPTY.to_owned(),
             text => format!(
-                "WEBVTT\n\n{} {ARROW} {}\n{}\n",
+                "{}{} {ARROW} {}\n{}\n",
+                Self::EMPTY,
                 CueTime(time_ms.start),
                 CueTime(time_ms.end),
                 partial_escape(text)
@@ -84,7 +85,7 @@ mod tests {
     }
 
     fn lines(captions: &mut RollingCaptions) -> Vec<String> {
-        captions.next_segment(0..1000).lines().skip(3).map(str::to_owned).collect()
+        captions.next_segment(0..1000).lines().skip(4).map(str::to_owned).collect()
     }
 
     #[test]
@@ -106,6 +107,9 @@ mod tests {
     #[test]
     fn words_stay_text() {
         let file = saying("<b> a\n\nb -->").next_segment(2133..3200);
-        assert_eq!(file, "WEBVTT\n\n00:00:02.133 --> 00:00:03.200\n&lt;b&gt; a  b --&gt;\n");
+        assert_eq!(
+            file.strip_prefix(RollingCaptions::EMPTY),
+            Some("00:00:02.133 --> 00:00:03.200\n&lt;b&gt; a  b --&gt;\n")
+        );
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use triton_api::Generation;
 
 use super::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition};
@@ -20,8 +20,8 @@ const DELTA_SEGMENTS: u32 = 16;
 pub struct LiveEdge {
     /// The number of complete segments.
     pub segments: u32,
-    /// The time at which it began. `None` after its end.
-    pub since: Option<Timestamp>,
+    pub started_at: Timestamp,
+    pub is_over: bool,
 }
 
 impl LiveFormat {
@@ -62,7 +62,7 @@ impl LiveFormat {
 
     /// The MPEG-DASH manifest. `is_in_gap` is true if the last segment is a filler.
     pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, is_in_gap: bool, now: Timestamp) -> String {
-        let growth = edge.since.map_or(Growth::Complete, |since| Growth::Growing { since, now });
+        let growth = if edge.is_over { Growth::Complete } else { Growth::Growing { since: edge.started_at, now } };
         Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments, is_in_gap)
     }
 
@@ -77,7 +77,7 @@ impl LiveFormat {
     }
 
     fn playlist(&self, edge: LiveEdge, is_delta: bool, map: &str, file: fn(u32) -> String) -> String {
-        let skipped = if is_delta && edge.since.is_some() { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
+        let skipped = if is_delta && !edge.is_over { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
         let mut text = format!(
             "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-SKIP-UNTIL=12\n\
              #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n{map}",
@@ -86,10 +86,14 @@ impl LiveFormat {
         if skipped > 0 {
             writeln!(text, "#EXT-X-SKIP:SKIPPED-SEGMENTS={skipped}").ok();
         }
+        // Apple's players align the renditions and the captions by this time.
+        if let Ok(first_at) = edge.started_at.checked_add(SignedDuration::from_secs_f64(self.seconds(skipped))) {
+            writeln!(text, "#EXT-X-PROGRAM-DATE-TIME:{first_at:.3}").ok();
+        }
         let duration = format!("#EXTINF:{:.6},\n", self.seconds(1));
         for number in skipped + 1..=edge.segments {
             writeln!(text, "{duration}{}", file(number)).ok();
         }
-        text + if edge.since.is_some() { "" } else { "#EXT-X-ENDLIST\n" }
+        text + if edge.is_over { "#EXT-X-ENDLIST\n" } else { "" }
     }
 }

@@ -80,6 +80,9 @@ impl Presentation {
             uri: Some(format!("{}/{}/index.m3u8", self.generation, LiveFormat::CAPTIONS)),
             group_id: GROUP.to_owned(),
             name: "Live captions".to_owned(),
+            // Players read this playlist once, often before anybody has spoken.
+            language: Some("und".to_owned()),
+            characteristics: Some(ACCESSIBLE.to_owned()),
             autoselect: true,
             ..AlternativeMedia::default()
         });
@@ -125,6 +128,13 @@ mod tests {
         assert_eq!(lines("#EXT-X-STREAM-INF").len(), lines("SUBTITLES=\"captions\"").len());
         insta::assert_snapshot!(lines("TYPE=SUBTITLES").join("\n"));
         assert!(!example(Growth::Complete).hls_master().contains("SUBTITLES"));
+    }
+
+    #[test]
+    fn live_captions_are_marked_for_deaf_viewers() {
+        let playlist = Presentation { has_live_captions: true, ..example(Growth::Complete) }.hls_master();
+        let line = playlist.lines().find(|line| line.contains("Live captions")).unwrap();
+        assert!(line.contains(r#"LANGUAGE="und""#) && line.contains(ACCESSIBLE), "{line}");
     }
 
     #[test]

@@ -12,6 +12,8 @@ use super::{
 };
 use crate::support::{backups::walk, callers::People, room::Room};
 
+const SILENCE: &str = "WEBVTT\nX-TIMESTAMP-MAP=MPEGTS:0,LOCAL:00:00:00.000\n\n";
+
 /// A clip for RTMP in which a synthetic voice reads [`SHORT_TEXT`].
 pub(super) fn lecture(room: &Room) -> PathBuf {
     let clip = room.file("flv");
@@ -60,7 +62,7 @@ async fn broadcast_has_captions_until_a_cut_removes_its_live_generation() {
     assert_eq!(room.text(&for_page).await, room.text(&segment).await);
 
     owner.send(Method::PATCH, &format!("{path}/live"), json!({"live_captions": false}), 200).await;
-    assert_eq!(room.text(&segment).await, "WEBVTT\n");
+    assert_eq!(room.text(&segment).await, SILENCE);
     assert!(owner.json(&path).await["playback"]["live_captions"].is_null());
 
     room.end(&path).await;
@@ -108,7 +110,8 @@ async fn owner_learns_that_speech_recognition_is_off_and_players_get_empty_segme
     );
     room.wait(&status, |status| status["problems"].to_string().contains("no-captions")).await;
     let folder = room.folder(&video, "captions").await;
-    assert_eq!(room.text(&format!("{folder}seg-00001.vtt")).await, "WEBVTT\n");
+    assert_eq!(room.text(&format!("{folder}seg-00001.vtt")).await, SILENCE);
+    assert!(room.text(&format!("{folder}index.m3u8")).await.contains("#EXT-X-PROGRAM-DATE-TIME:2"));
     assert_eq!(room.owner.get(&format!("{folder}seg-09999.vtt")).await.0, 404);
     room.end(&path).await;
     room.owner.send(Method::PATCH, &status, json!({"live_captions": false}), 409).await;

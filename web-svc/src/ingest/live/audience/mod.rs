@@ -161,8 +161,9 @@ impl Audience {
     /// The edge, and true if its last segment is a filler.
     async fn edge(&self, app: &App, broadcast: &BroadcastRecord) -> (LiveEdge, bool) {
         let reached = broadcast.reached().segments;
+        let started_at = broadcast.started_at;
         if broadcast.is_over() {
-            return (LiveEdge { segments: reached, since: None }, false);
+            return (LiveEdge { segments: reached, started_at, is_over: true }, false);
         }
         let id = self.id;
         let new_look = || {
@@ -170,7 +171,7 @@ impl Audience {
             move |last| look(Arc::clone(&app), id, last)
         };
         let newest = self.follower.newest(&app.tasks, &app.shutdown, new_look).await;
-        (LiveEdge { segments: newest.segments.max(reached), since: Some(broadcast.started_at) }, newest.is_filler)
+        (LiveEdge { segments: newest.segments.max(reached), started_at, is_over: false }, newest.is_filler)
     }
 }
 

@@ -108,7 +108,7 @@ async fn playlist(
         PlaylistForm::Whole
     };
     let (edge, playlist) = app.live.audience(playable.id()).await.playlist(app, broadcast, kind, form).await;
-    let etag = immutable_content::etag(format_args!("{form:?}-{}-{}", edge.segments, edge.since.is_some()))?;
+    let etag = immutable_content::etag(format_args!("{form:?}-{}-{}", edge.segments, !edge.is_over))?;
     let cache_control = playable.cache_control(Freshness::Revalidate);
     let meta = ContentMeta { media_type: "application/vnd.apple.mpegurl", cache_control };
     let mut answer = Content { etag: &etag, len_bytes: playlist.len() as u64, meta }.answer_from(&playlist, headers)?;
