@@ -14,7 +14,10 @@ use axum::{
 };
 use http::{
     Extensions, HeaderMap, HeaderValue, StatusCode, Version,
-    header::{ACCEPT_ENCODING, AUTHORIZATION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE, X_CONTENT_TYPE_OPTIONS},
+    header::{
+        ACCEPT_ENCODING, AUTHORIZATION, CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE,
+        X_CONTENT_TYPE_OPTIONS,
+    },
 };
 use tower_http::{
     catch_panic::CatchPanicLayer,
@@ -64,22 +67,32 @@ pub fn layers(router: Router, service: &'static str) -> Router {
 /// notice.
 ///
 /// Responses to people who are signed in contain secret addresses, next to titles that somebody else may have chosen.
-/// Their compressed length would reveal the secrets (BREACH, CVE-2013-3587).
+/// Their compressed length would reveal the secrets (BREACH, CVE-2013-3587). So they also ask proxies not to compress them.
 pub fn compress_json<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Router<S> {
     router
         .route_layer(CompressionLayer::new().compress_when(SizeAbove::new(COMPRESSED_BYTES_MIN).and(is_json)))
-        .route_layer(middleware::map_request(refuse_compression_for_people))
+        .route_layer(middleware::from_fn(refuse_compression_for_people))
 }
 
-async fn refuse_compression_for_people(mut request: Request) -> Request {
+async fn refuse_compression_for_people(mut request: Request, next: Next) -> Response {
     let headers = request.headers_mut();
-    if headers.contains_key(COOKIE) || headers.contains_key(AUTHORIZATION) {
+    let is_personal = headers.contains_key(COOKIE) || headers.contains_key(AUTHORIZATION);
+    if is_personal {
         headers.remove(ACCEPT_ENCODING);
     }
-    request
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    if is_personal && has_json(headers) && headers.get(CACHE_CONTROL).is_some_and(|value| value == "no-store") {
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store, no-transform"));
+    }
+    response
 }
 
 fn is_json(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) -> bool {
+    has_json(headers)
+}
+
+fn has_json(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_TYPE).is_some_and(|kind| kind == "application/json")
 }
 

@@ -21,6 +21,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
     let at = |route: &str| format!("{prefix}{}", route.replace("{id}", &record.id.to_string()));
     Video {
         id: record.id,
+        etag: None,
         title: record.title.clone(),
         description: record.description.clone(),
         state: record.state,

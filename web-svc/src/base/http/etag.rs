@@ -16,7 +16,11 @@ use triton_metadata::journal::Revision;
 
 /// The strong tag of a record: the revision of its last change.
 fn tag(revision: Revision) -> ETag {
-    format!("\"{revision}\"").parse().expect("a number in quotes is a tag")
+    quoted(revision).parse().expect("a number in quotes is a tag")
+}
+
+fn quoted(revision: Revision) -> String {
+    format!("\"{revision}\"")
 }
 
 /// A video with the tag of its record. Clients can send the tag in `If-Match` with a later change.
@@ -27,7 +31,8 @@ pub(crate) struct Tagged {
 
 impl IntoResponse for Tagged {
     fn into_response(self) -> Response {
-        (TypedHeader(tag(self.revision)), Json(self.video)).into_response()
+        let video = Video { etag: Some(quoted(self.revision)), ..self.video };
+        (TypedHeader(tag(self.revision)), Json(video)).into_response()
     }
 }
 

@@ -79,7 +79,9 @@ export function announce(video: Video): void {
 }
 
 async function tagged(response: Response): Promise<TaggedVideo> {
-  return { video: (await response.json()) as Video, tag: response.headers.get('etag') };
+  const video = (await response.json()) as Video;
+  // A proxy that compresses changes the header, but an older web service sends nothing else.
+  return { video, tag: video.etag ?? response.headers.get('etag') };
 }
 
 /** The server waits five minutes for a picture, and needs up to 45 seconds for it. */

@@ -166,11 +166,11 @@ fn answer(
         // The value `*` would allow all websites, but not the pages in apps.
         None => CONTENT_SECURITY_POLICY.to_owned(),
     };
-    let etag = format!("\"{}\"", hex::encode(hash));
+    let hash = hex::encode(hash);
     // The file names of assets contain their hash.
     let cache = if file.starts_with("assets/") { IMMUTABLE } else { "no-cache" };
     let headers = [
-        (header::ETAG, etag.clone()),
+        (header::ETAG, format!("\"{hash}\"")),
         (header::CACHE_CONTROL, cache.to_owned()),
         (header::CONTENT_SECURITY_POLICY, policy),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff".to_owned()),
@@ -178,7 +178,8 @@ fn answer(
         // WordPress puts players into a sandboxed frame. For browsers, the player's files then belong to another site.
         (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*".to_owned()),
     ];
-    if request.get(header::IF_NONE_MATCH).is_some_and(|tag| tag.as_bytes() == etag.as_bytes()) {
+    // A proxy that compresses makes the tag weak, or adds a suffix.
+    if request.get(header::IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()).is_some_and(|tags| tags.contains(&hash)) {
         return (StatusCode::NOT_MODIFIED, headers).into_response();
     }
     let media_type = mime_guess::from_path(file).first_or_octet_stream().to_string();
