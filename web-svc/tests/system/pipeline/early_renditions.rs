@@ -47,13 +47,27 @@ impl Held {
     }
 
     async fn get(&self, file: &str) -> reqwest::Response {
-        reqwest::get(format!("{}/media/{}/{file}", self.web.origin, self.id)).await.unwrap()
+        get_whole(format!("{}/media/{}/{file}", self.web.origin, self.id)).await
+    }
+
+    /// Returns the head of a segment that nobody encodes.
+    async fn pending_segment(&mut self) -> reqwest::Response {
+        self.web.process.kill();
+        self.web.process.add_args(["--transcode-slots=0"]);
+        self.web.restart().await;
+        reqwest::get(format!("{}/media/{}/1/early/seg-00040.m4s", self.web.origin, self.id)).await.unwrap()
     }
 
     async fn finish(&self) {
         self.ladder.resume();
         self.web.ready(self.id, READY_DEADLINE).await;
     }
+}
+
+/// Waits for the body, because the head can come before the segment exists.
+async fn get_whole(url: String) -> reqwest::Response {
+    let answer = reqwest::get(url).await.unwrap();
+    http::Response::builder().status(answer.status()).body(answer.bytes().await.unwrap()).unwrap().into()
 }
 
 /// The number of blobs that exist among those of the heads and of the piece at segment 40.
@@ -152,7 +166,7 @@ async fn early_renditions_of_a_ready_video_expire_after_twelve_hours() {
     let (web, dir) = (TestApp::start(&[]).await, tempfile::tempdir().unwrap());
     let id = web.upload(&clip(dir.path())).await.id;
     web.ready(id, READY_DEADLINE).await;
-    let status = async |file| reqwest::get(format!("{}/media/{id}/1/{file}", web.origin)).await.unwrap().status();
+    let status = async |file| get_whole(format!("{}/media/{id}/1/{file}", web.origin)).await.status();
     pass_hours(11);
     assert_eq!(status("early/seg-00040.m4s").await, 200);
     assert_eq!(early_blobs(&web, id).await, 4);
@@ -195,4 +209,14 @@ async fn viewers_of_two_web_services_cause_the_work_of_one_and_outlive_a_worker(
     assert!(segments.iter().all(|segment| !segment.is_empty() && *segment == segments[0]));
     assert_eq!(pieces(&installation.webs[0]).await, ["early video, from segment 1", "early video, from segment 40"]);
     ladder.resume();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn segment_that_fails_after_its_early_head_does_not_look_complete() {
+    let mut held = Held::start().await;
+    let answer = held.pending_segment().await;
+    assert_eq!(answer.status(), 200);
+    assert_eq!(answer.headers()["server-timing"], "encode;desc=pending");
+    held.web.client().delete_permanently(held.id).await.unwrap();
+    assert!(answer.bytes().await.is_err());
 }

@@ -1,9 +1,17 @@
 //! Serves the files of early renditions. A request for a segment waits while that is made.
 
-use std::time::{Duration, Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
-use axum::response::Response;
+use axum::{
+    body::Body,
+    response::{IntoResponse as _, Response},
+};
+use futures_util::TryFutureExt as _;
 use http::{HeaderMap, HeaderValue};
+use tokio::time::timeout;
 use triton_api::Generation;
 use triton_http::ApiError;
 use triton_media::{EarlyTrack, INIT_FILE, Presentation, segment_number};
@@ -12,7 +20,7 @@ use triton_metadata::{records::VideoRecord, store::Publication};
 use super::media::{HLS_TYPE, PLAYLIST_FILE, segment_type, serve_cached, text};
 use crate::{
     app::App,
-    base::http::immutable_content::ContentMeta,
+    base::http::immutable_content::{ContentMeta, is_conditional, range_of},
     library::{
         access::{Freshness, Playable},
         playback::early_segments::{Wanted, rendition_with},
@@ -22,9 +30,11 @@ use crate::{
 
 /// A shorter time was spent on looking a segment up, not on waiting for it.
 const WAIT_MIN: Duration = Duration::from_millis(100);
+/// Apple's player gives up a request after 3.5 s without a head, and our own proxy after 5 s.
+const HEAD_WAIT_MAX: Duration = Duration::from_secs(2);
 
 pub(super) async fn file(
-    app: &App,
+    app: &Arc<App>,
     playable: &Playable,
     (generation, track, file): (Generation, EarlyTrack, &str),
     headers: &HeaderMap,
@@ -37,25 +47,66 @@ pub(super) async fn file(
     if file == PLAYLIST_FILE {
         return playlist(app, playable, generation, track, headers).await;
     }
-    let not_a_file = || ApiError::not_found("This is not the name of a video file.");
     // Every job stores the init segment before its first segment.
     let number = if file == INIT_FILE { 1 } else { segment_number(file).ok_or_else(not_a_file)? };
+    let wanted = Wanted { id: playable.id(), generation, track, number };
+    let mut answer = Box::pin(segment(Arc::clone(app), playable.clone(), wanted, file.to_owned(), headers.clone()));
+    // The status of other requests depends on the segment.
+    let wants_all = !is_conditional(headers) && range_of(headers).is_none_or(|range| range == "bytes=0-");
+    if !wants_all {
+        return answer.await;
+    }
+    timeout(HEAD_WAIT_MAX, &mut answer).await.unwrap_or_else(|_| Ok(head_first(track, answer)))
+}
+
+async fn segment(
+    app: Arc<App>,
+    playable: Playable,
+    wanted: Wanted,
+    file: String,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
     let began = Instant::now();
-    let rendition = rendition_with(app, Wanted { id: playable.id(), generation, track, number }).await?;
+    let rendition = rendition_with(&app, wanted).await?;
     let waited = began.elapsed();
 
-    let key = VideoRecord::media_file(playable.id(), generation, rendition.as_str(), file).ok_or_else(not_a_file)?;
+    let key =
+        VideoRecord::media_file(wanted.id, wanted.generation, rendition.as_str(), &file).ok_or_else(not_a_file)?;
     // A job that is still running may give this address other bytes for the same audio.
-    let freshness = if rendition == track.rendition() { Freshness::Immutable } else { Freshness::Revalidate };
+    let freshness = if rendition == wanted.track.rendition() { Freshness::Immutable } else { Freshness::Revalidate };
     let meta =
         ContentMeta { media_type: segment_type(rendition.as_str()), cache_control: playable.cache_control(freshness) };
-    let mut response = serve_cached(app, playable, &key, meta, headers).await?;
+    let mut response = serve_cached(&app, &playable, &key, meta, &headers).await?;
     // The page tells a slow server from a slow line by this.
     let timing = HeaderValue::try_from(format!("encode;dur={}", waited.as_millis())).ok();
     if let Some(timing) = timing.filter(|_| waited >= WAIT_MIN) {
         response.headers_mut().insert("server-timing", timing);
     }
     Ok(response)
+}
+
+/// Sends a head at once, and the body of `answer` when it exists. A failure cuts the connection.
+fn head_first(
+    track: EarlyTrack,
+    answer: impl Future<Output = Result<Response, ApiError>> + Send + 'static,
+) -> Response {
+    let body = answer.map_ok(|response| response.into_body().into_data_stream()).map_err(|error| {
+        tracing::warn!(?error, "cannot send an early segment after its head");
+        axum::Error::new(error.detail().to_owned())
+    });
+    let headers = [
+        ("content-type", segment_type(track.rendition().as_str())),
+        ("cache-control", "private, no-store"),
+        // The page then takes the time until the first byte as the encoder's.
+        ("server-timing", "encode;desc=pending"),
+        // By default, nginx would keep the head until the body begins.
+        ("x-accel-buffering", "no"),
+    ];
+    (headers, Body::from_stream(body.try_flatten_stream())).into_response()
+}
+
+fn not_a_file() -> ApiError {
+    ApiError::not_found("This is not the name of a video file.")
 }
 
 async fn playlist(

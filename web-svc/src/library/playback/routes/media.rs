@@ -165,7 +165,8 @@ pub(crate) struct MediaFile {
 ///
 /// The file is a media playlist (`index.m3u8`), an init segment (`init.mp4`) or a media segment (`seg-00001.m4s`).
 /// The rendition `captions` of a broadcast has its live captions (`seg-00001.vtt`).
-/// A request for a segment of an early rendition waits up to two minutes while that is encoded.
+/// A request for a segment of an early rendition waits up to two minutes while that is encoded. After two seconds, it gets
+/// its head without a length. A later failure cuts the connection.
 #[utoipa::path(
     get, path = route::MEDIA_FILE, tag = "media", operation_id = "mediaFile",
     params(
