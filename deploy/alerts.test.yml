@@ -224,3 +224,17 @@ tests:
           - exp_labels: { severity: warning, job: triton, instance: leader, verdict: no-room-to-heal }
             exp_annotations:
               summary: If a machine or a disk fails, the others lack the room for its copies. Add a machine, or delete videos.
+
+  - name: a web service refuses viewers for a while
+    interval: 1m
+    input_series:
+      - { series: 'triton_viewers_refused_total{job="triton", instance="web"}', values: "0x5 40x20" }
+      - { series: 'http_connections_refused_total{job="triton", instance="web"}', values: "0x26" }
+    alert_rule_test:
+      - { alertname: TritonTubeOverloaded, eval_time: 25m, exp_alerts: [] }
+      - alertname: TritonTubeOverloaded
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: web }
+            exp_annotations:
+              summary: New viewers of web have to wait. Add a cache or another web service.

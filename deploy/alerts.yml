@@ -118,3 +118,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: etcd has reached its quota, and refuses changes. Compact and defragment it, and disarm its alarm.
+
+      - alert: TritonTubeOverloaded
+        expr: increase(triton_viewers_refused_total[10m]) + increase(http_connections_refused_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "New viewers of {{ $labels.instance }} have to wait. Add a cache or another web service."

@@ -20,6 +20,7 @@ SAMPLES = {
     "--log": "info",
     "--public-url": "https://videos.example.com",
     "--embed-origins": "https://www.example.com",
+    "--overload-delay-ms": "0 100",
     "--expires": "7d",
     "--oidc-issuer": "https://login.example.com",
     "--oidc-allow": "groups=staff",

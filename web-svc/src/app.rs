@@ -18,6 +18,7 @@ use triton_metadata::{
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
+    base::http::admission::Admission,
     config::PageFiles,
     ingest::{live::Live, speech::Speech, uploads::Uploads},
     library::{
@@ -48,6 +49,8 @@ pub struct App {
     pub journal: Arc<dyn Journal>,
     /// Knows who may do what.
     pub accounts: Accounts,
+    /// Lets new viewers wait during an overload.
+    pub(crate) admission: Admission,
     /// Stores and reads blobs.
     pub ring: Ring,
     /// Caches the segments and images that viewers are requesting.

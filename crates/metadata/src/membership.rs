@@ -150,6 +150,11 @@ impl Membership {
         }
     }
 
+    /// Publishes that this process has refused newcomers.
+    pub fn set_overloaded_at(&self, time: jiff::Timestamp) {
+        self.own.send_modify(|own| own.overloaded_at = Some(time));
+    }
+
     /// Publishes the number of occupied slots.
     pub fn set_occupied_slots(&self, slots: u32) {
         self.own.send_if_modified(|own| std::mem::replace(&mut own.running, slots) != slots);

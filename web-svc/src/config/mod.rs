@@ -1,5 +1,6 @@
 //! The configuration: flags and environment variables. They are checked before the service opens anything.
 
+mod audience_flags;
 mod embed_origins;
 mod etcd;
 mod ladder;
@@ -93,6 +94,8 @@ pub struct Config {
     pub(crate) live: live_flags::LiveArgs,
     #[command(flatten)]
     mail: mail_flags::MailArgs,
+    #[command(flatten)]
+    pub(crate) audience: audience_flags::AudienceArgs,
     /// The sites that may embed videos, such as `https://www.example.com`; `none` for no site [default: all sites]
     #[arg(long, env = "TRITON_EMBED_ORIGINS", value_name = "URL,...", default_value = "", hide_default_value = true,
           value_parser = EmbedOrigins::from_str)]

@@ -32,7 +32,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_http::{
     SiteGuard, background, process_memory,
-    server::{health_routes::Readiness, listener::Drained},
+    server::{health_routes::Readiness, listener::Drained, open_connections::OpenConnections},
 };
 use triton_media::{Pipeline, Settings, sandbox::Sandbox};
 use triton_metadata::{
@@ -49,6 +49,7 @@ use self::{
 };
 use crate::{
     app::App,
+    base::http::admission::Admission,
     config::{Config, Role, RtmpAddresses},
     ingest::{
         jobs::Worker,
@@ -229,6 +230,7 @@ async fn build_app(
         captions: CaptionIndex::new(&config.data_dir.join("captions.db"), &metadata.store),
         journal: Arc::clone(&metadata.journal),
         accounts,
+        admission: Admission::new(config.audience.overload_delay()),
         hot_cache: HotCache::new(ring.clone(), config.cache_bytes(), tasks.clone()),
         ring,
         growing: GrowingVideos::default(),
@@ -290,7 +292,10 @@ async fn choose_service(
     let proxies = config.proxies.trusted();
     let https =
         app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies: proxies.clone() });
-    router::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies)
+    let connections = OpenConnections::new(config.audience.connection_limits());
+    let watch_load = app.admission.clone().watch(connections.clone(), app.membership.clone());
+    app.tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(watch_load));
+    router::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies, connections)
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.
@@ -336,6 +341,7 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
         commit: config.commit.map(str::to_owned),
         speech: config.speech_model().and_then(ModelChoice::first_status),
         reads_slides: None,
+        overloaded_at: None,
     }
 }
 

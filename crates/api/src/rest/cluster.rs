@@ -218,6 +218,9 @@ pub struct Worker {
     /// True if it reads slides, and false if it lacks tesseract. Absent if this is turned off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads_slides: Option<bool>,
+    /// The minute in which it last refused a new viewer or a connection. Absent if it never has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overloaded_at: Option<Timestamp>,
 }
 
 impl Worker {

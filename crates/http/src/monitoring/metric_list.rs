@@ -54,7 +54,14 @@ const PROCESS: Group = Group {
         ),
         gauge("http_requests_in_flight", &["service"], "Requests that wait for the head of their response"),
         counter("http_response_bytes_total", &["service", "route"], "Bytes sent in the bodies of responses"),
-        counter("http_connections_refused_total", &[], "Connections refused because their client had too many"),
+        counter(
+            "http_connections_refused_total",
+            &[],
+            "Connections refused because their client or the service had too many busy ones",
+        ),
+        gauge("triton_open_connections", &[], "Open HTTP connections of a web service"),
+        histogram("triton_scheduling_delay_seconds", &[], "Time that a task of a web service waits for a processor"),
+        counter("triton_viewers_refused_total", &[], "Times that an overloaded web service told a new viewer to wait"),
         gauge(
             "triton_certificate_expiry_timestamp_seconds",
             &[],

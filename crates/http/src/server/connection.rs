@@ -31,12 +31,12 @@ use tokio::{
     net::TcpStream,
     time,
 };
-use tokio_util::sync::CancellationToken;
 use tower::ServiceExt as _;
 use triton_api::ProblemType;
 
 use super::{
-    connection_limits::ConnectionPermit,
+    health_routes::is_for_monitoring,
+    open_connections::{Admitted, FewConnectionsLeft, Usage},
     service::Service,
     tls::{Encrypted, TlsStream},
 };
@@ -68,19 +68,21 @@ const HEADERS_BYTES_MAX: u32 = 128 * 1024;
 
 type Broken = Box<dyn Error + Send + Sync>;
 
-/// One connection, counted towards its client's limit.
 pub(super) struct Connection {
-    pub(super) service: Service,
-    pub(super) stop: CancellationToken,
+    pub(super) service: Arc<Service>,
     pub(super) peer: SocketAddr,
-    /// True after the first request has arrived.
-    pub(super) has_request: Arc<AtomicBool>,
-    pub(super) permit: ConnectionPermit,
+    pub(super) usage: Arc<Usage>,
+    /// `None` beyond the limits. Such a connection gets one answer, which is a refusal unless it checks the health.
+    pub(super) admitted: Option<Admitted>,
 }
 
 impl Connection {
-    pub(super) async fn serve(self, stream: TcpStream) {
+    pub(super) async fn serve(mut self, stream: TcpStream) {
         let peer = self.peer;
+        if self.admitted.is_none() {
+            let admitted = self.usage.close.run_until_cancelled(self.service.connections.admit(&self.usage)).await;
+            self.admitted = admitted.flatten();
+        }
         if let Err(error) = stream.set_nodelay(true) {
             tracing::debug!(%error, %peer, "no TCP_NODELAY");
         }
@@ -88,7 +90,7 @@ impl Connection {
         let ended = tokio::select! {
             biased;
             ended = self.choose_protocol(stream) => ended,
-            () = first_request_timeout(&self.has_request) => Err("no request arrived in time".into()),
+            () = self.overstay() => Err("it was unused or beyond the limits for too long".into()),
         };
         if let Err(error) = ended {
             // Clients disconnect all the time, so this is not an error of the service.
@@ -96,14 +98,24 @@ impl Connection {
         }
     }
 
+    /// Completes if the connection is unused or beyond the limits when its time is over, or when it is asked to close.
+    async fn overstay(&self) {
+        self.usage.close.run_until_cancelled(time::sleep(FIRST_HEAD_TIMEOUT)).await;
+        if self.admitted.is_some() && self.usage.has_had_request() {
+            std::future::pending::<()>().await;
+        }
+    }
+
     async fn choose_protocol(&self, stream: TcpStream) -> Result<(), Broken> {
         let Some(tls) = &self.service.tls else { return self.http1(stream, None).await };
         let mut first = [0];
-        let Some(peeked) = self.stop.run_until_cancelled(stream.peek(&mut first)).await else { return Ok(()) };
+        let Some(peeked) = self.usage.close.run_until_cancelled(stream.peek(&mut first)).await else { return Ok(()) };
         if peeked? == 0 || first != [HANDSHAKE_RECORD] {
             return self.http1(stream, None).await;
         }
-        let Some(stream) = self.stop.run_until_cancelled(tls.accept(stream)).await.transpose()? else { return Ok(()) };
+        let Some(stream) = self.usage.close.run_until_cancelled(tls.accept(stream)).await.transpose()? else {
+            return Ok(());
+        };
         match stream.ssl().selected_alpn_protocol() {
             Some(b"h2") => Box::pin(self.http2(stream)).await,
             _ => self.http1(stream, Some(Encrypted)).await,
@@ -117,6 +129,7 @@ impl Connection {
     ) -> Result<(), Broken> {
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
+            .keep_alive(self.admitted.is_some())
             .header_read_timeout(HEAD_TIMEOUT)
             // Otherwise hyper copies each body for a stream without vectored writes.
             .writev(true)
@@ -125,7 +138,7 @@ impl Connection {
         // Cancel safe: the token is, and the connection is polled further.
         tokio::select! {
             ended = connection.as_mut() => return Ok(ended?),
-            () = self.stop.cancelled() => connection.as_mut().graceful_shutdown(),
+            () = self.usage.close.cancelled() => connection.as_mut().graceful_shutdown(),
         }
         Ok(connection.await?)
     }
@@ -134,8 +147,13 @@ impl Connection {
         let is_active = AtomicBool::new(false);
         let service = service_fn(|request| {
             is_active.store(true, Ordering::Relaxed);
-            let admitted =
-                self.permit.another().map(|permit| (permit, self.answer(in_form_of_http1(request), Some(Encrypted))));
+            let connections = &self.service.connections;
+            let is_limited = self.admitted.is_some() && !is_for_monitoring(request.uri().path());
+            let permit = connections.count_for(self.usage.client.filter(|_| is_limited));
+            if permit.is_none() {
+                connections.record_refusal();
+            }
+            let admitted = permit.map(|permit| (permit, self.answer(in_form_of_http1(request), Some(Encrypted))));
             async {
                 let Some((permit, answer)) = admitted else { return Ok(too_many_requests()) };
                 answer.await.map(|response| response.map(|body| holding(permit, body)))
@@ -156,7 +174,7 @@ impl Connection {
         // Cancel safe: tokens and timers are, and the connection is polled further.
         tokio::select! {
             ended = connection.as_mut() => return Ok(ended?),
-            () = self.stop.cancelled() => {}
+            () = self.usage.close.cancelled() => {}
             () = inactivity(&is_active) => {}
         }
         // Running requests continue.
@@ -169,13 +187,15 @@ impl Connection {
         request: Request<Incoming>,
         encrypted: Option<Encrypted>,
     ) -> impl Future<Output = Result<Response, Infallible>> + Send + use<> {
-        let Self { service, peer, .. } = self;
-        self.has_request.store(true, Ordering::Relaxed);
+        let Self { service, peer, usage, admitted } = self;
+        let running = usage.begin_request();
         // Clone a router only if necessary, because all threads share its reference count.
         let answer = match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
+            _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse()),
             Some(router) => Err(router.clone()),
             None => service.answer_from_memory(&request).ok_or_else(|| service.router.clone()),
         };
+        let has_few_left = answer.is_err() && service.connections.has_few_left(usage.client);
         let (answer, peer) = (answer.map_err(|router| (router, service.client(*peer, request.headers()))), *peer);
         async move {
             let (router, client) = match answer {
@@ -188,8 +208,16 @@ impl Connection {
             if let Some(encrypted) = encrypted {
                 request.extensions_mut().insert(encrypted);
             }
-            router.oneshot(request).await
+            if has_few_left {
+                request.extensions_mut().insert(FewConnectionsLeft);
+            }
+            router.oneshot(request).await.map(|response| response.map(|body| holding(running, body)))
         }
+    }
+
+    fn refuse(&self) -> Response {
+        self.service.connections.record_refusal();
+        ApiError::busy("The server has too many connections. Try again in a moment.").into_response()
     }
 }
 
@@ -199,7 +227,7 @@ fn too_many_requests() -> Response {
 }
 
 /// Keeps the permit until the body is sent. Unlike the other adapters, `map_err` passes on the length.
-fn holding(permit: ConnectionPermit, body: Body) -> Body {
+fn holding(permit: impl Send + 'static, body: Body) -> Body {
     Body::new(body.map_err(move |error| {
         let _held = &permit;
         error
@@ -219,14 +247,6 @@ fn in_form_of_http1(request: Request<Incoming>) -> Request<Incoming> {
         parts.headers.insert(header::TRANSFER_ENCODING, HeaderValue::from_static("chunked"));
     }
     Request::from_parts(parts, body)
-}
-
-/// Completes if no request has arrived within [`FIRST_HEAD_TIMEOUT`].
-async fn first_request_timeout(has_request: &AtomicBool) {
-    time::sleep(FIRST_HEAD_TIMEOUT).await;
-    if has_request.load(Ordering::Relaxed) {
-        std::future::pending::<()>().await;
-    }
 }
 
 /// Completes after a whole [`HEAD_TIMEOUT`] without a new request.

@@ -1,21 +1,12 @@
 //! Limits the connections of each client, so that no client can use up all of them.
 
 use std::{
-    collections::{HashMap, VecDeque},
+    collections::HashMap,
     net::SocketAddr,
-    sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use tokio::task::AbortHandle;
-
 use crate::request::client_address::{ClientAddress, TrustedProxies};
-
-/// The maximum number of connections per client: enough for a school behind one address, and a quarter of all
-/// connections.
-pub(crate) const PER_CLIENT_MAX: usize = 2048;
 
 /// The number of connections of each client. Cloning is cheap.
 #[derive(Debug, Clone)]
@@ -38,15 +29,16 @@ impl ClientConnections {
         Self { counts: Arc::default(), per_client_max }
     }
 
-    /// Counts a connection. Returns `None` if the client has reached its limit. Trusted proxies have no limit, because
-    /// they serve many clients. Loopback addresses have none either, because a proxy on the same machine uses them.
+    /// Counts a connection. Returns `None` if the client has reached its limit.
     pub fn acquire(&self, peer: SocketAddr, proxies: Option<&TrustedProxies>) -> Option<ConnectionPermit> {
-        let client = ClientAddress::new(peer.ip());
-        let is_limited = proxies.is_some_and(|proxies| !client.ip().is_loopback() && !proxies.contain(client));
-        self.count(is_limited.then(|| client.network()))
+        self.count(limited_client(peer, proxies))
     }
 
-    fn count(&self, client: Option<ClientAddress>) -> Option<ConnectionPermit> {
+    pub(super) fn of(&self, client: ClientAddress) -> usize {
+        self.lock().get(&client).copied().unwrap_or(0)
+    }
+
+    pub(super) fn count(&self, client: Option<ClientAddress>) -> Option<ConnectionPermit> {
         if let Some(client) = client {
             let mut counts = self.lock();
             let count = counts.entry(client).or_default();
@@ -64,11 +56,12 @@ impl ClientConnections {
     }
 }
 
-impl ConnectionPermit {
-    /// Counts a request in HTTP/2 like a further connection, because it can hold as much memory.
-    pub(crate) fn another(&self) -> Option<Self> {
-        self.connections.count(self.client)
-    }
+/// `None` for a peer without a limit. Trusted proxies have none, because they serve many clients. Loopback addresses have none
+/// either, because a proxy on the same machine uses them.
+pub(super) fn limited_client(peer: SocketAddr, proxies: Option<&TrustedProxies>) -> Option<ClientAddress> {
+    let client = ClientAddress::new(peer.ip());
+    let is_limited = proxies.is_some_and(|proxies| !client.ip().is_loopback() && !proxies.contain(client));
+    is_limited.then(|| client.network())
 }
 
 impl Drop for ConnectionPermit {
@@ -84,38 +77,11 @@ impl Drop for ConnectionPermit {
     }
 }
 
-/// Connections on which no request has arrived yet, oldest first.
-#[derive(Debug, Default)]
-pub(crate) struct UnusedConnections(VecDeque<(AbortHandle, Arc<AtomicBool>)>);
-
-impl UnusedConnections {
-    /// Adds a new connection. `has_request` becomes true with its first request.
-    pub(crate) fn add(&mut self, connection: AbortHandle, has_request: Arc<AtomicBool>) {
-        self.prune();
-        self.0.push_back((connection, has_request));
-    }
-
-    /// Closes the oldest unused connection, if there is one.
-    pub(crate) fn close_oldest(&mut self) {
-        self.prune();
-        if let Some((connection, _)) = self.0.pop_front() {
-            connection.abort();
-        }
-    }
-
-    /// Removes connections from the front that have ended or sent a request. Others may stay behind an unused one for
-    /// at most ten seconds.
-    fn prune(&mut self) {
-        let is_used_or_closed = |(connection, has_request): &mut (AbortHandle, Arc<AtomicBool>)| {
-            has_request.load(Ordering::Relaxed) || connection.is_finished()
-        };
-        while self.0.pop_front_if(is_used_or_closed).is_some() {}
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const PER_CLIENT_MAX: usize = 8;
 
     fn peer(address: &str) -> SocketAddr {
         SocketAddr::new(address.parse().unwrap(), 1)
@@ -127,11 +93,7 @@ mod tests {
         let take = |address| connections.acquire(peer(address), Some(&proxies));
         let mut permits: Vec<_> = (0..PER_CLIENT_MAX).map(|_| take("203.0.113.5").unwrap()).collect();
         assert!(take("203.0.113.5").is_none());
-        assert!(permits[0].another().is_none());
         permits.pop();
-        let request = permits[0].another().unwrap();
-        assert!(take("203.0.113.5").is_none());
-        drop(request);
         permits.push(take("203.0.113.5").unwrap());
         for free in ["203.0.113.6", "127.0.0.1", "10.1.2.3"] {
             permits.extend((0..=PER_CLIENT_MAX).filter_map(|_| take(free)).take(PER_CLIENT_MAX));

@@ -48,6 +48,11 @@ where
         .with_state(readiness)
 }
 
+/// Returns true for the paths of [`routes`]. Supervisors may use any host name, and get through when the service is full.
+pub(crate) fn is_for_monitoring(path: &str) -> bool {
+    matches!(path, "/healthz" | "/readyz" | "/metrics")
+}
+
 /// Check that the process is running.
 ///
 /// The answer does not depend on other services, so a supervisor can use it to decide on a restart.

@@ -1,24 +1,26 @@
 //! Accepts connections, and stops without interrupting requests.
 
-use std::{fmt, io, net::SocketAddr, sync::Arc, time::Duration};
+use std::{collections::VecDeque, fmt, io, net::SocketAddr, sync::Arc, time::Duration};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use thiserror::Error;
-use tokio::{net::TcpListener, task::JoinSet, time};
+use tokio::{
+    net::{TcpListener, TcpSocket},
+    task::JoinSet,
+    time,
+};
 use tokio_util::sync::CancellationToken;
 
 use crate::{
     monitoring::metrics,
-    server::{
-        connection::Connection,
-        connection_limits::{ClientConnections, PER_CLIENT_MAX, UnusedConnections},
-        service::Service,
-    },
+    server::{connection::Connection, connection_limits::limited_client, open_connections::Usage, service::Service},
 };
 
-/// The maximum number of connections. A new connection replaces the oldest one without a request. If all have sent
-/// requests, new ones wait in the kernel's queue.
-const CONNECTIONS_MAX: usize = 8192;
+/// The most connections beyond the limits, which wait for a place or for their only answer. A further one closes the oldest.
+const SURPLUS_MAX: usize = 512;
+
+/// The connections that the kernel keeps until they are accepted. With the usual 128, most of a class would wait a second.
+const BACKLOG: u32 = 4096;
 
 /// The pause after `accept` failed, which happens if file descriptors or memory run out.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
@@ -43,8 +45,15 @@ fn bind_advice(error: &io::Error) -> &'static str {
 }
 
 /// Listens on an address; port 0 selects a free port. The error names `flag`, such as `--listen`.
+#[expect(clippy::unused_async, reason = "it needs a runtime")]
 pub async fn bind(flag: &'static str, address: SocketAddr) -> Result<TcpListener, BindError> {
-    TcpListener::bind(address).await.map_err(|source| BindError { flag, address, source })
+    let listen = || {
+        let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+        socket.set_reuseaddr(true)?;
+        socket.bind(address)?;
+        socket.listen(BACKLOG)
+    };
+    listen().map_err(|source| BindError { flag, address, source })
 }
 
 /// The outcome of a shutdown.
@@ -74,32 +83,27 @@ pub async fn serve(
     drain_timeout: Duration,
 ) -> Drained {
     raise_open_files();
-    let service = service.into();
+    let service = Arc::new(service.into());
     let mut connections = JoinSet::new();
-    let client_connections = ClientConnections::new(PER_CLIENT_MAX);
-    let mut unused_connections = UnusedConnections::default();
+    let mut surplus = VecDeque::new();
     let mut upkeep = time::interval(UPKEEP_EVERY);
     loop {
-        if connections.len() >= CONNECTIONS_MAX {
-            unused_connections.close_oldest();
-        }
         // Cancel safe: `cancelled`, `accept`, `join_next` and `tick` lose nothing when dropped.
         tokio::select! {
             () = stop.cancelled() => break,
             Some(_) = connections.join_next(), if !connections.is_empty() => {}
             _ = upkeep.tick() => metrics::upkeep(),
-            accepted = listener.accept(), if connections.len() < CONNECTIONS_MAX => match accepted {
+            accepted = listener.accept() => match accepted {
                 Ok((stream, peer)) => {
-                    let Some(permit) = client_connections.acquire(peer, service.proxies.as_ref()) else {
-                        tracing::debug!(%peer, "a client has too many connections");
-                        ::metrics::counter!("http_connections_refused_total").increment(1);
-                        continue;
-                    };
-                    let (service, stop, has_request) = (service.clone(), stop.clone(), Arc::default());
-                    let connection =
-                        Connection { service, stop, peer, has_request: Arc::clone(&has_request), permit };
-                    let task = connections.spawn(connection.serve(stream));
-                    unused_connections.add(task, has_request);
+                    let usage = Usage::new(limited_client(peer, service.proxies.as_ref()), &stop);
+                    let admitted = service.connections.try_admit(&usage);
+                    if admitted.is_none() {
+                        surplus.push_back(usage.close.clone());
+                    }
+                    if surplus.len() > SURPLUS_MAX && let Some(oldest) = surplus.pop_front() {
+                        oldest.cancel();
+                    }
+                    connections.spawn(Connection { service: Arc::clone(&service), peer, usage, admitted }.serve(stream));
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot accept a connection");

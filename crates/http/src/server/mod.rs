@@ -6,6 +6,7 @@ pub mod connection_limits;
 pub mod health_routes;
 pub mod layers;
 pub mod listener;
+pub mod open_connections;
 pub mod service;
 pub mod shutdown;
 pub mod tls;

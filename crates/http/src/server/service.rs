@@ -20,9 +20,16 @@ use crate::{
         client_address::{ClientAddress, TrustedProxies},
         request_id::RequestId,
     },
-    server::{layers, tls::Tls},
+    server::{
+        layers,
+        open_connections::{ConnectionLimits, OpenConnections},
+        tls::Tls,
+    },
     site::SiteGuard,
 };
+
+/// The limit of a service that only the cluster calls.
+const CONNECTIONS_MAX: usize = 8192;
 
 /// Answers a request from memory, or returns `None` to leave it to the router.
 type FastAnswer = dyn Fn(&Uri, &HeaderMap) -> Option<Response> + Send + Sync;
@@ -38,6 +45,7 @@ pub struct Service {
     /// The proxies that may report a client's address. With `Some`, the connections of each client are limited. `None`
     /// is for services that only the cluster calls.
     pub(crate) proxies: Option<TrustedProxies>,
+    pub(crate) connections: OpenConnections,
     pub(crate) tls: Option<Tls>,
     diverted: Option<(Router, Arc<IsDiverted>)>,
 }
@@ -52,7 +60,9 @@ struct FastPath {
 
 impl From<Router> for Service {
     fn from(router: Router) -> Self {
-        Self { router, fast: None, proxies: None, tls: None, diverted: None }
+        let connections =
+            OpenConnections::new(ConnectionLimits { total: CONNECTIONS_MAX, per_client: CONNECTIONS_MAX });
+        Self { router, fast: None, proxies: None, connections, tls: None, diverted: None }
     }
 }
 
@@ -66,8 +76,8 @@ impl Service {
     /// Declares that people use the service, some of them behind these proxies. This limits the connections of each
     /// client. By default, all clients are assumed to be services of the cluster, which keep many connections.
     #[must_use]
-    pub fn with_client_limits(self, proxies: TrustedProxies) -> Self {
-        Self { proxies: Some(proxies), ..self }
+    pub fn with_client_limits(self, proxies: TrustedProxies, connections: OpenConnections) -> Self {
+        Self { proxies: Some(proxies), connections, ..self }
     }
 
     /// Also accepts TLS. The first byte of a connection tells if its client uses it.

@@ -34,10 +34,11 @@ use triton_api::{
 
 pub use self::cross_site::is_from_other_site;
 use self::host::Host;
-use crate::{problem_response::ApiError, public_url::PublicUrl, request::unread_body, signature};
+use crate::{
+    problem_response::ApiError, public_url::PublicUrl, request::unread_body, server::health_routes::is_for_monitoring,
+    signature,
+};
 
-/// Routes for supervisors and monitoring, which may use any host name.
-const OPEN_PATHS: [&str; 3] = ["/healthz", "/readyz", "/metrics"];
 /// The maximum length of a header's value in responses and logs, in characters.
 const QUOTED_CHARS_MAX: usize = 100;
 
@@ -91,7 +92,7 @@ impl SiteGuard {
         let has_no_name_yet = self.0.is_website && self.0.public_url.is_none();
         let may_pass = !self.0.is_strict || (has_no_name_yet && host::is_behind_tls_proxy(headers));
         let has_warned = self.0.has_warned.load(Ordering::Relaxed);
-        if (may_pass && has_warned) || OPEN_PATHS.contains(&uri.path()) || self.is_signed(method, uri, headers) {
+        if (may_pass && has_warned) || is_for_monitoring(uri.path()) || self.is_signed(method, uri, headers) {
             return Ok(());
         }
         let name = quoted(name);

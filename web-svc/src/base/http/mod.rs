@@ -1,5 +1,6 @@
 //! Helpers for requests and responses that several features use.
 
+pub(crate) mod admission;
 pub(crate) mod attachment;
 pub(crate) mod cross_origin;
 pub(crate) mod cursors;

@@ -66,6 +66,7 @@ fn services(app: &App) -> Services {
         uses_etcd: !app.membership.is_alone(),
         has_others: processes.iter().any(|process| process.id != *app.process_id),
         has_slots: processes.iter().any(|process| process.slots > 0),
+        overloaded_at: processes.iter().filter_map(|process| process.overloaded_at).max(),
         obstacle: app.journal.obstacle(),
         etcd: app.membership.etcd_condition(),
         feature_warnings: app.membership.feature_warnings(),

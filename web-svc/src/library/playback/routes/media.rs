@@ -11,7 +11,7 @@ use triton_api::{
     BlobKey, Generation, ProblemType, VideoId,
     rest::{
         schema::Binary,
-        video::{PosterQuery, route},
+        video::{PosterQuery, VideoState, route},
     },
 };
 use triton_http::{
@@ -28,6 +28,7 @@ use super::early_media;
 use crate::{
     app::App,
     base::http::{
+        admission::Shortage,
         cross_origin,
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
@@ -53,15 +54,20 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
 /// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
 #[utoipa::path(
     get, path = route::DASH, tag = "media", operation_id = "dashManifest", params(("id" = VideoId, Path, description = "The id of the video.")),
-    responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String))
+    responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String),
+              (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn dash(
     State(app): State<Arc<App>>,
     playable: Playable,
+    shortage: Shortage,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let is_open_player = uri.query() == Some(LiveFormat::DASH_QUERY);
+    if !is_open_player && !is_growing(&app, &playable).await? {
+        app.admission.admit_viewer(shortage)?;
+    }
     let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
     if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
         return live_media::dash(&app, &playable, broadcast, &headers).await;
@@ -71,18 +77,26 @@ pub(super) async fn dash(
     text(&playable, &headers, "application/dash+xml", presentation.dash_manifest())
 }
 
+/// Players reload the manifest of such a video at the same address, so their first request cannot be told from the others.
+async fn is_growing(app: &App, playable: &Playable) -> Result<bool, ApiError> {
+    Ok(playable.playing_broadcast().is_none() && find(app, playable.id()).await?.value.state == VideoState::Processing)
+}
+
 /// Get the HLS master playlist.
 ///
 /// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
 #[utoipa::path(
     get, path = route::HLS, tag = "media", operation_id = "hlsMaster", params(("id" = VideoId, Path, description = "The id of the video.")),
-    responses((status = 200, description = "The master playlist.", content_type = "application/vnd.apple.mpegurl", body = String))
+    responses((status = 200, description = "The master playlist.", content_type = "application/vnd.apple.mpegurl", body = String),
+              (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn hls(
     State(app): State<Arc<App>>,
     playable: Playable,
+    shortage: Shortage,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
+    app.admission.admit_viewer(shortage)?;
     let playlist = match playable.playing_broadcast() {
         Some(broadcast @ BroadcastRecord { format: Some(format), .. }) => {
             format.hls_master(BroadcastRecord::GENERATION, broadcast.has_captions())

@@ -24,6 +24,7 @@ use triton_metadata::{
 
 use crate::{
     app::App,
+    base::http::admission::{self, Shortage},
     library::access::{Authorized, Watch, view_through, visible_video},
 };
 
@@ -43,13 +44,18 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
         (status = 200, description = "The event stream. The data of each event `video` is a `VideoEvent`.",
          body = VideoEvent, content_type = "text/event-stream"),
         (status = 404, description = "The video does not exist."),
+        (status = 503, description = "The service has few connections left. Poll the video instead."),
     )
 )]
 pub(super) async fn events(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
+    shortage: Shortage,
 ) -> Result<impl IntoResponse, ApiError> {
+    if shortage.is_some() {
+        return Err(admission::busy());
+    }
     // The first event is read after this, so no change in between is missed.
     let changes = app.store.subscribe();
     let through = query.ok().and_then(|query| query.0.collection);

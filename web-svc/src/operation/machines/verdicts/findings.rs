@@ -42,6 +42,7 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
         .extend(facts.services.certificate.iter().filter_map(|own| super::certificate_findings::worst(own, facts.now)));
     findings.extend(space.days_left.filter(|days| *days <= SPACE_DAYS_MIN).map(space_ending));
     findings.extend(slowness(storage));
+    findings.extend(overload(facts));
     findings.extend(backup(facts));
     findings.extend(backup_disk(facts));
     findings.extend(mail(facts));
@@ -143,6 +144,18 @@ fn services(facts: &Facts) -> Vec<Finding> {
         findings.push(finding(Warning, "older-processes", "Some services still run an older version", &advice));
     }
     findings
+}
+
+/// It stays as advice for a day, because administrators often look after the lesson.
+fn overload(facts: &Facts) -> Option<Finding> {
+    let at = facts.services.overloaded_at?;
+    let age = facts.now.duration_since(at);
+    let severity = if age.as_mins() < 15 { Warning } else { Advice };
+    let advice =
+        "Add a cache (`--media-url`) or another web service. If the processors were idle, raise `--connections-max`.";
+    let mut found = finding(severity, "overloaded", "New viewers had to wait, because the server was full", advice);
+    found.values.at = Some(at);
+    (age.as_hours() < 24).then_some(found)
 }
 
 fn space_ending(days: u64) -> Finding {

@@ -80,6 +80,8 @@ pub(super) struct Services {
     pub(super) has_others: bool,
     /// True if any process transcodes.
     pub(super) has_slots: bool,
+    /// The last time at which a web service refused newcomers.
+    pub(super) overloaded_at: Option<Timestamp>,
     /// The reason why the metadata cannot be changed now.
     pub(super) obstacle: Option<String>,
     pub(super) etcd: triton_metadata::journal::EtcdCondition,

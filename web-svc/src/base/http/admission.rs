@@ -1,0 +1,154 @@
+//! Lets new viewers wait while the service is overloaded, so that the others can keep watching.
+//!
+//! The load is the time that a task waits for a processor. Unlike a number of viewers, it fits every machine and every video.
+
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use axum::Extension;
+use jiff::{SignedDuration, Timestamp};
+use tokio::{
+    task::spawn_blocking,
+    time::{Instant, sleep_until},
+};
+use triton_api::clock;
+use triton_http::{
+    ApiError,
+    server::open_connections::{FewConnectionsLeft, OpenConnections},
+};
+use triton_metadata::membership::Membership;
+
+const TICK: Duration = Duration::from_millis(100);
+/// With fewer connections, viewers are not the cause of a delay, so refusing them would help nobody.
+const CROWD_MIN: usize = 100;
+/// The load of a viewer shows only after a while. So after an overload, the admissions rise slowly for this many ticks.
+const RECOVERY_TICKS: u32 = 150;
+const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
+const RETRY_AFTER_SECONDS: u32 = 5;
+/// Each report of refusals is a log line, and a write to etcd.
+const REPORT_PAUSE: SignedDuration = SignedDuration::from_mins(1);
+
+/// Extracts the mark of a request whose client is short of connections.
+pub(crate) type Shortage = Option<Extension<FewConnectionsLeft>>;
+
+/// Cloning is cheap.
+#[derive(Debug, Clone)]
+pub(crate) struct Admission(Arc<Mutex<Gate>>);
+
+#[derive(Debug, Default)]
+struct Gate {
+    delay_max: Option<Duration>,
+    mean_delay: Duration,
+    /// The ticks since the last overload. `None` while everybody is admitted.
+    calm_ticks: Option<u32>,
+    admitted_in_tick: u32,
+    refused_at: Option<Timestamp>,
+}
+
+impl Admission {
+    pub(crate) fn new(delay_max: Option<Duration>) -> Self {
+        Self(Arc::new(Mutex::new(Gate { delay_max, ..Gate::default() })))
+    }
+
+    /// Call it for the first request of a player.
+    pub(crate) fn admit_viewer(&self, shortage: Shortage) -> Result<(), ApiError> {
+        let mut gate = self.lock();
+        if shortage.is_none() && gate.admit() {
+            return Ok(());
+        }
+        gate.refused_at = Some(clock::now());
+        metrics::counter!("triton_viewers_refused_total").increment(1);
+        Err(busy())
+    }
+
+    /// Measures the load for ever, and tells operators about refusals.
+    pub(crate) async fn watch(self, connections: OpenConnections, membership: Membership) {
+        // An alert sees an increase only if the counter has existed before.
+        metrics::counter!("triton_viewers_refused_total").increment(0);
+        metrics::counter!("http_connections_refused_total").increment(0);
+        let mut reported_at = Timestamp::UNIX_EPOCH;
+        loop {
+            let delay = next_delay().await;
+            let count = connections.count();
+            metrics::histogram!("triton_scheduling_delay_seconds").record(delay);
+            metrics::gauge!("triton_open_connections").set(u32::try_from(count).unwrap_or(u32::MAX));
+            let mut gate = self.lock();
+            gate.tick(delay, count);
+            let refused_at = gate.refused_at.max(connections.refused_at());
+            if let Some(at) = refused_at.filter(|at| at.duration_since(reported_at) >= REPORT_PAUSE) {
+                tracing::warn!(connections = count, delay = ?gate.mean_delay, "the service is full, and newcomers have to wait");
+                membership.set_overloaded_at(at);
+                reported_at = at;
+            }
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Gate> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+pub(crate) fn busy() -> ApiError {
+    ApiError::busy("Many people are watching right now. Try again in a moment.")
+        .with_retry_after_seconds(RETRY_AFTER_SECONDS)
+}
+
+async fn next_delay() -> Duration {
+    let due = Instant::now() + TICK;
+    sleep_until(due).await;
+    // A timer puts its task into the short queue of one thread. Under load, most tasks wait in the shared queue, which this passes.
+    spawn_blocking(|| ()).await.ok();
+    due.elapsed()
+}
+
+impl Gate {
+    fn tick(&mut self, delay: Duration, connections: usize) {
+        let Some(delay_max) = self.delay_max else { return };
+        // With this cap, it takes three bad ticks to refuse anybody.
+        self.mean_delay = (self.mean_delay * 3 + delay.min(delay_max * 2)) / 4;
+        self.admitted_in_tick = 0;
+        self.calm_ticks = if self.mean_delay > delay_max && connections >= CROWD_MIN {
+            Some(0)
+        } else {
+            self.calm_ticks.map(|ticks| ticks + 1).filter(|ticks| *ticks < RECOVERY_TICKS)
+        };
+    }
+
+    fn admit(&mut self) -> bool {
+        let Some(calm_ticks) = self.calm_ticks else { return true };
+        let has_room = self.admitted_in_tick < calm_ticks / TICKS_PER_FURTHER_ADMISSION;
+        self.admitted_in_tick += u32::from(has_room);
+        has_room
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The number of 1,000 newcomers who are admitted after some slow ticks and some calm ones.
+    fn admitted(slow_ticks: usize, calm_ticks: usize, connections: usize) -> usize {
+        let mut gate = Gate { delay_max: Some(Duration::from_millis(100)), ..Gate::default() };
+        for delay_s in [vec![5; slow_ticks], vec![0; calm_ticks]].concat() {
+            gate.tick(Duration::from_secs(delay_s), connections);
+        }
+        (0..1000).filter(|_| gate.admit()).count()
+    }
+
+    #[test]
+    fn only_a_lasting_delay_refuses_newcomers() {
+        assert_eq!([2, 3].map(|ticks| admitted(ticks, 0, 5000)), [1000, 0]);
+    }
+
+    #[test]
+    fn slow_machine_without_a_crowd_refuses_nobody() {
+        assert_eq!(admitted(100, 0, 20), 1000);
+    }
+
+    #[test]
+    fn admissions_rise_slowly_after_an_overload() {
+        assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [2, 25, 1000]);
+    }
+}
