@@ -67,10 +67,10 @@ fn signed_routes() -> OpenApiRouter<Node> {
 pub(crate) fn service(node: Node, guard: Guard, address: SocketAddr) -> Service {
     let fast_path_node = node.clone();
     let site = SiteGuard::of_node(address, guard.secret());
-    Service::from(router(node, guard.clone(), &site)).with_fast_path(site, NAME, route::BLOB, move |uri, headers| {
+    Service::from(router(node, guard.clone(), &site)).with_fast_path(site, NAME, move |uri, headers| {
         let piece = read_blob::FastPath::find(&fast_path_node, uri, headers)?;
         let verified = guard.verify(uri, headers)?;
-        piece.answer().filter(|_| verified.accept())
+        piece.answer().filter(|_| verified.accept()).map(|answer| (route::BLOB, answer))
     })
 }
 

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use axum::{handler::Handler as _, middleware};
-use triton_api::rest::video;
 use triton_cluster::Cluster;
 use triton_http::{
     Service, SiteGuard, document,
@@ -56,9 +55,8 @@ pub(crate) fn service(
     let router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
-    let service = Service::from(router).with_fast_path(guard, NAME, video::route::MEDIA_FILE, move |uri, headers| {
-        playback::routes::media::file_from_memory(&player, uri, headers)
-    });
+    let service = Service::from(router)
+        .with_fast_path(guard, NAME, move |uri, headers| playback::routes::from_memory::answer(&player, uri, headers));
     match https {
         Some(https) => https.redirect_others(service, NAME),
         None => service,

@@ -31,8 +31,8 @@ use crate::{
 /// The limit of a service that only the cluster calls.
 const CONNECTIONS_MAX: usize = 8192;
 
-/// Answers a request from memory, or returns `None` to leave it to the router.
-type FastAnswer = dyn Fn(&Uri, &HeaderMap) -> Option<Response> + Send + Sync;
+/// Answers a request from memory and names its route, or returns `None` to leave it to the router.
+type FastAnswer = dyn Fn(&Uri, &HeaderMap) -> Option<(&'static str, Response)> + Send + Sync;
 
 /// Decides by the peer and the path.
 type IsDiverted = dyn Fn(SocketAddr, &str) -> bool + Send + Sync;
@@ -53,7 +53,6 @@ pub struct Service {
 struct FastPath {
     guard: SiteGuard,
     name: &'static str,
-    route: &'static str,
     meters: Meters,
     answer: Box<FastAnswer>,
 }
@@ -68,7 +67,7 @@ impl From<Router> for Service {
 
 impl fmt::Debug for Service {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Service").field("fast", &self.fast.as_ref().map(|fast| fast.route)).finish_non_exhaustive()
+        f.debug_struct("Service").field("fast", &self.fast.as_ref().map(|fast| fast.name)).finish_non_exhaustive()
     }
 }
 
@@ -110,7 +109,7 @@ impl Service {
     /// Adds a fast path: `answer` is called for each GET request without a body, before the router. Routing, a span and
     /// all the layers take longer than sending 200 KiB from memory.
     ///
-    /// The response must be a 200 or 206, be entirely in memory, and equal that of `route` in the service called
+    /// The response must be a 200, 206 or 304, be entirely in memory, and equal that of its route in the service called
     /// `name`. `answer` has to perform the checks of the route's layers itself. The response gets a request id and is
     /// counted as usual. It has no span, because no other service is involved. The router takes over if `answer`
     /// panics, or if `guard` refuses the host.
@@ -119,10 +118,9 @@ impl Service {
         self,
         guard: SiteGuard,
         name: &'static str,
-        route: &'static str,
-        answer: impl Fn(&Uri, &HeaderMap) -> Option<Response> + Send + Sync + 'static,
+        answer: impl Fn(&Uri, &HeaderMap) -> Option<(&'static str, Response)> + Send + Sync + 'static,
     ) -> Self {
-        let fast = FastPath { guard, name, route, meters: Meters::new(name), answer: Box::new(answer) };
+        let fast = FastPath { guard, name, meters: Meters::new(name), answer: Box::new(answer) };
         Self { fast: Some(Arc::new(fast)), ..self }
     }
 
@@ -139,13 +137,13 @@ impl Service {
             tracing::error!(service = fast.name, path = %loggable_path(request.uri().path()), "the fast path panicked");
             return None;
         };
-        let mut response = answer?;
+        let (route, mut response) = answer?;
         let id = RequestId::of(request.headers()).unwrap_or_else(RequestId::generate);
         let status = response.status().as_u16();
         let path = loggable_path(request.uri().path());
         tracing::debug!(service = fast.name, request.id = %id, status, %path, "request answered from memory");
         layers::add_common_headers(&mut response, id);
-        fast.meters.record_fast_response(fast.route, request.method(), &response, began);
+        fast.meters.record_fast_response(route, request.method(), &response, began);
         Some(response)
     }
 }

@@ -10,10 +10,10 @@ fn service() -> triton_http::Service {
     let router = Router::new().route("/cached/{name}", get(async || "routed").post(async || "posted"));
     let guard = triton_http::SiteGuard::of_node("127.0.0.1:1".parse().unwrap(), None);
     let router = triton_http::server::layers::layers(guard.protect(router), "fast");
-    triton_http::Service::from(router).with_fast_path(guard, "fast", "/cached/{name}", |uri, headers| {
+    triton_http::Service::from(router).with_fast_path(guard, "fast", |uri, headers| {
         assert!(uri.path() != "/cached/broken", "a bug");
         let is_cached = uri.path().starts_with("/cached/") && !headers.contains_key("x-fresh");
-        is_cached.then(|| axum::response::Response::new(Body::from("cached")))
+        is_cached.then(|| ("/cached/{name}", axum::response::Response::new(Body::from("cached"))))
     })
 }
 

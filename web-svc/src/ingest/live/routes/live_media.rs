@@ -58,10 +58,15 @@ pub(crate) async fn file(
     let number = BroadcastRecord::segment_number(file).ok_or_else(missing)?;
     let key = broadcast.segment(playable.id(), rendition, number).ok_or_else(missing)?;
     let answer = serve_cached(app, playable, &key, segment_meta(playable, rendition), headers).await?;
+    count_viewer(app, playable, rendition, number).await;
+    Ok(answer)
+}
+
+/// Call it for each served segment.
+pub(crate) async fn count_viewer(app: &App, playable: &Playable, rendition: &str, number: u32) {
     if number > 0 && rendition == LiveFormat::audio().as_str() {
         app.live.audience(playable.id()).await.count_request(number);
     }
-    Ok(answer)
 }
 
 /// Players give up on a missing segment, so a time without captions gets empty ones.

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use axum::{extract::State, response::Response};
 use bytes::Bytes;
-use http::{HeaderMap, Uri, header};
+use http::{HeaderMap, Uri};
 use serde::Deserialize;
-use triton_accounts::grant;
 use triton_api::{
     BlobKey, Generation, ProblemType, VideoId,
     rest::{
@@ -29,7 +28,6 @@ use crate::{
     app::App,
     base::http::{
         admission::Shortage,
-        cross_origin,
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
     },
@@ -244,38 +242,6 @@ async fn final_file(
         // The player started before a newer generation was published, or before this process knew of the video.
         _ => relay(app, &key, meta, headers).await,
     }
-}
-
-/// Like [`file`], but only for a segment that is in memory and belongs to the current generation. Returns `None` for
-/// all other requests.
-pub(crate) fn file_from_memory(app: &App, uri: &Uri, headers: &HeaderMap) -> Option<Response> {
-    // The router handles requests whose answer may be an error or 304.
-    if immutable_content::is_conditional(headers) || headers.contains_key(header::RANGE) {
-        return None;
-    }
-    let (grant, path) = match grant::split(uri.path()) {
-        Some((grant, path)) => (Some(grant), path),
-        None => (None, uri.path()),
-    };
-    let mut names = path.strip_prefix(route::MEDIA_PREFIX)?.split('/');
-    let (id, generation) = (names.next()?.parse().ok()?, names.next()?.parse().ok()?);
-    let (rendition, file) = (names.next()?, names.next()?);
-    let playable = Playable::from_memory(app, id, grant)?;
-    if names.next().is_some() || playable.publication() != Publication::Playing(generation) {
-        return None;
-    }
-    let key = match playable.broadcast(generation) {
-        // The router counts the viewers by their requests for audio.
-        Some(_) if rendition.starts_with("audio") => None,
-        Some(broadcast) => broadcast.segment(id, rendition, BroadcastRecord::segment_number(file)?),
-        None => VideoRecord::media_file(id, generation, rendition, file),
-    };
-    let blob = app.hot_cache.get_if_cached(&key?)?;
-    let content =
-        Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta: segment_meta(&playable, rendition) };
-    let mut answer = content.answer_from(&blob.content, headers).ok()?;
-    cross_origin::allow(answer.headers_mut());
-    Some(answer)
 }
 
 pub(crate) fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {

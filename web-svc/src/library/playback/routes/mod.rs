@@ -2,6 +2,7 @@
 
 mod download_route;
 mod early_media;
+pub(crate) mod from_memory;
 pub(crate) mod media;
 pub(crate) mod zip_routes;
 pub(crate) mod zip_stream;
