@@ -3,10 +3,11 @@
 //! Web services do not know each other, so each one asks the storage for the next segment.
 
 mod edge_follower;
+mod viewer_count;
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
 
@@ -20,7 +21,10 @@ use triton_media::{
 };
 use triton_metadata::records::BroadcastRecord;
 
-use self::edge_follower::{EdgeFollower, Newest};
+use self::{
+    edge_follower::{EdgeFollower, Newest},
+    viewer_count::ViewerCount,
+};
 use super::{SLICE_BYTES_MAX, claim, read_place, run::lock};
 use crate::app::App;
 
@@ -28,9 +32,6 @@ use crate::app::App;
 const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
 const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
-/// The segments whose requests count as viewers.
-const RECENT_SEGMENTS: usize = 8;
-const RECENT_TIME: Duration = Duration::from_secs(10);
 
 pub(crate) struct Audience {
     id: VideoId,
@@ -38,8 +39,7 @@ pub(crate) struct Audience {
     state: tokio::sync::Mutex<State>,
     /// The latest attempt to make a poster, and its time.
     poster: tokio::sync::Mutex<Option<(Instant, Option<Bytes>)>>,
-    /// The requests for the newest audio segments, and the time of the first one.
-    requests: Mutex<BTreeMap<u32, (u32, Instant)>>,
+    viewers: Mutex<ViewerCount>,
 }
 
 #[derive(Default)]
@@ -74,7 +74,7 @@ pub(crate) enum PlaylistForm {
 impl Audience {
     pub(super) fn new(id: VideoId) -> Self {
         let (state, poster) = (tokio::sync::Mutex::default(), tokio::sync::Mutex::default());
-        Self { id, follower: EdgeFollower::default(), state, poster, requests: Mutex::default() }
+        Self { id, follower: EdgeFollower::default(), state, poster, viewers: Mutex::default() }
     }
 
     /// The DASH manifest and its tag. It is built once per segment, however many viewers ask.
@@ -144,18 +144,8 @@ impl Audience {
         poster.inspect_err(|error| tracing::warn!(video.id = %self.id, %error, "cannot make a live poster")).ok()
     }
 
-    /// Notes the request for an audio segment that exists. Every player fetches each one once.
-    pub(crate) fn count_request(&self, number: u32) {
-        let mut requests = lock(&self.requests);
-        requests.entry(number).or_insert_with(|| (0, Instant::now())).0 += 1;
-        if requests.len() > RECENT_SEGMENTS {
-            requests.pop_first();
-        }
-    }
-
-    pub(super) fn viewers(&self) -> u32 {
-        let requests = lock(&self.requests);
-        requests.values().filter(|(_, since)| since.elapsed() < RECENT_TIME).map(|(count, _)| *count).max().unwrap_or(0)
+    pub(crate) fn viewers(&self) -> MutexGuard<'_, ViewerCount> {
+        lock(&self.viewers)
     }
 
     /// The edge, and true if its last segment is a filler.

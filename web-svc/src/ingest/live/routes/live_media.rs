@@ -65,7 +65,7 @@ pub(crate) async fn file(
 /// Call it for each served segment.
 pub(crate) async fn count_viewer(app: &App, playable: &Playable, rendition: &str, number: u32) {
     if number > 0 && rendition == LiveFormat::audio().as_str() {
-        app.live.audience(playable.id()).await.count_request(number);
+        app.live.audience(playable.id()).await.viewers().add_request(number);
     }
 }
 

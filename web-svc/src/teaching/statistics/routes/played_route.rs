@@ -49,8 +49,13 @@ pub(super) async fn report(
     if video.deleted_at.is_some() {
         return Err(not_found(video.id));
     }
+    let Json(report) = report?;
+    // The limit of the statistics must not hide the guests behind one address.
+    if video.is_on_air() {
+        app.live.audience(video.id).await.viewers().add_report(report.begins_view);
+    }
     let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
-    app.reports.count(reporter, &video, &report?.0).await?;
+    app.reports.count(reporter, &video, &report).await?;
     // The audit log must not tell who has watched what.
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
