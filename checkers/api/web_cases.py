@@ -93,6 +93,8 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": FACTS["video"]}
         case "downloadEpisode":
             return {"id": FACTS["video"], "file": "episode.mp4"}
+        case "checkMediaAccess":
+            return {"id": FACTS["video"], "generation": 1}
         case "mediaFile":
             return {"id": FACTS["video"], "generation": 1, "rendition": "audio-0", "file": "init.mp4"}
         case "captionFile" | "deleteCaption":

@@ -21,6 +21,7 @@ SAMPLES = {
     "--public-url": "https://videos.example.com",
     "--embed-origins": "https://www.example.com",
     "--overload-delay-ms": "0 100",
+    "--media-url": "https://media.example.com",
     "--expires": "7d",
     "--oidc-issuer": "https://login.example.com",
     "--oidc-allow": "groups=staff",

@@ -113,6 +113,8 @@ pub struct App {
     pub queued_minutes_max: u32,
     /// The public URL of this installation, if it is configured.
     pub public_url: Option<Arc<PublicUrl>>,
+    /// The cache or CDN for segments, if there is one.
+    pub(crate) media_url: Option<Arc<PublicUrl>>,
     /// The mail server, if there is one.
     pub(crate) smtp: Option<Arc<Smtp>>,
     /// The certificate, if this process offers HTTPS.

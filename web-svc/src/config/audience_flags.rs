@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use rustix::process::{Resource, getrlimit};
-use triton_http::{process_memory, server::open_connections::ConnectionLimits};
+use triton_http::{PublicUrl, process_memory, server::open_connections::ConnectionLimits};
+
+use super::{IfSet, public_url};
 
 /// A connection takes about a quarter of this, so caches and ffmpeg keep most of the memory.
 const MEMORY_PER_CONNECTION_BYTES: u64 = 128 * 1024;
@@ -11,6 +13,10 @@ const MEMORY_PER_CONNECTION_BYTES: u64 = 128 * 1024;
 /// The flags for large audiences.
 #[derive(Debug, Clone, clap::Args)]
 pub(crate) struct AudienceArgs {
+    /// The address of a cache or a CDN from which players load segments, such as `https://media.example.com`
+    #[arg(long, env = "TRITON_MEDIA_URL", value_name = "URL", default_value = "", hide_default_value = true,
+          value_parser = public_url)]
+    pub(crate) media_url: IfSet<PublicUrl>,
     /// The most open HTTP connections. Idle ones give way to new ones [default: 8,192 for each GiB of memory, from 8,192 to
     /// 65,536, and within the limit on open files]
     #[arg(long, env = "TRITON_CONNECTIONS_MAX", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]

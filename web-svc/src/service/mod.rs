@@ -260,6 +260,7 @@ async fn build_app(
         upload_bytes_max: config.upload_bytes_max,
         queued_minutes_max: config.queued_minutes_max,
         public_url: config.public_url.clone().map(Arc::new),
+        media_url: config.audience.media_url.clone().map(Arc::new),
         smtp: None,
         https: None,
         page_files: config.page_files,
@@ -282,7 +283,7 @@ async fn choose_service(
     if config.role == Some(Role::Worker) {
         return router::worker_service(readiness);
     }
-    let guard = SiteGuard::of_website(address, config.public_url.clone(), secret);
+    let guard = SiteGuard::of_website(address, config.public_url.clone(), config.audience.media_url.clone(), secret);
     let own = if address.ip().is_unspecified() { (Ipv4Addr::LOCALHOST, address.port()).into() } else { address };
     let origin = config.public_url.as_ref().map_or_else(|| format!("http://{own}"), ToString::to_string);
     let has_others = config.public_url.is_none() && address.ip().is_unspecified();

@@ -28,7 +28,7 @@ use axum::{
 use http::{HeaderMap, Method, Uri, header::ORIGIN};
 use triton_api::{
     ProblemType,
-    rest::{lti, statistics},
+    rest::{lti, statistics, video},
     secret::ClusterSecret,
 };
 
@@ -49,6 +49,8 @@ pub struct SiteGuard(Arc<Parts>);
 #[derive(Debug)]
 struct Parts {
     public_url: Option<PublicUrl>,
+    /// A CDN may forward requests for media with its own name.
+    media_url: Option<PublicUrl>,
     /// People open the service in a browser, and `--public-url` can set its address.
     is_website: bool,
     /// Refuses unknown names, and checks `Origin` for all changes, not only for those without a preflight request.
@@ -63,9 +65,21 @@ impl SiteGuard {
     /// Refuses unknown host names if there is a public URL. Also refuses them if only this machine can reach the
     /// service, unless a proxy with TLS is in front of it. In all other cases the service probably has a domain name
     /// that is not configured, so an unknown name only causes a warning.
-    pub fn of_website(address: SocketAddr, public_url: Option<PublicUrl>, secret: Option<ClusterSecret>) -> Self {
+    pub fn of_website(
+        address: SocketAddr,
+        public_url: Option<PublicUrl>,
+        media_url: Option<PublicUrl>,
+        secret: Option<ClusterSecret>,
+    ) -> Self {
         let is_strict = address.ip().is_loopback() || public_url.is_some();
-        Self(Arc::new(Parts { public_url, is_website: true, is_strict, secret, has_warned: AtomicBool::new(false) }))
+        Self(Arc::new(Parts {
+            public_url,
+            media_url,
+            is_website: true,
+            is_strict,
+            secret,
+            has_warned: AtomicBool::new(false),
+        }))
     }
 
     /// The guard of a storage node that listens on `address`. Nodes that other machines can reach are protected by
@@ -74,7 +88,7 @@ impl SiteGuard {
         let (is_website, is_strict) = (false, address.ip().is_loopback());
         // Nodes have no `--public-url` to recommend, so they never warn.
         let has_warned = AtomicBool::new(true);
-        Self(Arc::new(Parts { public_url: None, is_website, is_strict, secret, has_warned }))
+        Self(Arc::new(Parts { public_url: None, media_url: None, is_website, is_strict, secret, has_warned }))
     }
 
     /// Refuses such requests before they reach the routes of `router`.
@@ -87,6 +101,7 @@ impl SiteGuard {
         let name = match Host::of(uri, headers, self.0.public_url.as_ref()) {
             Host::Known => return Ok(()),
             Host::Ambiguous => return Err(ApiError::bad_request("The request has more than one `Host` header.")),
+            Host::Unknown(_) if self.is_for_media_host(uri, headers) => return Ok(()),
             Host::Unknown(name) => name,
         };
         let has_no_name_yet = self.0.is_website && self.0.public_url.is_none();
@@ -111,6 +126,13 @@ impl SiteGuard {
             );
         }
         Ok(())
+    }
+
+    fn is_for_media_host(&self, uri: &Uri, headers: &HeaderMap) -> bool {
+        let path = uri.path();
+        let without_grant = path.strip_prefix("/g/").and_then(|rest| rest.get(rest.find('/')?..)).unwrap_or(path);
+        without_grant.starts_with(video::route::MEDIA_PREFIX)
+            && Host::of(uri, headers, self.0.media_url.as_ref()) == Host::Known
     }
 
     fn is_signed(&self, method: &Method, uri: &Uri, headers: &HeaderMap) -> bool {

@@ -45,6 +45,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         playback: published.map(|p| Playback {
             dash: at(route::DASH),
             hls: at(route::HLS),
+            media_url: None,
             poster: record.poster_path().map(|path| format!("{prefix}{path}")),
             poster_chosen: record.shown_poster().is_some(),
             storyboard: p.storyboard.then(|| at(route::STORYBOARD)),

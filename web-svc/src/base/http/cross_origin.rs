@@ -6,7 +6,7 @@ use axum::{
     middleware::Next,
     response::{IntoResponse as _, Response},
 };
-use http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use triton_api::rest::{statistics, video::route};
 
 /// The response headers that players on other sites may read. A growing video uses `Date` as its clock.
@@ -18,6 +18,7 @@ const ALLOWED: HeaderValue =
 /// The time for which browsers may cache the answer to a preflight request, in seconds. None caches it for more than a
 /// day.
 const PREFLIGHT_CACHE_SECONDS: HeaderValue = HeaderValue::from_static("86400");
+const TIMING_ALLOW_ORIGIN: HeaderName = HeaderName::from_static("timing-allow-origin");
 
 /// Lets every site read the responses below `/media/`, including errors, and answers preflight requests.
 pub(crate) async fn share_media(request: Request, next: Next) -> Response {
@@ -36,6 +37,8 @@ pub(crate) async fn share_media(request: Request, next: Next) -> Response {
 pub(crate) fn allow(headers: &mut HeaderMap) {
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
     headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED);
+    // Otherwise, the page would take a segment of a CDN in the browser's cache for a very fast line.
+    headers.insert(TIMING_ALLOW_ORIGIN, HeaderValue::from_static("*"));
 }
 
 /// The answer to a preflight request. Players may add headers of their own, such as CMCD, because the service ignores

@@ -41,7 +41,7 @@ pub(crate) async fn view_through(
     through: Option<CollectionId>,
 ) -> Result<Video, ApiError> {
     let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
-    let mut video = api_view::video(record, app.jobs_of(record).await?.progress, &prefix);
+    let mut video = common_view(app, record, &prefix).await?;
     video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
     video.download = video.download.and(download::address(app, caller, record, home).await?);
     video.can_manage = may(caller, Action::Manage, record, home);
@@ -87,6 +87,15 @@ pub(crate) async fn view_through(
     Ok(video)
 }
 
+/// The part of a view that only depends on the `prefix` of its addresses.
+async fn common_view(app: &App, record: &VideoRecord, prefix: &str) -> Result<Video, ApiError> {
+    let mut video = api_view::video(record, app.jobs_of(record).await?.progress, prefix);
+    if let Some(playback) = &mut video.playback {
+        playback.media_url = app.media_url.as_ref().map(ToString::to_string);
+    }
+    Ok(video)
+}
+
 /// The facts that the managers of a video should know.
 fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNotice> {
     let mut notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
@@ -125,8 +134,7 @@ fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNoti
 pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = clock::now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
-    let progress = app.jobs_of(record).await?.progress;
-    let mut video = api_view::video(record, progress, &format!("{}{grant}", grant::PREFIX));
+    let mut video = common_view(app, record, &format!("{}{grant}", grant::PREFIX)).await?;
     video.download = video.download.filter(|_| download::link_downloads(link, record));
     Ok(video)
 }

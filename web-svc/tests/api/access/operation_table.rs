@@ -11,6 +11,8 @@ pub(super) enum Access {
     OfCollection,
     /// Everybody with the address of the media, which contains a grant. Cookies do not matter.
     Media,
+    /// The same, with the status that caches need for a refusal.
+    Caches,
     /// People who may upload videos. An upload of somebody else does not exist.
     Uploaders,
     /// People who are signed in.
@@ -109,6 +111,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "editDiscussion" => Access::OfVideo,
         "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
         | "slidePicture" => Access::Media,
+        "checkMediaAccess" => Access::Caches,
         // Creators search for people and groups to share a video with.
         "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
         | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,

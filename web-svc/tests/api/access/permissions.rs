@@ -27,6 +27,7 @@ fn refusal(access: Access, caller: &Caller) -> Option<StatusCode> {
         // The program has to notice that its token has ended.
         Access::OfVideo | Access::OfCollection if is_revoked => sign_in,
         Access::OfVideo | Access::OfCollection | Access::Media => Some(StatusCode::NOT_FOUND),
+        Access::Caches => Some(StatusCode::FORBIDDEN),
         Access::SignedIn => sign_in,
         Access::Uploaders | Access::Oneself | Access::Launches | Access::GroupLeaders | Access::Admins => {
             let is_allowed = matches!(

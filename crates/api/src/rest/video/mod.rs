@@ -57,6 +57,8 @@ pub mod route {
     pub const MEDIA_PREFIX: &str = "/media/";
     /// Media playlists, init segments and segments.
     pub const MEDIA_FILE: &str = "/media/{id}/{generation}/{rendition}/{file}";
+    /// Tells a cache if it may serve the segments of a generation.
+    pub const MEDIA_ACCESS: &str = "/media/{id}/{generation}/access";
 }
 
 /// Maximum size of an uploaded preview image, in bytes.
@@ -149,6 +151,10 @@ pub struct Playback {
     pub dash: String,
     /// The HLS master playlist.
     pub hls: String,
+    /// The origin of a cache or a CDN. Players should put it before the paths of segments, or before `dash` and `hls`. Absent
+    /// without `--media-url`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub media_url: Option<String>,
     /// A JPEG preview image. Null until it exists. For a small one, add `&small=true`.
     pub poster: Option<String>,
     /// True if somebody chose the preview image. False if the service did.

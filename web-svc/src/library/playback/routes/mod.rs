@@ -1,5 +1,6 @@
 //! The routes for players and downloads.
 
+mod cache_check;
 mod download_route;
 mod early_media;
 pub(crate) mod from_memory;
@@ -30,4 +31,5 @@ pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
         .routes(routes!(media::storyboard))
         .routes(routes!(media::storyboard_sprite))
         .routes(routes!(media::file))
+        .routes(routes!(cache_check::check))
 }

@@ -19,10 +19,6 @@ use triton_metadata::store::StoreError;
 use super::link_preview;
 use crate::{app::App, base::http::immutable_content::IMMUTABLE, library::site};
 
-/// Allows browsers to load resources from this service only.
-const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:; \
-     style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; object-src 'none'";
-
 const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
 
 pub(crate) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, request: HeaderMap) -> Response {
@@ -68,7 +64,7 @@ pub(crate) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, 
                 };
                 let mut response = answer(&app, uri.path(), "index.html", content, hash, &request);
                 match frames_of_course(&app, uri.path()).await {
-                    Ok(Some(frames)) => response.headers_mut().extend(policy_for(&frames)),
+                    Ok(Some(frames)) => response.headers_mut().extend(policy_for(&app, &frames)),
                     Ok(None) => {}
                     Err(error) => return ApiError::from(error).into_response(),
                 }
@@ -90,7 +86,7 @@ pub(crate) async fn with_step(app: &App, step: &LtiStep, frames: &[String], requ
     let step = serde_json::json!(step).to_string();
     let tag = format!(r#"<meta name="lti-step" content="{}"></head>"#, quick_xml::escape::escape(step.as_str()));
     let headers = [(header::X_CONTENT_TYPE_OPTIONS, "nosniff"), (header::REFERRER_POLICY, "same-origin")];
-    (policy_for(frames), headers, Html(page.replacen("</head>", &tag, 1))).into_response()
+    (policy_for(app, frames), headers, Html(page.replacen("</head>", &tag, 1))).into_response()
 }
 
 /// The sites of the platform, if this is a page of one of its courses. Such a page ignores cookies, and has no menu.
@@ -103,10 +99,19 @@ async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, 
     Ok(app.accounts.platform(course.platform).await?.map(|platform| platform.value.frame_sources().collect()))
 }
 
+/// Allows browsers to load resources only from this service, and media also from its cache.
+fn source_policy(app: &App) -> String {
+    let cache = app.media_url.as_ref().map(|url| format!(" {url}")).unwrap_or_default();
+    format!(
+        "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:{cache}; connect-src 'self'{cache}; \
+         style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; object-src 'none'"
+    )
+}
+
 /// The header that lets only these sites show a page in a frame.
-fn policy_for(frames: &[String]) -> HeaderMap {
+fn policy_for(app: &App, frames: &[String]) -> HeaderMap {
     let sources = if frames.is_empty() { "'none'".to_owned() } else { frames.join(" ") };
-    let policy = HeaderValue::try_from(format!("{CONTENT_SECURITY_POLICY}; frame-ancestors {sources}"));
+    let policy = HeaderValue::try_from(format!("{}; frame-ancestors {sources}", source_policy(app)));
     let policy = policy.unwrap_or(HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"));
     HeaderMap::from_iter([(header::CONTENT_SECURITY_POLICY, policy)])
 }
@@ -162,9 +167,9 @@ fn answer(
 ) -> Response {
     let frames = if is_embed(path) { app.embed_origins.as_deref() } else { Some("'self'") };
     let policy = match frames {
-        Some(origins) => format!("{CONTENT_SECURITY_POLICY}; frame-ancestors {origins}"),
+        Some(origins) => format!("{}; frame-ancestors {origins}", source_policy(app)),
         // The value `*` would allow all websites, but not the pages in apps.
-        None => CONTENT_SECURITY_POLICY.to_owned(),
+        None => source_policy(app),
     };
     let hash = hex::encode(hash);
     // The file names of assets contain their hash.
