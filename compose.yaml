@@ -109,6 +109,7 @@ x-web: &web
     TRITON_SLIDES: ${TRITON_SLIDES:-on}
     HF_ENDPOINT: ${HF_ENDPOINT:-}
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
+    TRITON_MEDIA_URL: ${TRITON_MEDIA_URL:-}
     TRITON_RTMP_LISTEN: 0.0.0.0:1935
     TRITON_RTMP_HOST: ${TRITON_RTMP_HOST:-}
     TRITON_EMBED_ORIGINS: ${TRITON_EMBED_ORIGINS:-}
@@ -238,7 +239,23 @@ services:
     depends_on: [web-1, web-2]
     ports: ["${TRITON_PUBLISH:-127.0.0.1:8080}:8080"]
     tmpfs: ["/tmp:size=16m,mode=1777"]
-    mem_limit: 256m
+    mem_limit: ${TRITON_PROXY_MEMORY:-256m}
+    cpu_shares: 2048
+
+  # A cache for segments (docs/run/cache.md). It starts with `--profile cache`.
+  cache:
+    <<: *hardened
+    profiles: [cache]
+    image: tritontube/cache:${TRITON_TAG:-local}
+    build:
+      context: .
+      dockerfile: deploy/cache.Dockerfile
+      args: *build-args
+    networks: [public]
+    depends_on: [proxy]
+    ports: ["${TRITON_CACHE_PUBLISH:-127.0.0.1:8081}:8081"]
+    volumes: ["cache:/var/lib/nginx"]
+    mem_limit: 1g
     cpu_shares: 2048
 
 networks:
@@ -258,3 +275,4 @@ volumes:
   web-1: {}
   web-2: {}
   worker-1: {}
+  cache: {}
