@@ -1,6 +1,7 @@
 <script lang="ts">
   import { tick, untrack, type Component } from 'svelte';
   import Toast from './components/Toast.svelte';
+  import { overload } from './api/overload';
   import { explain } from './api/problem';
   import Notice from './components/Notice.svelte';
   import { keepFocus } from './lib/keyboard/focus';
@@ -42,6 +43,7 @@
   let main: HTMLElement | undefined = $state();
 
   keepFocus();
+  overload.showWait = () => toaster.showIfFree(m.errors_busy());
   void session.load();
   prepareFirstPage(navigation.route);
 

@@ -1,7 +1,7 @@
 /** Accounts: who is signed in and where, people, and API tokens. */
 
 import { m } from '../paraglide/messages';
-import { api, bodyOf, patiently, whileBusy } from './operations';
+import { api, bodyOf, patiently } from './operations';
 import { explain, RequestFailed, tooManyTries, type Explanation } from './problem';
 import type { components } from './schema';
 
@@ -40,7 +40,7 @@ export function getSession(): Promise<SessionState> {
 }
 
 export function signIn(name: string, password: string, code?: string): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/session', { body: { name, password, code }, fetch: whileBusy }));
+  return bodyOf(api.POST('/api/v1/session', { body: { name, password, code } }));
 }
 
 /** Returns the page at which the person signs out of the identity provider, too, if there is one. */

@@ -2,6 +2,7 @@
 
 import { launch, launchHeaders } from '../lib/launch';
 import { captionWarnings } from './caption-warnings';
+import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
 import { textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
@@ -208,7 +209,11 @@ function launchCredentials(url: string | Request, init: RequestInit): RequestIni
 }
 
 /** Sends a request; an answer that is no success becomes a `RequestFailed`. */
-export async function request(url: string | Request, init: RequestInit, timeout_ms = TIMEOUT_MS): Promise<Response> {
+export function request(url: string | Request, init: RequestInit, timeout_ms = TIMEOUT_MS): Promise<Response> {
+  return whileBusy(() => requestOnce(typeof url === 'string' ? url : url.clone(), init, timeout_ms));
+}
+
+async function requestOnce(url: string | Request, init: RequestInit, timeout_ms: number): Promise<Response> {
   // AbortSignal.any does the same, but many people have browsers from before 2024.
   const stop = new AbortController();
   for (const signal of [init.signal, AbortSignal.timeout(timeout_ms)]) {

@@ -2,6 +2,7 @@
 
 import { launch } from '../lib/launch';
 import { getVideo, isAborted, videoUrl } from './client';
+import { overload } from './overload';
 import { RequestFailed } from './problem';
 import type { VideoChange } from './video';
 
@@ -70,7 +71,8 @@ function poll(id: string, follower: Follower, first_ms = 0, collection?: string)
   const abort = new AbortController();
   const ask = async (): Promise<void> => {
     try {
-      if (!document.hidden) follower.onChange({ video: (await getVideo(id, abort.signal, collection)).video, waiting_for: null });
+      const isDue = !document.hidden && !overload.isQueued;
+      if (isDue) follower.onChange({ video: (await getVideo(id, abort.signal, collection)).video, waiting_for: null });
     } catch (error) {
       if (isAborted(error)) return;
       if (error instanceof RequestFailed && error.problem.status === 404) {

@@ -1,6 +1,6 @@
 /** Links for people without an account, and the code for other websites. */
 
-import { api, bodyOf, whileBusy } from './operations';
+import { api, bodyOf } from './operations';
 import { formatDate } from '../lib/format';
 import { explain, RequestFailed, tooManyTries, type Explanation } from './problem';
 import { embedCollectionPath, embedLinkPath, embedPath } from '../lib/route';
@@ -38,12 +38,12 @@ export function linkRequests(of: 'videos' | 'collections', id: string): LinkRequ
 }
 
 export function openShareLink(token: string, password: string | null, signal?: AbortSignal): Promise<SharedVideo> {
-  return bodyOf(api.POST('/api/v1/links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal, fetch: whileBusy }));
+  return bodyOf(api.POST('/api/v1/links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal }));
 }
 
 export function openCollectionLink(token: string, password: string | null, cursor: string | undefined, signal?: AbortSignal): Promise<SharedCollection> {
   const body = { password: password || undefined, cursor };
-  return bodyOf(api.POST('/api/v1/collection-links/{token}', { params: { path: { token } }, body, signal, fetch: whileBusy }));
+  return bodyOf(api.POST('/api/v1/collection-links/{token}', { params: { path: { token } }, body, signal }));
 }
 
 export function explainLinkPassword(error: unknown): Explanation {

@@ -1,7 +1,7 @@
 /** Streams: rooms that are set up once, and whose broadcasts become videos. */
 
 import { listAll } from './collections';
-import { api, bodyOf, whileBusy } from './operations';
+import { api, bodyOf } from './operations';
 import type { components } from './schema';
 
 type Schemas = components['schemas'];
@@ -58,6 +58,6 @@ export async function endStreamLink(id: string, link_id: string): Promise<void> 
 
 export function openStreamLink(token: string, password: string | null, signal: AbortSignal): Promise<SharedStream> {
   return bodyOf(
-    api.POST('/api/v1/stream-links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal, fetch: whileBusy }),
+    api.POST('/api/v1/stream-links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal }),
   );
 }

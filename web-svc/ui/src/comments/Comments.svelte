@@ -5,6 +5,7 @@
   import { changeVideo } from '../api/client';
   import { changeCollection } from '../api/collections';
   import { choiceOf, closeDiscussion, type Discussion } from '../api/comments';
+  import { overload } from '../api/overload';
   import type { Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../components/Menu.svelte';
@@ -71,7 +72,7 @@
       () => TICK_MS,
       async () => {
         const isDue = ++ticks % CALM_TICKS === 0 ? discussion?.enabled || video.live : video.live && discussion?.enabled;
-        if (isDue && !document.hidden) await open.refresh();
+        if (isDue && !document.hidden && !overload.isQueued) await open.refresh();
       },
     );
   });

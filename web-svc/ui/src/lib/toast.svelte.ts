@@ -16,6 +16,14 @@ class Toaster {
     this.current = { text, undo, action: null, onEnd };
   }
 
+  /** Shows a message unless another one is there, which may offer an undo. Returns a function that ends it. */
+  showIfFree(text: string): () => void {
+    if (!this.current) this.show(text);
+    return () => {
+      if (this.current?.text === text) this.hide();
+    };
+  }
+
   /** Shows a message with a button of its own. */
   offer(text: string, label: string, run: () => void): void {
     this.hide();

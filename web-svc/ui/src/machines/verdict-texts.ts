@@ -39,6 +39,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'disk-failing': [m.machines_disk_failing, m.machines_disk_failing_hint],
   'disk-full': [m.machines_disk_full, m.machines_disk_full_hint],
   'copies-damaged': [m.machines_damaged, m.machines_damaged_hint],
+  overloaded: [m.machines_overloaded, m.machines_overloaded_hint],
   'no-worker': [m.machines_no_worker, m.machines_no_worker_hint],
   'older-processes': [m.machines_older, m.machines_older_hint],
   'space-ending': [m.machines_space_ending, m.machines_space_ending_hint],

@@ -88,6 +88,7 @@
   const total_s = $derived(video.duration_ms == null || video.live ? player.duration_s : video.duration_ms / 1000);
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
   const waitingFor = $derived.by(() => {
+    if (loader.isQueued) return m.player_queued();
     if (loader.wait_s !== null) return m.player_waits({ left: formatLeft(Math.ceil(loader.wait_s / WAIT_STEP_S) * WAIT_STEP_S * 1000) });
     if (!isLive) return loader.isAhead ? m.player_ahead() : null;
     const { interruption } = loader.edge;

@@ -8,6 +8,7 @@ import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
 import { EarlyPlayback } from './early/early-playback';
+import { failureOf, isAboutManifest, isAboutMissing, isAboutNetwork, isBusy, isInterrupted, isRecoverable, type Failure } from './failure';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
 import { keepInitSegments } from './webkit-on-linux';
@@ -17,20 +18,14 @@ export interface EngineEvents {
   onTracks(qualities: Quality[], audioTracks: AudioTrack[]): void;
   /** Nothing plays. If the network is the cause, playback may continue by itself. */
   onFailure(failure: Failure): void;
+  /** The server takes no new viewers. Load the video again later. */
+  onBusy(): void;
   /** The browser allows playback only without sound. */
   onSilenced(): void;
   /** The length of a broadcast so far. It is infinite after the end. In a gap, it grows by still pictures. */
   onListed(listed_s: number, isInGap?: boolean): void;
   /** Playback waits this long for a server that encodes too slowly. Null when it continues. */
   onWait(left_s: number | null): void;
-}
-
-export interface Failure {
-  kind: 'network' | 'browser';
-  /** Names the cause for a bug report. */
-  detail: string;
-  /** The server does not know the address, or does not know it any more. New addresses may help. */
-  isMissing: boolean;
 }
 
 export interface Source extends Pick<Playback, 'dash' | 'hls'> {
@@ -83,6 +78,10 @@ function newPlayer(): shaka.Player | null {
     preferredDecodingAttributes: ['smooth'],
   });
   configureAdaptation(player);
+  // Quick retries would add to the overload.
+  player.getNetworkingEngine()?.addEventListener('retry', (event) => {
+    if ('error' in event && isBusy(event.error)) event.preventDefault();
+  });
   player.getNetworkingEngine()?.registerRequestFilter((_type, { uris, headers }) => {
     if (uris.every(needsToken)) Object.assign(headers, launchHeaders());
   });
@@ -171,7 +170,8 @@ export class Engine {
       this.#endAirPlay = offerToAirPlay(this.#media, source.hls);
       player.addEventListener('error', (event) => this.#onError(player, (event as ShakaErrorEvent).detail));
     } catch (error) {
-      if (!isInterrupted(error)) this.#fail(error);
+      if (isBusy(error)) this.#events.onBusy();
+      else if (!isInterrupted(error)) this.#fail(error);
     }
   }
 
@@ -248,7 +248,7 @@ export class Engine {
     const media = this.#media;
     // The browser does not say how much exists. While a video grows, a missing part is the likeliest reason to wait.
     this.#made_s = complete ? Infinity : 0;
-    media.onerror = () => this.#fail(media.error);
+    media.onerror = () => void this.#onNativeError(hls);
     media.onloadedmetadata = () => {
       if (start_s > 0 || (live && start_s === 0)) media.currentTime = start_s;
     };
@@ -259,6 +259,14 @@ export class Engine {
     if (play) void this.#play();
   }
 
+  /** The browser does not tell the status of a failed request. */
+  async #onNativeError(hls: string): Promise<void> {
+    const { error } = this.#media;
+    const answer = await fetch(hls, { method: 'HEAD' }).catch(() => null);
+    if (answer?.status === 503) this.#events.onBusy();
+    else this.#fail(error);
+  }
+
   /** Handles an error of a video that has been loaded. */
   #onError(player: shaka.Player, error: unknown): void {
     if (isRecoverable(error) && !(isAboutMissing(error) && isAboutManifest(error))) return;
@@ -267,9 +275,7 @@ export class Engine {
   }
 
   #fail(error: unknown): void {
-    const code = typeof error === 'object' && error !== null && 'code' in error ? Number(error.code) : 0;
-    const kind = isAboutNetwork(error) ? 'network' : 'browser';
-    this.#events.onFailure({ kind, detail: code ? String(code) : String(error), isMissing: isAboutMissing(error) });
+    this.#events.onFailure(failureOf(error));
   }
 }
 
@@ -277,27 +283,3 @@ interface ShakaErrorEvent extends Event {
   detail?: unknown;
 }
 
-/** Another video was opened, or the page has gone. */
-function isInterrupted(error: unknown): boolean {
-  return error instanceof shaka.util.Error && error.code === shaka.util.Error.Code.LOAD_INTERRUPTED;
-}
-
-function isAboutNetwork(error: unknown): boolean {
-  return error instanceof shaka.util.Error && error.category === shaka.util.Error.Category.NETWORK;
-}
-
-/** Shaka retries these by itself and reports them for the record. */
-function isRecoverable(error: unknown): boolean {
-  return error instanceof shaka.util.Error && error.severity === shaka.util.Error.Severity.RECOVERABLE;
-}
-
-/** A browser that plays HLS itself does not say why it failed, so this may always be the reason. */
-function isAboutMissing(error: unknown): boolean {
-  if (!(error instanceof shaka.util.Error)) return error instanceof MediaError;
-  return error.code === shaka.util.Error.Code.BAD_HTTP_STATUS && error.data[1] === 404;
-}
-
-/** While a video grows, shaka would ask for a missing manifest for ever. */
-function isAboutManifest(error: unknown): boolean {
-  return error instanceof shaka.util.Error && error.data[4] === shaka.net.NetworkingEngine.RequestType.MANIFEST;
-}

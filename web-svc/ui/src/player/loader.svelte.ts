@@ -1,10 +1,12 @@
 /** Loads a video into its media element: again after a failure, and with new addresses after the old ones have expired. */
 
 import { tick, untrack } from 'svelte';
+import { overload, spread_ms } from '../api/overload';
 import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
-import { Engine, type Failure, type PreparedPlayer, type Source } from './engine';
+import { Engine, type PreparedPlayer, type Source } from './engine';
+import type { Failure } from './failure';
 import { START_LEAD_S } from './live/delay';
 import { LiveEdge } from './live/live-edge.svelte';
 
@@ -14,6 +16,8 @@ const RENEWAL_PAUSE_MS = 60_000;
 const PATIENCE_MS = 2_000;
 /** The pause before a broadcast that did not load is tried again. */
 const REJOIN_MS = 2_000;
+/** The `Retry-After` of a full server. */
+const QUEUE_PAUSE_MS = 5_000;
 
 interface Options {
   /** Without it, a broadcast starts at its edge. */
@@ -39,6 +43,8 @@ export class Loader {
   isAhead: boolean = $state(false);
   /** Playback pauses this long, because the server cannot encode as fast as it plays. */
   wait_s: number | null = $state(null);
+  /** The server is full, and the player waits for its turn. */
+  isQueued: boolean = $state(false);
   readonly edge: LiveEdge = new LiveEdge();
 
   readonly #options: Options;
@@ -83,6 +89,7 @@ export class Loader {
           this.audioTracks = audioTracks;
         },
         onFailure: (failure) => void (this.#engine === engine && this.#fail(failure, media)),
+        onBusy: () => void (this.#engine === engine && this.#queue(media)),
         onSilenced: () => (this.silenced = true),
         onListed: (listed_s, isInGap) => this.edge.update(listed_s, isInGap),
         onWait: (left_s) => (this.wait_s = left_s),
@@ -94,8 +101,11 @@ export class Loader {
     });
     this.#prepared = null;
     this.#media = media;
+    overload.isQueued = untrack(() => this.isQueued);
+    media.addEventListener('loadedmetadata', this.#leaveQueue);
     return () => {
       isOver = true;
+      overload.isQueued = false;
       clearTimeout(this.#rejoin);
       const last = this.#engine;
       this.#released = (last ? last.close() : loaded).then(() => undefined);
@@ -171,7 +181,20 @@ export class Loader {
     this.#attempt += 1;
   }
 
+  #queue(media: HTMLVideoElement): void {
+    this.isQueued = overload.isQueued = true;
+    this.#rejoin = setTimeout(() => {
+      this.#from.playing ||= !media.paused;
+      this.#reload();
+    }, spread_ms(QUEUE_PAUSE_MS));
+  }
+
+  readonly #leaveQueue = (): void => {
+    this.isQueued = overload.isQueued = false;
+  };
+
   async #fail(failure: Failure, media: HTMLVideoElement): Promise<void> {
+    this.#leaveQueue();
     if (this.#renewing) return;
     if (failure.isMissing && Date.now() - this.#renewed_ms > RENEWAL_PAUSE_MS) {
       this.#renewing = true;
