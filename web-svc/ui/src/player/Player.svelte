@@ -76,7 +76,7 @@
     start_s,
     autoplay,
     prepared,
-    source: () => ({ dash: playback.dash, hls: playback.hls, duration_s: total_s, complete: video.state === 'ready', live: isLive }),
+    source: () => ({ ...playback, duration_s: total_s, complete: video.state === 'ready', live: isLive }),
     onMissing,
   });
   loader.silenced = muted;
@@ -107,7 +107,7 @@
   // The last report is sent when the props are already gone.
   let reportAddress: string | null | undefined;
   $effect(() => void (reportAddress = playback.played));
-  $effect(() => (media ? reportPlayed(media, () => reportAddress) : undefined));
+  $effect(() => (media ? reportPlayed(media, () => reportAddress, { isLive: wasLive }) : undefined));
   $effect(() => (media ? addChapterTrack(media, video.chapters, total_s) : undefined));
   $effect(() => {
     if (controller) controller.fullscreenElement = document.documentElement;

@@ -11,6 +11,7 @@ import { EarlyPlayback } from './early/early-playback';
 import { failureOf, isAboutManifest, isAboutMissing, isAboutNetwork, isBusy, isInterrupted, isRecoverable, type Failure } from './failure';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
+import { loadSegmentsFrom, noteCacheFailure, throughCache } from './media-cache';
 import { keepInitSegments } from './webkit-on-linux';
 
 export interface EngineEvents {
@@ -28,7 +29,7 @@ export interface EngineEvents {
   onWait(left_s: number | null): void;
 }
 
-export interface Source extends Pick<Playback, 'dash' | 'hls'> {
+export interface Source extends Pick<Playback, 'dash' | 'hls' | 'media_url'> {
   /** The whole length, also while only the beginning can be played. */
   duration_s: number;
   /** False while the transcode still adds segments: playback then starts at the beginning, not at the edge. */
@@ -111,6 +112,7 @@ function startOf(source: Pick<Source, 'start_s' | 'complete' | 'live'>): number 
 export async function preparePlayer(source: Omit<Source, 'duration_s'>): Promise<PreparedPlayer | null> {
   const player = newPlayer();
   if (!player) return null;
+  if (source.media_url) loadSegmentsFrom(source.media_url, player);
   prefetchFirstSegment(player);
   const beginning = await player.preload(source.dash, startOf(source));
   // `Engine.load` gets the error, too.
@@ -151,6 +153,7 @@ export class Engine {
   async load(source: Source, play: boolean): Promise<void> {
     const { player } = this;
     if (!player) return this.#loadNative(source, play);
+    if (source.media_url && !this.#prepared) loadSegmentsFrom(source.media_url, player);
     player.configure('manifest.dash', {
       autoCorrectDrift: false,
       manifestPreprocessorTXml: (mpd: shaka.extern.xml.Node) => {
@@ -244,7 +247,7 @@ export class Engine {
     }
   }
 
-  #loadNative({ hls, start_s, complete, live }: Source, play: boolean): void {
+  #loadNative({ hls, media_url, start_s, complete, live }: Source, play: boolean): void {
     const media = this.#media;
     // The browser does not say how much exists. While a video grows, a missing part is the likeliest reason to wait.
     this.#made_s = complete ? Infinity : 0;
@@ -255,7 +258,7 @@ export class Engine {
     media.ontimeupdate = media.onprogress = () => {
       if (live && media.seekable.length > 0) this.#events.onListed(media.seekable.end(media.seekable.length - 1));
     };
-    media.src = hls;
+    media.src = throughCache(hls, media_url);
     if (play) void this.#play();
   }
 
@@ -263,8 +266,10 @@ export class Engine {
   async #onNativeError(hls: string): Promise<void> {
     const { error } = this.#media;
     const answer = await fetch(hls, { method: 'HEAD' }).catch(() => null);
-    if (answer?.status === 503) this.#events.onBusy();
-    else this.#fail(error);
+    if (answer?.status === 503) return this.#events.onBusy();
+    // The loader tries once more.
+    if (answer?.ok) noteCacheFailure();
+    this.#fail(error);
   }
 
   /** Handles an error of a video that has been loaded. */

@@ -8,6 +8,12 @@ type PlayReport = components['schemas']['PlayReport'];
 export type OnAnswer = (answer: Response) => void;
 type Range = PlayReport['played'][number];
 
+interface Options {
+  onAnswer?: OnAnswer;
+  /** The server counts live viewers by their reports, also beyond the limit of its statistics. */
+  isLive?: boolean;
+}
+
 /** A view begins after this much playback, or after half of a shorter video. */
 const VIEW_MS = 3_000;
 /** The playback between two reports. */
@@ -24,10 +30,10 @@ let hasLeft = false;
 const followLeaving = ({ type }: Event): void => void (hasLeft = type === 'pagehide');
 
 /** Reports to the address that `address` returns at that time. Call the answer when the player goes. */
-export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined, onAnswer?: OnAnswer): () => void {
+export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined, options: Options = {}): () => void {
   const stop = new AbortController();
   const { signal } = stop;
-  const reports = new Reports(address, onAnswer);
+  const reports = new Reports(address, options);
   let last: { position_ms: number; at_ms: number } | null = null;
 
   // During a seek, the position is already its target, from which the next range begins.
@@ -65,15 +71,15 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
 /** The reports of one view. */
 class Reports {
   readonly #address: () => string | null | undefined;
-  readonly #onAnswer: OnAnswer | undefined;
+  readonly #options: Options;
   #ranges: Range[] = [];
   #state: 'too-short' | 'new' | 'begun' | 'refused' = 'too-short';
   /** The playback since the last attempt to send. */
   #played_ms = 0;
 
-  constructor(address: () => string | null | undefined, onAnswer?: OnAnswer) {
+  constructor(address: () => string | null | undefined, options: Options) {
     this.#address = address;
-    this.#onAnswer = onAnswer;
+    this.#options = options;
   }
 
   add(range: Range, duration_ms: number): void {
@@ -99,13 +105,14 @@ class Reports {
         body: JSON.stringify(report),
         keepalive: true,
       });
-      this.#onAnswer?.(answer);
+      this.#options.onAnswer?.(answer);
     } catch (error) {
       this.#retryLater(report, error instanceof RequestFailed ? error.problem.status : 0);
     }
   }
 
   #retryLater({ begins_view, played }: PlayReport, status: number): void {
+    if (status === 429 && this.#options.isLive) return;
     if (FINAL_STATUSES.includes(status)) this.#state = 'refused';
     // The page gets no answer after somebody has left it, although the report arrives.
     if (this.#state === 'refused' || (status === 0 && hasLeft)) return;

@@ -65,6 +65,10 @@ const fetchMeasured: shaka.extern.SchemePlugin = (uri, request, type, onProgress
   const observer = new PerformanceObserver((list) => timings.push(...list.getEntries()));
   observer.observe({ type: 'resource' });
   running.set(request, download);
+  // Shaka never repeats a request after 401 or 403, with which a wrongly configured CDN answers.
+  operation.promise.catch((error: shaka.util.Error) => {
+    if (new URL(uri, location.href).origin !== location.origin) error.severity = shaka.util.Error.Severity.RECOVERABLE;
+  });
   return operation.finally((hasSucceeded) => {
     timings.push(...observer.takeRecords());
     observer.disconnect();
