@@ -35,7 +35,7 @@ export class Download {
 
   /** The names of the headers are in lower case. */
   noteAnswer(headers: Record<string, string>, now_ms: number): void {
-    this.#hasAnswer = true;
+    this.#hasAnswer = !isPending(headers);
     this.#total_bytes = Number(headers['content-length'] ?? 0);
     this.#began_ms = Math.min(now_ms, this.#began_ms + heldBack_ms(headers['server-timing'] ?? ''));
   }
@@ -50,7 +50,7 @@ export class Download {
   }
 
   finish(isFromCache: boolean, ended_ms: number): void {
-    if (this.#loaded_bytes >= TELLING_BYTES && !isFromCache) this.#count(ended_ms);
+    if (this.#hasAnswer && this.#loaded_bytes >= TELLING_BYTES && !isFromCache) this.#count(ended_ms);
   }
 
   #count(now_ms: number): void {
@@ -59,8 +59,13 @@ export class Download {
   }
 }
 
+/** Returns true if the server has sent the head while it still waits for its encoder. Such a download says nothing about the line. */
+export function isPending(headers: Record<string, string>): boolean {
+  return headers['server-timing']?.includes('encode;desc=pending') ?? false;
+}
+
 /** The time for which the server waited for its encoder. */
-function heldBack_ms(serverTiming: string): number {
+export function heldBack_ms(serverTiming: string): number {
   const match = /(?:^|,)\s*encode\s*;\s*dur=(\d+(?:\.\d+)?)/.exec(serverTiming);
   return match ? Number(match[1]) : 0;
 }

@@ -2,6 +2,7 @@
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { launchHeaders, needsToken } from '../../lib/launch';
+import { heldBack_ms, isPending } from '../adaptation/download';
 import { EncoderPace } from './encoder-pace';
 import { isEarlySegment, MixedLadder } from './mixed-ladder';
 
@@ -77,7 +78,7 @@ export class EarlyPlayback {
     const segment = context?.segment;
     if (!segment || !isEarlySegment(response.originalUri)) return;
     this.#ladder.arrived_s = segment.getEndTime();
-    const held_ms = Number(/encode;dur=(\d+)/.exec(response.headers['server-timing'] ?? '')?.[1] ?? 0);
+    const held_ms = isPending(response.headers) ? (response.timeMs ?? 0) : heldBack_ms(response.headers['server-timing'] ?? '');
     // The browser's cache repeats the header.
     const held_s = Math.min(held_ms, response.timeMs ?? held_ms) / 1000;
     this.#pace.add({ start_s: segment.getStartTime(), end_s: segment.getEndTime(), at_s: performance.now() / 1000, held_s });
