@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from './support/fixtures.mjs';
 import { startWithHeldEncoder } from './support/held-encoder.mjs';
 import { ENCODING_MS, makeClip } from './support/installation.mjs';
+import { useManagedSource } from './support/managed-source.mjs';
 import { expectPlayer, noteMatches, pauseAfter, pickQuality, playFrom, playing, setSpeed, untilLoaded } from './support/playback.mjs';
 
 /** Two minutes are long enough for early renditions, however small the frames are. */
@@ -40,6 +41,17 @@ test('a long video plays before its ladder exists, and then changes to it', asyn
     await page.unrouteAll({ behavior: 'wait' });
     await expectPlayer(page, 'playing on by itself', (now) => now.time_s > held.time_s + 1);
     await expect(note).toHaveCount(0);
+  });
+
+  await test.step('the wait ends if the browser loads no more', async () => {
+    const safari = await openSession();
+    // A fifth of WebKit's limits saves 40 s.
+    await useManagedSource(safari.page, { low_s: 2, high_s: 6 });
+    await safari.page.route(EARLY_SEGMENT, encodeSlowly);
+    await openAndPlay(safari, `/v/${id}?t=20`, 20);
+    const held = await expectPlayer(safari.page, 'a pause', (now) => now.paused);
+    await expectPlayer(safari.page, 'playing on by itself', (now) => now.time_s > held.time_s + 1);
+    await safari.close();
   });
 
   await test.step('a picked quality has to wait', async () => {

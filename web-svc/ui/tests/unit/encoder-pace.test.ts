@@ -34,6 +34,10 @@ describe('the pace of the encoder', () => {
     expect(paceOf(4, 4).waitIn({ ...EMPTY, remaining_s: 3, buffered_s: 2.9 })).toBeNull();
   });
 
+  it('never waits for more than the browser buffers', () => {
+    expect(paceOf(4, 4, new EncoderPace(26)).waitIn(EMPTY)).toEqual({ goal_s: 26, left_s: 52 });
+  });
+
   it('does not count the distance of a jump as speed', () => {
     expect(paceOf(4, 4, paceOf(4, 4), 500).waitIn(EMPTY)).toEqual({ goal_s: 34, left_s: 68 });
   });

@@ -42,6 +42,10 @@ export function lineRate_bps(): number {
   return throughput.rate_bps ?? firstRate_bps(clues(), Date.now());
 }
 
+export function isLoading(): boolean {
+  return running.size > 0;
+}
+
 /** Null unless the answer to this request is arriving. */
 export function progressOf(request: shaka.extern.Request): Progress | null {
   return running.get(request)?.progress(performance.now()) ?? null;

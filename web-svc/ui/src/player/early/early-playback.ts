@@ -3,6 +3,7 @@
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { launchHeaders, needsToken } from '../../lib/launch';
 import { heldBack_ms, isPending } from '../adaptation/download';
+import { isLoading } from '../adaptation/line';
 import { EncoderPace } from './encoder-pace';
 import { isEarlySegment, MixedLadder } from './mixed-ladder';
 
@@ -10,6 +11,10 @@ const POLL_MS = 2_000;
 const TICK_MS = 500;
 /** Everything in the buffer costs the server work, and keeps the better qualities from the viewer. */
 const BUFFER_S = 20;
+/** Safari loads nothing while it has 30 s. */
+const MANAGED_BUFFER_S = 26;
+/** A browser that loads nothing for this many ticks has a lower limit. */
+const IDLE_TICKS_MAX = 6;
 /** A little longer than the server holds a request. */
 const PATIENCE_MS = 130_000;
 /** Jumps that follow each other this quickly come from a drag or a held key. Only the last one is worth encoding. */
@@ -24,7 +29,7 @@ export class EarlyPlayback {
   readonly #media: HTMLVideoElement;
   readonly #onWait: (left_s: number | null) => void;
   readonly #ladder = new MixedLadder();
-  readonly #pace = new EncoderPace();
+  readonly #pace = new EncoderPace('ManagedMediaSource' in window ? MANAGED_BUFFER_S : Infinity);
   readonly #ended = new AbortController();
   /** The settings for a video that is complete. */
   readonly #usual: shaka.extern.StreamingConfiguration;
@@ -141,12 +146,14 @@ export class EarlyPlayback {
     this.#holding = new AbortController();
     const { signal } = this.#holding;
     media.pause();
-    while (wait) {
+    let idleTicks = 0;
+    while (wait && idleTicks < IDLE_TICKS_MAX) {
       // The larger buffer stays afterwards, so that the server keeps encoding while the viewer watches.
       this.#player.configure('streaming.bufferingGoal', Math.max(BUFFER_S, wait.goal_s + 1));
       this.#onWait(wait.left_s);
       await pause(TICK_MS);
       if (signal.aborted) return;
+      idleTicks = isLoading() ? 0 : idleTicks + 1;
       wait = currentWait();
     }
     this.#release();

@@ -33,6 +33,11 @@ export class EncoderPace {
   #arrivals: Arrival[] = [];
   /** Seconds of video per second. Infinite unless the server is known to limit it. */
   #speed = Infinity;
+  readonly #bufferMax_s: number;
+
+  constructor(bufferMax_s: number = Infinity) {
+    this.#bufferMax_s = bufferMax_s;
+  }
 
   add(arrival: Arrival): void {
     const follows = Math.abs((this.#arrivals.at(-1)?.end_s ?? Infinity) - arrival.start_s) < 0.01;
@@ -51,7 +56,7 @@ export class EncoderPace {
     if (this.#speed >= rate) return null;
     const missing_s = Math.min(remaining_s, STRETCH_S) * (1 - this.#speed / rate);
     // The last frames of audio and video do not end together.
-    const goal_s = Math.min(missing_s + MARGIN_S, remaining_s - 0.5);
+    const goal_s = Math.min(missing_s + MARGIN_S, remaining_s - 0.5, this.#bufferMax_s);
     return buffered_s < goal_s ? { goal_s, left_s: (goal_s - buffered_s) / this.#speed } : null;
   }
 }
