@@ -2,10 +2,10 @@
 
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect } from '@playwright/test';
+import { freePort } from '../support/free-port.mjs';
 import { STEP_MS } from './visitor.mjs';
 import { openSession } from './webdriver.mjs';
 
@@ -25,7 +25,7 @@ export async function openWebKit(folder) {
   const driver = await openSession(async (start) => {
     const screen = await start('Xvfb', ['-displayfd', '1', '-nolisten', 'tcp', '-screen', '0', '1400x1000x24']);
     const [display] = await once(createInterface({ input: screen.stdout }), 'line', { signal: AbortSignal.timeout(STEP_MS) });
-    const port = await freePort();
+    const port = await freePort(HOST);
     // Without a graphics card, compositing and animations cost much processor time.
     await mkdir(path.join(folder, '.config/gtk-3.0'), { recursive: true });
     await writeFile(path.join(folder, '.config/gtk-3.0/settings.ini'), '[Settings]\ngtk-enable-animations=false\n');
@@ -47,12 +47,4 @@ async function post(url, body) {
   const { value } = await response.json();
   if (!response.ok) throw new Error(`${url} answered ${JSON.stringify(value)}`);
   return value;
-}
-
-async function freePort() {
-  const server = createServer().listen(0, HOST);
-  await once(server, 'listening');
-  const { port } = server.address();
-  await once(server.close(), 'close');
-  return port;
 }

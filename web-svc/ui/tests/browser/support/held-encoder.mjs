@@ -8,6 +8,7 @@ const wrapper = (limit) => `#!/bin/sh
 PATH='${process.env.PATH}'
 first=$(echo "$*" | sed -n 's/.*,trim=start_pts=\\([0-9]*\\):end_pts.* -keyint_min .*/\\1/p')
 while [ -n "$first" ] && limit=$(cat '${limit}' 2>/dev/null) && [ "$first" -ge "$limit" ]; do sleep 0.1; done
+while [ -e '${limit}.all' ]; do sleep 0.1; done
 exec ffmpeg "$@"
 `;
 
@@ -26,6 +27,11 @@ export async function startWithHeldEncoder(installation) {
     async allowBefore(frame) {
       await writeFile(`${limit}.new`, String(frame));
       await rename(`${limit}.new`, limit);
+    },
+    /** Also holds back the early renditions, until the returned function is called. */
+    async holdEarly() {
+      await writeFile(`${limit}.all`, '');
+      return () => rm(`${limit}.all`);
     },
     allowAll: () => rm(limit),
   };

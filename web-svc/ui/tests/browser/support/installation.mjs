@@ -86,6 +86,15 @@ export class Installation {
     return this.#start(host, 'storage-svc', ['--listen', this.#addresses.get(host) ?? `${host}:0`, path.join(this.dir, host)]);
   }
 
+  /** Starts another project's server, and waits until this origin answers. */
+  async startServer(program, flags, origin) {
+    const log = openSync(path.join(this.dir, `${program}.log`), 'a');
+    const env = { PATH: process.env.PATH, HOME: this.dir };
+    this.#processes.set(program, spawn(program, flags, { env, stdio: ['ignore', log, log] }));
+    closeSync(log);
+    await expect(async () => expect((await fetch(`${origin}/healthz`)).status).toBe(200)).toPass();
+  }
+
   /** Ends a process, by default without a warning, like a power cut. */
   async switchOff(name, signal = 'SIGKILL') {
     const child = this.#processes.get(name);
