@@ -13,7 +13,7 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
     app::App,
-    base::http::cross_origin,
+    base::http::{admission, cross_origin},
     ingest::{jobs, live, uploads},
     library::{access::with_grants_in_paths, collections, links, playback, search, site, streams, videos},
     messages::{mail, notices, webhooks},
@@ -53,6 +53,7 @@ pub(crate) fn service(
     let admin = accounts.require_admin(admin);
     let page = site::routes::page::page.with_state(Arc::clone(&player));
     let router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
+    let router = router.layer(middleware::from_fn_with_state(player.admission.clone(), admission::media_first));
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
     let service = Service::from(router)

@@ -49,7 +49,7 @@ where
 }
 
 /// Returns true for the paths of [`routes`]. Supervisors may use any host name, and get through when the service is full.
-pub(crate) fn is_for_monitoring(path: &str) -> bool {
+pub fn is_for_monitoring(path: &str) -> bool {
     matches!(path, "/healthz" | "/readyz" | "/metrics")
 }
 

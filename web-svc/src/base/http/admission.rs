@@ -1,4 +1,4 @@
-//! Lets new viewers wait while the service is overloaded, so that the others can keep watching.
+//! Lets new viewers wait while the service is overloaded, and puts media first, so that the others can keep watching.
 //!
 //! The load is the time that a task waits for a processor. Unlike a number of viewers, it fits every machine and every video.
 
@@ -7,16 +7,25 @@ use std::{
     time::Duration,
 };
 
-use axum::Extension;
+use axum::{
+    Extension,
+    extract::{Request, State},
+    middleware::Next,
+    response::Response,
+};
 use jiff::{SignedDuration, Timestamp};
 use tokio::{
-    task::spawn_blocking,
-    time::{Instant, sleep_until},
+    sync::Semaphore,
+    task::{spawn_blocking, yield_now},
+    time::{Instant, sleep_until, timeout},
 };
-use triton_api::clock;
+use triton_api::{clock, rest::video::route::MEDIA_PREFIX};
 use triton_http::{
     ApiError,
-    server::open_connections::{FewConnectionsLeft, OpenConnections},
+    server::{
+        health_routes::is_for_monitoring,
+        open_connections::{FewConnectionsLeft, OpenConnections},
+    },
 };
 use triton_metadata::membership::Membership;
 
@@ -26,6 +35,8 @@ const CROWD_MIN: usize = 100;
 /// The load of a viewer shows only after a while. So after an overload, the admissions rise slowly for this many ticks.
 const RECOVERY_TICKS: u32 = 150;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
+/// During an overload, this many other requests begin in each round of the scheduler. Media need no permit.
+const OTHERS_PER_ROUND: usize = 8;
 const RETRY_AFTER_SECONDS: u32 = 5;
 /// Each report of refusals is a log line, and a write to etcd.
 const REPORT_PAUSE: SignedDuration = SignedDuration::from_mins(1);
@@ -35,7 +46,10 @@ pub(crate) type Shortage = Option<Extension<FewConnectionsLeft>>;
 
 /// Cloning is cheap.
 #[derive(Debug, Clone)]
-pub(crate) struct Admission(Arc<Mutex<Gate>>);
+pub(crate) struct Admission {
+    gate: Arc<Mutex<Gate>>,
+    others: Arc<Semaphore>,
+}
 
 #[derive(Debug, Default)]
 struct Gate {
@@ -49,7 +63,8 @@ struct Gate {
 
 impl Admission {
     pub(crate) fn new(delay_max: Option<Duration>) -> Self {
-        Self(Arc::new(Mutex::new(Gate { delay_max, ..Gate::default() })))
+        let gate = Gate { delay_max, ..Gate::default() };
+        Self { gate: Arc::new(Mutex::new(gate)), others: Arc::new(Semaphore::new(OTHERS_PER_ROUND)) }
     }
 
     /// Call it for the first request of a player.
@@ -70,7 +85,7 @@ impl Admission {
         metrics::counter!("http_connections_refused_total").increment(0);
         let mut reported_at = Timestamp::UNIX_EPOCH;
         loop {
-            let delay = next_delay().await;
+            let delay = self.next_delay().await;
             let count = connections.count();
             metrics::histogram!("triton_scheduling_delay_seconds").record(delay);
             metrics::gauge!("triton_open_connections").set(u32::try_from(count).unwrap_or(u32::MAX));
@@ -85,8 +100,26 @@ impl Admission {
         }
     }
 
+    async fn next_delay(&self) -> Duration {
+        let due = Instant::now() + TICK;
+        sleep_until(due).await;
+        // A timer puts its task into the short queue of one thread. Under load, most tasks wait in the shared queue, which this passes.
+        spawn_blocking(|| ()).await.ok();
+        let delay_max = self.lock().delay_max.unwrap_or_default();
+        timeout(delay_max * 2, self.yield_to_media()).await.ok();
+        due.elapsed()
+    }
+
+    /// Tokio has no priorities. But tasks that wait for a permit are not in its queues, which therefore stay short.
+    async fn yield_to_media(&self) {
+        if self.lock().calm_ticks.is_some() {
+            let _permit = self.others.acquire().await;
+            yield_now().await;
+        }
+    }
+
     fn lock(&self) -> MutexGuard<'_, Gate> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.gate.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -95,12 +128,14 @@ pub(crate) fn busy() -> ApiError {
         .with_retry_after_seconds(RETRY_AFTER_SECONDS)
 }
 
-async fn next_delay() -> Duration {
-    let due = Instant::now() + TICK;
-    sleep_until(due).await;
-    // A timer puts its task into the short queue of one thread. Under load, most tasks wait in the shared queue, which this passes.
-    spawn_blocking(|| ()).await.ok();
-    due.elapsed()
+/// A layer. During an overload, pages, comments and the rest of the API get the time that media leave.
+pub(crate) async fn media_first(State(admission): State<Admission>, request: Request, next: Next) -> Response {
+    let path = request.uri().path();
+    // Viewers also wait for the slices that a browser sends of its broadcast.
+    if !path.starts_with(MEDIA_PREFIX) && !is_for_monitoring(path) && !path.contains("/slices/") {
+        admission.yield_to_media().await;
+    }
+    next.run(request).await
 }
 
 impl Gate {
