@@ -48,6 +48,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     PLAYER,
     LIVE,
     LIVE_COSTS,
+    AUDIENCE,
     LECTURES,
     QUEUE,
     SLIDES,
@@ -161,6 +162,51 @@ const LIVE_COSTS: Topic = Topic {
     remarks: &[
         "A goal of 1.2 means no growth, and allows for noise. A broadcast commits a report every five seconds. The daily \
          sample of the used space adds one commit to one of the two measurements.",
+    ],
+};
+
+const AUDIENCE: Topic = Topic {
+    title: "A whole school",
+    method: "One thread beside the service sends the requests of the watch page for all pupils, with HTTP/1.1 on loopback. \
+             Each second, 50 pupils sign in and open a video of their course. Then all watch for a minute, and report their \
+             attendance. The picture has 64x36 pixels. The discussion has 20 comments, and gets another one every 20 s. A \
+             segment is late if the player would stop for it. Rates leave out the arrivals.",
+    bound_heading: "Goal",
+    goals: &[
+        figure("lesson-viewers", "viewers of a lesson who get a picture", AtLeast(5000.0), "viewers"),
+        figure("lesson-errors", "their failed requests", AtMost(0.0), "requests"),
+        figure("lesson-late", "their late segments", AtMost(0.1), "%"),
+        figure("lesson-memory", "peak memory of web-svc with its storage node", AtMost(1024.0), "MiB"),
+        figure("lesson-cpu", "its processor time per viewer and minute", Unbounded, "ms"),
+        figure("lesson-commits", "commits for 1,000 viewers of a lesson", AtMost(3.0), "per second"),
+        figure("broadcast-viewers", "viewers of a broadcast who get a picture", AtLeast(2000.0), "viewers"),
+        figure("broadcast-errors", "their failed requests", AtMost(0.0), "requests"),
+        figure("broadcast-late", "their late segments", AtMost(0.1), "%"),
+        figure("broadcast-memory", "peak memory of web-svc with its storage node", AtMost(1024.0), "MiB"),
+        figure("broadcast-cpu", "its processor time per viewer and minute", Unbounded, "ms"),
+        ratio("broadcast-cost", "processor time for 300 live viewers / version 0.4.0", AtMost(0.2)),
+        ratio(
+            "broadcast-slow-storage",
+            "time of a live manifest with / without 300 ms in each storage call",
+            AtMost(1.2),
+        ),
+        figure("cache-lesson-hits", "hits of nginx for 1,000 viewers of a restricted lesson", AtLeast(98.0), "%"),
+        figure("cache-lesson-late", "their late segments", AtMost(0.1), "%"),
+        figure("cache-lesson-cpu", "processor time of web-svc per viewer and minute", Unbounded, "ms"),
+        figure("cache-broadcast-hits", "hits of nginx for 1,000 viewers of a restricted broadcast", AtLeast(98.0), "%"),
+        figure("cache-broadcast-late", "their late segments", AtMost(0.1), "%"),
+        figure("cache-broadcast-cpu", "processor time of web-svc per viewer and minute", Unbounded, "ms"),
+        ratio("overload-factor", "people who want a broadcast / those whom a part of a core admits", AtLeast(3.0)),
+        figure("overload-undisturbed", "admitted viewers without any late segment", AtLeast(99.0), "%"),
+        figure("overload-late", "their late segments", Unbounded, "%"),
+        figure("overload-refusal", "time until one of the others is told to wait", Unbounded, "ms"),
+        figure("sign-in-errors", "refusals among 500 people who sign in at once", AtMost(0.0), "people"),
+        figure("sign-in-time", "time until all of them are signed in", Unbounded, "s"),
+    ],
+    remarks: &[
+        "The tiny picture leaves out the cost of sending bytes. Of the page's 31 files, pupils load only those that \
+                its document names. Schools of more than 500 pupils have cheap password \
+                hashes, so only the last figure shows the cost of signing in. A goal of 1.2 means no growth, and allows for noise.",
     ],
 };
 

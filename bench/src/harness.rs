@@ -6,7 +6,7 @@ use anyhow::{Context as _, ensure};
 use tokio::runtime::Runtime;
 
 use crate::{
-    cases::{LiveOptions, SpeechOptions},
+    cases::{AudienceOptions, LiveOptions, SpeechOptions},
     process_usage,
     spread::Spread,
 };
@@ -21,15 +21,22 @@ pub(crate) struct Bench {
     pub(crate) seconds: u64,
     pub(crate) speech: SpeechOptions,
     pub(crate) live: LiveOptions,
+    pub(crate) audience: AudienceOptions,
     /// Runs asynchronous code: starting and filling services, and our own load generators.
     pub(crate) runtime: Runtime,
     scratch: tempfile::TempDir,
 }
 
 impl Bench {
-    pub(crate) fn new(rounds: u32, seconds: u64, speech: SpeechOptions, live: LiveOptions) -> anyhow::Result<Self> {
+    pub(crate) fn new(
+        rounds: u32,
+        seconds: u64,
+        speech: SpeechOptions,
+        live: LiveOptions,
+        audience: AudienceOptions,
+    ) -> anyhow::Result<Self> {
         let scratch = tempfile::tempdir().context("cannot make a directory for the data")?;
-        Ok(Self { rounds, seconds, speech, live, runtime: Runtime::new()?, scratch })
+        Ok(Self { rounds, seconds, speech, live, audience, runtime: Runtime::new()?, scratch })
     }
 
     /// A temporary directory on the disk that all measurements use.

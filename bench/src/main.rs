@@ -22,7 +22,7 @@ use anyhow::{Context as _, ensure};
 use clap::Parser;
 
 use crate::{
-    cases::{CASES, Case, LiveOptions, SpeechOptions, UNREPORTED},
+    cases::{AudienceOptions, CASES, Case, LiveOptions, SpeechOptions, UNREPORTED},
     harness::Bench,
     library::Library,
     results_page::Report,
@@ -59,6 +59,8 @@ struct Cli {
     speech: SpeechOptions,
     #[command(flatten)]
     live: LiveOptions,
+    #[command(flatten)]
+    audience: AudienceOptions,
 }
 
 impl Cli {
@@ -95,7 +97,7 @@ fn main() -> anyhow::Result<()> {
         return Ok(());
     }
     let mut recorded = cli.writes_report().then(|| Report::read(&cli.out)).transpose()?;
-    let bench = Bench::new(cli.rounds, cli.seconds, cli.speech, cli.live)?;
+    let bench = Bench::new(cli.rounds, cli.seconds, cli.speech, cli.live, cli.audience)?;
     if let Some(origin) = cli.fill {
         return bench.runtime.block_on(Library::LARGE.fill(&origin)).map(drop);
     }

@@ -13,6 +13,13 @@ pub(crate) fn cpu_time(pid: u32) -> anyhow::Result<Duration> {
     Ok(Duration::from_millis(ticks * 1000 / TICKS_PER_SECOND))
 }
 
+/// Processor time of a process without its children.
+pub(crate) fn own_cpu_time(pid: u32) -> anyhow::Result<Duration> {
+    let stat = Stat::read(pid).with_context(|| format!("cannot read /proc/{pid}/stat"))?;
+    let ticks = stat.number(13).unwrap_or(0) + stat.number(14).unwrap_or(0);
+    Ok(Duration::from_millis(ticks * 1000 / TICKS_PER_SECOND))
+}
+
 /// Processor time of the ended children of a process.
 pub(crate) fn ended_children_cpu_time(pid: u32) -> anyhow::Result<Duration> {
     let stat = Stat::read(pid).with_context(|| format!("cannot read /proc/{pid}/stat"))?;

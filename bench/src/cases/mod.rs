@@ -1,5 +1,6 @@
 //! The benchmark cases, one file per topic. `CASES` lists them.
 
+mod audience;
 mod backup_speed;
 mod durable_put;
 mod early_play;
@@ -20,7 +21,7 @@ mod university;
 mod viewer_reports;
 mod web_serving;
 
-pub(crate) use self::{live::LiveOptions, speech::SpeechOptions};
+pub(crate) use self::{audience::AudienceOptions, live::LiveOptions, speech::SpeechOptions};
 use crate::{case_outcome::Outcome, harness::Bench};
 
 /// A case that compares several sides.
@@ -89,6 +90,18 @@ pub(crate) const CASES: &[Case] = &[
     Case { name: "live-latency", what: "a broadcast in Chromium, beside MediaMTX and nginx-rtmp", run: live::latency },
     Case { name: "live-viewers", what: "commits of a broadcast without and with 500 viewers", run: live::viewers },
     Case { name: "live-length", what: "costs early and late in a long broadcast", run: live::length },
+    Case { name: "audience-lesson", what: "5,000 pupils watch a lesson", run: audience::lesson },
+    Case { name: "audience-broadcast", what: "2,000 pupils watch a broadcast", run: audience::broadcast },
+    Case { name: "audience-commits", what: "commits for 1,000 pupils of a lesson", run: audience::commits },
+    Case { name: "audience-cost", what: "processor time of a live viewer, beside 0.4.0", run: audience::cost },
+    Case { name: "audience-slow-storage", what: "live manifests with slow storage", run: audience::slow_storage },
+    Case { name: "audience-cache", what: "1,000 pupils watch through nginx", run: audience::cache },
+    Case {
+        name: "audience-overload",
+        what: "three times as many viewers as a service carries",
+        run: audience::overload,
+    },
+    Case { name: "audience-sign-in", what: "500 pupils sign in at once", run: audience::sign_in },
     Case { name: "slides", what: "reading the slides of a lecture", run: lecture::slide_text::thirty_slides },
     Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
     Case { name: "parakeet-jobs", what: "automatic captions with Parakeet", run: speech::parakeet },

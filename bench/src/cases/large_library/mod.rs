@@ -118,7 +118,7 @@ async fn add_person(
 }
 
 /// Returns the cookie and the body of the answer.
-async fn post(origin: &str, path: &str, cookie: &str, body: &Value) -> anyhow::Result<(String, Value)> {
+pub(super) async fn post(origin: &str, path: &str, cookie: &str, body: &Value) -> anyhow::Result<(String, Value)> {
     let request = Client::new().post(format!("{origin}/api/v1/{path}")).header("cookie", cookie).json(body);
     let answer = request.send().await?.error_for_status()?;
     let cookie = answer.headers().get("set-cookie").and_then(|cookie| cookie.to_str().ok()?.split(';').next());
@@ -146,7 +146,10 @@ fn collections(ids: &[CollectionId], person: UserId) -> impl Iterator<Item = (Re
 }
 
 /// Writes the records while the service is stopped.
-async fn write_records(web: &mut WebService, records: impl Iterator<Item = (RecordKey, Value)>) -> anyhow::Result<()> {
+pub(super) async fn write_records(
+    web: &mut WebService,
+    records: impl Iterator<Item = (RecordKey, Value)>,
+) -> anyhow::Result<()> {
     web.process.kill();
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::EtcdCopy).await?;
     let (journal, began, mut records) = (SqliteJournal::new(store.clone()), Instant::now(), records.peekable());

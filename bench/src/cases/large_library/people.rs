@@ -199,7 +199,7 @@ fn user_name(number: u32) -> String {
 }
 
 /// The record of a person, and the one that reserves their user name.
-fn account(id: UserId, name: &str, number: u32) -> [(RecordKey, Value); 2] {
+pub(crate) fn account(id: UserId, name: &str, number: u32) -> [(RecordKey, Value); 2] {
     let display_name = format!("{} {}", first_name(number), word(number * 7919 % 159_997, 4));
     let user = json!({"v": 1, "id": id, "name": name, "display_name": display_name, "role": "viewer", "groups": [],
         "password_hash": null, "quota_bytes": null, "disabled": false, "needs_claim": false,
