@@ -53,9 +53,12 @@ impl ApiError {
 
     /// A 503 for a request that had no effect, because too many people ask at once.
     pub fn busy(detail: impl Into<String>) -> Self {
-        let mut error = Self::new(ProblemType::Unavailable, detail);
-        error.0.busy = true;
-        error
+        Self::new(ProblemType::Unavailable, detail).marked_busy()
+    }
+
+    pub(crate) fn marked_busy(mut self) -> Self {
+        self.0.busy = true;
+        self
     }
 
     /// Nothing exists at this URL.

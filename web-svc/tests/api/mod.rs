@@ -6,6 +6,7 @@ pub(crate) mod collections;
 mod comments;
 mod https;
 mod languages;
+mod large_audiences;
 mod live;
 pub(crate) mod lti;
 mod newer_records;

@@ -17,7 +17,7 @@ use axum::{
     extract::ConnectInfo,
     response::{IntoResponse as _, Response},
 };
-use http::{HeaderValue, Request, Uri, header};
+use http::{HeaderValue, Request, StatusCode, Uri, header};
 use http_body::Body as _;
 use http_body_util::BodyExt as _;
 use hyper::{
@@ -54,6 +54,9 @@ const FIRST_HEAD_TIMEOUT: Duration = Duration::from_secs(10);
 /// being closed.
 const HEAD_TIMEOUT: Duration = Duration::from_secs(75);
 
+/// An HTTP/2 connection beyond the limits ends before its client asks again.
+const SURPLUS_HTTP2_TIME: Duration = Duration::from_secs(1);
+
 /// The first byte of a TLS handshake. No HTTP request begins with it.
 const HANDSHAKE_RECORD: u8 = 0x16;
 
@@ -72,14 +75,14 @@ pub(super) struct Connection {
     pub(super) service: Arc<Service>,
     pub(super) peer: SocketAddr,
     pub(super) usage: Arc<Usage>,
-    /// `None` beyond the limits. Such a connection gets one answer, which is a refusal unless it checks the health.
+    /// `None` beyond the limits. Such a connection gets only refusals and health checks, and then closes.
     pub(super) admitted: Option<Admitted>,
 }
 
 impl Connection {
-    pub(super) async fn serve(mut self, stream: TcpStream) {
+    pub(super) async fn serve(mut self, stream: TcpStream, may_wait: bool) {
         let peer = self.peer;
-        if self.admitted.is_none() {
+        if may_wait {
             let admitted = self.usage.close.run_until_cancelled(self.service.connections.admit(&self.usage)).await;
             self.admitted = admitted.flatten();
         }
@@ -176,6 +179,7 @@ impl Connection {
             ended = connection.as_mut() => return Ok(ended?),
             () = self.usage.close.cancelled() => {}
             () = inactivity(&is_active) => {}
+            () = time::sleep(SURPLUS_HTTP2_TIME), if self.admitted.is_none() => {}
         }
         // Running requests continue.
         connection.as_mut().graceful_shutdown();
@@ -191,7 +195,7 @@ impl Connection {
         let running = usage.begin_request();
         // Clone a router only if necessary, because all threads share its reference count.
         let answer = match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
-            _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse()),
+            _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse(&request)),
             Some(router) => Err(router.clone()),
             None => service.answer_from_memory(&request).ok_or_else(|| service.router.clone()),
         };
@@ -215,15 +219,20 @@ impl Connection {
         }
     }
 
-    fn refuse(&self) -> Response {
+    fn refuse(&self, request: &Request<Incoming>) -> Response {
         self.service.connections.record_refusal();
+        if request.headers().get(header::ACCEPT).is_some_and(|types| types.as_bytes().starts_with(b"text/html")) {
+            let headers = [(header::RETRY_AFTER, "5"), (header::REFRESH, "5")];
+            let text = "Many people are here right now. This page loads by itself in a moment.";
+            return (StatusCode::SERVICE_UNAVAILABLE, headers, text).into_response();
+        }
         ApiError::busy("The server has too many connections. Try again in a moment.").into_response()
     }
 }
 
 fn too_many_requests() -> Response {
     let detail = "Too many requests are open from your address. Try again in a moment.";
-    ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(1).into_response()
+    ApiError::new(ProblemType::TooManyRequests, detail).marked_busy().with_retry_after_seconds(1).into_response()
 }
 
 /// Keeps the permit until the body is sent. Unlike the other adapters, `map_err` passes on the length.

@@ -1,6 +1,6 @@
 //! Accepts connections, and stops without interrupting requests.
 
-use std::{collections::VecDeque, fmt, io, net::SocketAddr, sync::Arc, time::Duration};
+use std::{fmt, io, net::SocketAddr, sync::Arc, time::Duration};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use thiserror::Error;
@@ -13,11 +13,13 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{
     monitoring::metrics,
-    server::{connection::Connection, connection_limits::limited_client, open_connections::Usage, service::Service},
+    server::{
+        connection::Connection,
+        connection_limits::limited_client,
+        open_connections::{Surplus, Usage},
+        service::Service,
+    },
 };
-
-/// The most connections beyond the limits, which wait for a place or for their only answer. A further one closes the oldest.
-const SURPLUS_MAX: usize = 512;
 
 /// The connections that the kernel keeps until they are accepted. With the usual 128, most of a class would wait a second.
 const BACKLOG: u32 = 4096;
@@ -85,7 +87,7 @@ pub async fn serve(
     raise_open_files();
     let service = Arc::new(service.into());
     let mut connections = JoinSet::new();
-    let mut surplus = VecDeque::new();
+    let mut surplus = Surplus::default();
     let mut upkeep = time::interval(UPKEEP_EVERY);
     loop {
         // Cancel safe: `cancelled`, `accept`, `join_next` and `tick` lose nothing when dropped.
@@ -97,13 +99,9 @@ pub async fn serve(
                 Ok((stream, peer)) => {
                     let usage = Usage::new(limited_client(peer, service.proxies.as_ref()), &stop);
                     let admitted = service.connections.try_admit(&usage);
-                    if admitted.is_none() {
-                        surplus.push_back(usage.close.clone());
-                    }
-                    if surplus.len() > SURPLUS_MAX && let Some(oldest) = surplus.pop_front() {
-                        oldest.cancel();
-                    }
-                    connections.spawn(Connection { service: Arc::clone(&service), peer, usage, admitted }.serve(stream));
+                    let may_wait = admitted.is_none() && surplus.add(&usage, &service.connections);
+                    let connection = Connection { service: Arc::clone(&service), peer, usage, admitted };
+                    connections.spawn(connection.serve(stream, may_wait));
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot accept a connection");

@@ -1,8 +1,8 @@
 //! Keeps the connections of a service within their limits. Near a limit, those that have been idle longest give way.
 
 use std::{
-    collections::HashMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    collections::{HashMap, VecDeque},
+    sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
     time::Duration,
 };
 
@@ -22,6 +22,8 @@ const SWEEP_AGE_MAX: Duration = Duration::from_secs(5);
 const IDLE_MIN: Duration = Duration::from_millis(250);
 /// The time for which a new connection waits for others to close.
 const WAIT_MAX: Duration = Duration::from_millis(500);
+/// The most connections beyond the limits. A further one closes the oldest.
+const SURPLUS_MAX: usize = 1024;
 
 /// The most connections of a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,6 +76,7 @@ pub(super) struct Usage {
 struct Requests {
     running: usize,
     has_had_any: bool,
+    is_admitted: bool,
     idle_since: Instant,
 }
 
@@ -143,7 +146,9 @@ impl OpenConnections {
         }
         let id = table.next_id;
         table.next_id += 1;
-        lock(&usage.requests).idle_since = Instant::now();
+        let mut requests = lock(&usage.requests);
+        requests.is_admitted = true;
+        requests.idle_since = Instant::now();
         table.open.insert(id, Arc::clone(usage));
         Some(Admitted { table: Arc::clone(&self.table), id, _of_client: of_client })
     }
@@ -177,9 +182,28 @@ impl Table {
     }
 }
 
+/// The connections beyond the limits, oldest first. They wait to be admitted, or for their only request.
+#[derive(Default)]
+pub(super) struct Surplus(VecDeque<Weak<Usage>>);
+
+impl Surplus {
+    /// Returns false if so many wait that this one should be answered at once.
+    pub(super) fn add(&mut self, usage: &Arc<Usage>, connections: &OpenConnections) -> bool {
+        self.0.retain(|other| other.upgrade().is_some_and(|other| !lock(&other.requests).is_admitted));
+        self.0.push_back(Arc::downgrade(usage));
+        if self.0.len() > SURPLUS_MAX
+            && let Some(oldest) = self.0.pop_front().and_then(|oldest| oldest.upgrade())
+        {
+            connections.record_refusal();
+            oldest.close.cancel();
+        }
+        self.0.len() <= SURPLUS_MAX / 4
+    }
+}
+
 impl Usage {
     pub(super) fn new(client: Option<ClientAddress>, stop: &CancellationToken) -> Arc<Self> {
-        let requests = Requests { running: 0, has_had_any: false, idle_since: Instant::now() };
+        let requests = Requests { running: 0, has_had_any: false, is_admitted: false, idle_since: Instant::now() };
         Arc::new(Self { client, close: stop.child_token(), requests: Mutex::new(requests) })
     }
 

@@ -153,9 +153,9 @@ impl Gate {
 
     fn admit(&mut self) -> bool {
         let Some(calm_ticks) = self.calm_ticks else { return true };
-        let has_room = self.admitted_in_tick < calm_ticks / TICKS_PER_FURTHER_ADMISSION;
-        self.admitted_in_tick += u32::from(has_room);
-        has_room
+        let is_admitted = self.admitted_in_tick < calm_ticks / TICKS_PER_FURTHER_ADMISSION;
+        self.admitted_in_tick += u32::from(is_admitted);
+        is_admitted
     }
 }
 
