@@ -1,26 +1,30 @@
-/** Opens a video in our page, or in another project's player with its default settings. */
+/** The players of other projects, with their default settings. */
 
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
+import { gzipSync } from 'node:zlib';
 
 const require = createRequire(new URL('../../checkers/', import.meta.url));
 
-const EMPTY_PAGE = '<!doctype html><video autoplay muted style="width: 70vw"></video>';
-
-export const PLAYERS = {
-  ours: (page, address) => page.goto(address, { waitUntil: 'commit' }),
-  'hls.js': (page, address) => openPeer(page, address, 'hls.js/dist/hls.min.js', startHlsJs),
-  'dash.js': (page, address) => openPeer(page, address, 'dashjs', startDashJs),
+export const PEERS = {
+  'hls.js': { script: 'hls.js/dist/hls.min.js', start: startHlsJs },
+  'dash.js': { script: 'dashjs', start: startDashJs },
 };
 
-/** The page has the origin of the manifest, so it needs no CORS. Neither the page nor the script uses the line. */
-async function openPeer(page, manifest, script, start) {
-  const empty = new URL('/player', manifest).href;
-  await page.route(empty, (route) => route.fulfill({ contentType: 'text/html', body: EMPTY_PAGE }));
-  await page.goto(empty);
-  // A route would slow down every request.
-  await page.unroute(empty);
-  await page.addScriptTag({ path: require.resolve(script) });
-  await page.evaluate(start, manifest);
+/** Serves a page with nothing but the player. It connects to the media early, so their other origin costs it no time. */
+export async function servePeer({ script, start }, manifest) {
+  const code = gzipSync(readFileSync(require.resolve(script)));
+  const page = `<!doctype html><link rel="preconnect" href="${new URL(manifest).origin}" crossorigin>
+    <video autoplay muted style="width: 70vw"></video>
+    <script src="/player.js"></script><script>(${start})(${JSON.stringify(manifest)})</script>`;
+  const server = createServer(({ url }, response) => {
+    if (url === '/player.js') response.writeHead(200, { 'content-type': 'text/javascript', 'content-encoding': 'gzip' }).end(code);
+    else response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(page);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return { url: `http://127.0.0.1:${server.address().port}/`, close: () => server.close() };
 }
 
 function startHlsJs(manifest) {

@@ -15,7 +15,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FLAGS, LIGHT_CHROMIUM } from '../../web-svc/ui/tests/browser/support/chromium.mjs';
 import { isManifest, startFigures, watchFigures } from './figures.mjs';
-import { PLAYERS } from './players.mjs';
+import { PEERS, servePeer } from './players.mjs';
 import { installProbe } from './probe.mjs';
 import { startRelay } from './relay.mjs';
 import { stepAt, traceOf } from './traces.mjs';
@@ -29,22 +29,31 @@ const DEFAULTS = { player: 'ours', seconds: 0, jumps_s: [], viewport: { width: 1
 const BETWEEN_JUMPS_MS = 1000;
 
 const options = { ...DEFAULTS, ...JSON.parse(process.argv[2]) };
-if (!Object.hasOwn(PLAYERS, options.player)) throw new Error(`the player must be one of ${Object.keys(PLAYERS).join(', ')}`);
+const peer = PEERS[options.player];
+if (!peer && options.player !== 'ours') throw new Error(`the player must be one of ours, ${Object.keys(PEERS).join(', ')}`);
 const trace = options.line ? traceOf(options.line) : null;
 
 const browser = await chromium.launch({ executablePath: LIGHT_CHROMIUM, args: ARGS });
-let relay = null;
+const servers = [];
 try {
   const page = await browser.newPage({ viewport: options.viewport, screen: SCREEN });
   await page.addInitScript(installProbe);
   await page.addInitScript(dropSavedPositions);
   const address = options.standby ? await awaitAddress() : options.address;
-  if (trace) relay = await startRelay(address, followTrace(page));
-  await PLAYERS[options.player](page, relay?.url ?? address);
+  const stepNow = followTrace(page);
+  const onLine = async (url) => (trace ? addressOf(await startRelay(url, stepNow)) : url);
+  const relayed = await onLine(address);
+  await page.goto(peer ? await onLine(addressOf(await servePeer(peer, relayed))) : relayed, { waitUntil: 'commit' });
   console.log(JSON.stringify(await watch(page), roundNumbers));
 } finally {
-  relay?.close();
+  for (const server of servers) server.close();
   await browser.close();
+}
+
+/** Keeps the server for the end. */
+function addressOf(server) {
+  servers.push(server);
+  return server.url;
 }
 
 /** Runs in the page. Otherwise, the next visit would continue where this one ends. A route would slow down every request. */

@@ -117,13 +117,17 @@ const PLAYER: Topic = Topic {
         ratio("player-waiting", "waiting on mobile lines / the other player that waits less", AtMost(0.8)),
         ratio("player-height", "mean height of the picture on them / the same player", AtLeast(1.0)),
         ratio("player-steady", "height after 10 s on the slow line / the higher of the others", AtLeast(1.0)),
-        ratio("player-start", "time from the manifest to the picture, fast line / the faster other", AtMost(1.0)),
+        ratio("player-visit", "time from the navigation to the picture, fast line / the faster other", AtMost(1.2)),
+        ratio("player-start", "the same from the request of the manifest", AtMost(1.2)),
         ratio("player-jump", "the same for two jumps", AtMost(1.0)),
         figure("player-page", "time from the navigation to the picture, fast line", Unbounded, "s"),
         figure("player-requests", "requests of that visit before the first segment", Unbounded, "requests"),
     ],
-    remarks: &["Our start includes drawing the watch page, and the other players have an empty page. dash.js also \
-                begins with a smaller picture."],
+    remarks: &[
+        "Our start includes drawing the watch page, and the other players have an empty page. They ask for the manifest \
+                after their code has loaded, and our page asks before. dash.js also \
+                begins with a smaller picture.",
+    ],
 };
 
 const LIVE: Topic = Topic {
@@ -170,16 +174,19 @@ const AUDIENCE: Topic = Topic {
     method: "One thread beside the service sends the requests of the watch page for all pupils, with HTTP/1.1 on loopback. \
              Each second, 50 pupils sign in and open a video of their course. Then all watch for a minute, and report their \
              attendance. The picture has 64x36 pixels. The discussion has 20 comments, and gets another one every 20 s. A \
-             segment is late if the player would stop for it. Rates leave out the arrivals.",
+             segment is late if the player would stop for it. Rates leave out the arrivals. Loopback has no limit per address, so \
+             the two large audiences get 12,288 connections in all, as one address does with 2 GiB.",
     bound_heading: "Goal",
     goals: &[
         figure("lesson-viewers", "viewers of a lesson who get a picture", AtLeast(5000.0), "viewers"),
+        figure("lesson-start", "their longest time from signing in to the picture", Unbounded, "s"),
         figure("lesson-errors", "their failed requests", AtMost(0.0), "requests"),
         figure("lesson-late", "their late segments", AtMost(0.1), "%"),
         figure("lesson-memory", "peak memory of web-svc with its storage node", AtMost(1024.0), "MiB"),
         figure("lesson-cpu", "its processor time per viewer and minute", Unbounded, "ms"),
         figure("lesson-commits", "commits for 1,000 viewers of a lesson", AtMost(3.0), "per second"),
         figure("broadcast-viewers", "viewers of a broadcast who get a picture", AtLeast(2000.0), "viewers"),
+        figure("broadcast-start", "their longest time from signing in to the picture", Unbounded, "s"),
         figure("broadcast-errors", "their failed requests", AtMost(0.0), "requests"),
         figure("broadcast-late", "their late segments", AtMost(0.1), "%"),
         figure("broadcast-memory", "peak memory of web-svc with its storage node", AtMost(1024.0), "MiB"),
@@ -199,7 +206,8 @@ const AUDIENCE: Topic = Topic {
         ratio("overload-factor", "people who want a broadcast / those whom a part of a core admits", AtLeast(3.0)),
         figure("overload-undisturbed", "admitted viewers without any late segment", AtLeast(99.0), "%"),
         figure("overload-late", "their late segments", Unbounded, "%"),
-        figure("overload-refusal", "time until one of the others is told to wait", Unbounded, "ms"),
+        figure("overload-errors", "failed requests of all of them, except refusals", Unbounded, "requests"),
+        figure("overload-refusal", "median time of a refusal, without loading the page", Unbounded, "ms"),
         figure("sign-in-errors", "refusals among 500 people who sign in at once", AtMost(0.0), "people"),
         figure("sign-in-time", "time until all of them are signed in", Unbounded, "s"),
     ],

@@ -45,12 +45,19 @@ pub(crate) struct AudienceOptions {
 type Figures = Vec<(&'static str, f64)>;
 
 pub(super) fn lesson(bench: &Bench) -> anyhow::Result<Outcome> {
-    let goals = ["lesson-viewers", "lesson-errors", "lesson-late", "lesson-memory", "lesson-cpu"];
+    let goals = ["lesson-viewers", "lesson-errors", "lesson-late", "lesson-memory", "lesson-cpu", "lesson-start"];
     run(capacity(bench, Show::Lesson, 5000, goals))
 }
 
 pub(super) fn broadcast(bench: &Bench) -> anyhow::Result<Outcome> {
-    let goals = ["broadcast-viewers", "broadcast-errors", "broadcast-late", "broadcast-memory", "broadcast-cpu"];
+    let goals = [
+        "broadcast-viewers",
+        "broadcast-errors",
+        "broadcast-late",
+        "broadcast-memory",
+        "broadcast-cpu",
+        "broadcast-start",
+    ];
     run(capacity(bench, Show::Broadcast, 2000, goals))
 }
 
@@ -115,6 +122,7 @@ pub(super) fn overload(bench: &Bench) -> anyhow::Result<Outcome> {
             ("overload-factor", f64::from(school.pupils) / f64::from(tally.watching)),
             ("overload-undisturbed", 100.0 - percent(tally.disturbed, tally.watching)),
             ("overload-late", percent(tally.late, tally.segments)),
+            ("overload-errors", tally.errors.into()),
             ("overload-refusal", median_ms(tally.refusal_times)),
         ])
     })
@@ -133,13 +141,14 @@ pub(super) fn sign_in(_: &Bench) -> anyhow::Result<Outcome> {
     })
 }
 
-async fn capacity(bench: &Bench, show: Show, pupils: u32, goals: [&'static str; 5]) -> anyhow::Result<Figures> {
+async fn capacity(bench: &Bench, show: Show, pupils: u32, goals: [&'static str; 6]) -> anyhow::Result<Figures> {
     let Watched { tally, memory_mib, cpu_ms_per_viewer_minute, .. } =
         attend(bench, show, pupils, |program| program.arg(ONE_ADDRESS)).await?;
+    let start_s = tally.start_times.iter().max().map_or(f64::NAN, Duration::as_secs_f64);
     let late = percent(tally.late, tally.segments);
     Ok(goals
         .into_iter()
-        .zip([tally.watching.into(), tally.errors.into(), late, memory_mib, cpu_ms_per_viewer_minute])
+        .zip([tally.watching.into(), tally.errors.into(), late, memory_mib, cpu_ms_per_viewer_minute, start_s])
         .collect())
 }
 

@@ -19,6 +19,7 @@ const BUFFER: Duration = Duration::from_secs(90);
 const LIVE_LEAD: Duration = Duration::from_millis(1800);
 const LIVE_MARGIN_MAX: Duration = Duration::from_secs(4);
 const MANIFEST_PAUSE: Duration = Duration::from_millis(500);
+const RETRY_PAUSE: Duration = Duration::from_millis(300);
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
 const LESSON_SEGMENT: Duration = Duration::from_secs(4);
 /// 32 frames at 30 a second.
@@ -37,6 +38,8 @@ pub(super) struct Tally {
     pub(super) late: u32,
     pub(super) hits: u32,
     pub(super) manifest_times: Vec<Duration>,
+    /// From the arrival to the first picture.
+    pub(super) start_times: Vec<Duration>,
     pub(super) refusal_times: Vec<Duration>,
 }
 
@@ -67,21 +70,26 @@ impl Pupil {
 
     /// Returns `None` if the video has not begun to play before `end`.
     pub(super) async fn watch(mut self, number: u32, id: String, end: CancellationToken) -> Option<()> {
+        let arrived = Instant::now();
         end.run_until_cancelled(self.sign_in(number)).await??;
         let (video, mut player) = end.run_until_cancelled(self.open(&id)).await??;
         self.tally.borrow_mut().watching += 1;
+        self.tally.borrow_mut().start_times.push(arrived.elapsed());
         let api = format!("/api/v1/videos/{id}");
         let is_live = video["live"].is_object();
         let dash = video["playback"]["dash"].as_str()?;
         let play = async {
             if is_live {
-                join!(self.follow_edge(dash, &mut player), self.follow_events(&api));
+                let following = async { join!(self.follow_edge(dash, &mut player), self.follow_events(&api)) };
+                end.run_until_cancelled(following).await;
             } else {
-                self.fill_buffer(&mut player).await;
+                end.run_until_cancelled(self.fill_buffer(&mut player)).await;
             }
+            // The segment may never have arrived.
+            self.count_stall(&player);
         };
-        let page = async { join!(play, self.follow_comments(&api, &video), self.load_side(&video)) };
-        join!(end.run_until_cancelled(page), self.report(&api, &video, &end));
+        let page = async { join!(self.follow_comments(&api, &video), self.load_side(&video)) };
+        join!(play, end.run_until_cancelled(page), self.report(&api, &video, &end));
         Some(())
     }
 
@@ -104,9 +112,9 @@ impl Pupil {
             // The first segment is short.
             (1, 1, Duration::from_millis(1500))
         };
-        self.load(&tracks, "init.mp4").await;
+        self.load(&tracks, "init.mp4").await?;
         for number in first..=last {
-            self.load(&tracks, &triton_media::segment_file(number)).await;
+            self.load(&tracks, &triton_media::segment_file(number)).await?;
         }
         Some((video, Player { tracks, next: last + 1, due: Instant::now() + lead, stalled: Duration::ZERO }))
     }
@@ -135,26 +143,34 @@ impl Pupil {
 
     /// A stall delays all further segments, until the player would jump.
     async fn load_next(&self, player: &mut Player, length: Duration) {
-        self.load(&player.tracks, &triton_media::segment_file(player.next)).await;
+        while self.load(&player.tracks, &triton_media::segment_file(player.next)).await.is_none() {
+            sleep(RETRY_PAUSE).await;
+        }
+        let stall = self.count_stall(player);
+        player.due += length + stall.min(LIVE_MARGIN_MAX.saturating_sub(player.stalled));
+        player.stalled += stall;
+        player.next += 1;
+    }
+
+    fn count_stall(&self, player: &Player) -> Duration {
         let stall = player.due.elapsed();
         if !stall.is_zero() {
             let mut tally = self.tally.borrow_mut();
             tally.late += 2;
             tally.disturbed += u32::from(player.stalled.is_zero());
         }
-        player.due += length + stall.min(LIVE_MARGIN_MAX.saturating_sub(player.stalled));
-        player.stalled += stall;
-        player.next += 1;
+        stall
     }
 
-    async fn load(&self, [video, audio]: &[String; 2], file: &str) {
+    async fn load(&self, [video, audio]: &[String; 2], file: &str) -> Option<Answer> {
         let load = async |folder: &str| {
             let answer = self.cache.as_ref().unwrap_or(&self.site).get(&format!("{folder}/{file}")).await;
             self.tally.borrow_mut().segments += 1;
             self.tally.borrow_mut().hits += u32::from(self.cache.is_some() && answer.header("x-cache") == Some("HIT"));
-            self.count("segment", answer);
+            self.count("segment", answer)
         };
-        join!(load(video), load(audio));
+        let (video, audio) = join!(load(video), load(audio));
+        video.and(audio)
     }
 
     async fn follow_events(&self, api: &str) {

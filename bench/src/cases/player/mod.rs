@@ -35,6 +35,7 @@ fn first_visits(video: &ServedVideo, count: u32) -> anyhow::Result<Vec<Finding>>
     Ok(vec![
         finding("player-page", |round| round.ours.start_s),
         finding("player-requests", |round| f64::from(round.ours.requests_before_media)),
+        finding("player-visit", |round| relative_to_faster(round, |seen| seen.start_s)),
         finding("player-start", |round| relative_to_faster(round, |seen| seen.start_from_manifest_s)),
         finding("player-jump", |round| relative_to_faster(round, |seen| seen.jumps_s.iter().sum())),
     ])
