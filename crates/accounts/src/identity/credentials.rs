@@ -91,7 +91,7 @@ impl Accounts {
         let Some((user_id, secret)) = split_id::<UserId>(text) else { return Ok(None) };
         let key = RecordKey::session(user_id, &hash(secret));
         let mut changes = self.store().subscribe();
-        let mut session = self.store().get::<SessionRecord>(&key).await?;
+        let mut session = self.store().get_often::<SessionRecord>(&key).await?;
         if session.is_none() && secrets::is_new(secret) && !self.membership().is_alone() {
             // The person has just signed in at another web service, and the session has not arrived here yet.
             let arrived = wait_for_change(&mut changes, |changed| *changed == key);
@@ -201,7 +201,7 @@ impl Accounts {
     }
 
     pub(crate) async fn active_user(&self, id: UserId) -> Result<Option<UserRecord>, StoreError> {
-        let user = self.store().get::<UserRecord>(&RecordKey::user(id)).await?;
+        let user = self.store().get_often::<UserRecord>(&RecordKey::user(id)).await?;
         Ok(user.map(|user| user.value).filter(|user| !user.disabled))
     }
 }

@@ -280,7 +280,7 @@ impl Store {
 
     /// One video.
     pub async fn video(&self, id: VideoId) -> Result<Option<Stored<VideoRecord>>, StoreError> {
-        self.get(&RecordKey::video(id)).await
+        self.get_often(&RecordKey::video(id)).await
     }
 
     /// Those of the videos that exist, including deleted ones that can be restored.

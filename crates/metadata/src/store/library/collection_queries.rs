@@ -83,7 +83,7 @@ fn sql_bool<'de, D: Deserializer<'de>>(number: D) -> Result<bool, D::Error> {
 impl Store {
     /// One collection.
     pub async fn collection(&self, id: CollectionId) -> Result<Option<Stored<CollectionRecord>>, StoreError> {
-        self.get(&RecordKey::collection(id)).await
+        self.get_often(&RecordKey::collection(id)).await
     }
 
     /// The home of a video. A collection that was deleted, or that this version cannot read, grants nothing.

@@ -1,8 +1,9 @@
 //! Caches the records that nearly every request reads to learn who asks, and what they may watch.
 
 use std::{
+    any::Any,
     collections::{HashMap, HashSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
 };
 
 use serde::de::DeserializeOwned;
@@ -14,13 +15,20 @@ use crate::{
     store::{During as _, Store, StoreError, Stored, decode},
 };
 
-/// Enough for the sessions and accounts of about 20,000 people. When it is reached, the whole cache is cleared.
-const BYTES_MAX: usize = 32 << 20;
-/// An estimate for the key and the place in the map.
-const ENTRY_BYTES: usize = 200;
+/// Enough for the sessions and accounts of about 15,000 people. When it is reached, the whole cache is cleared.
+const BYTES_MAX: usize = 64 << 20;
+/// An estimate for the key, the place in the map, and the fixed part of the decoded record.
+const ENTRY_BYTES: usize = 1024;
 
-/// The revision and the JSON of a record, or `None` if it does not exist.
-type Entry = Option<(i64, Arc<str>)>;
+/// `None` for a record that does not exist.
+type Entry = Option<Arc<Record>>;
+
+#[derive(Debug)]
+struct Record {
+    revision: i64,
+    json: String,
+    decoded: OnceLock<Box<dyn Any + Send + Sync>>,
+}
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct HotRecords(Arc<Mutex<State>>);
@@ -46,7 +54,21 @@ impl Store {
 
     /// One record.
     pub async fn get<T: DeserializeOwned>(&self, key: &RecordKey) -> Result<Option<Stored<T>>, StoreError> {
-        self.entry(key).await?.map(|(revision, json)| decode(key.clone(), revision, &json)).transpose()
+        self.entry(key).await?.map(|record| decode(key.clone(), record.revision, &record.json)).transpose()
+    }
+
+    /// Like [`Self::get`], for a record that most requests read. A copy costs a small part of decoding it.
+    pub async fn get_often<T>(&self, key: &RecordKey) -> Result<Option<Stored<T>>, StoreError>
+    where
+        T: DeserializeOwned + Clone + Send + Sync + 'static,
+    {
+        let Some(record) = self.entry(key).await? else { return Ok(None) };
+        if let Some(known) = record.decoded.get().and_then(|decoded| decoded.downcast_ref::<Stored<T>>()) {
+            return Ok(Some(known.clone()));
+        }
+        let stored: Stored<T> = decode(key.clone(), record.revision, &record.json)?;
+        record.decoded.get_or_init(|| Box::new(stored.clone()));
+        Ok(Some(stored))
     }
 
     /// A number that grows when any comment or its author may have changed. `None` during such a change.
@@ -63,7 +85,8 @@ impl Store {
         };
         let query = sqlx::query("SELECT revision, value FROM records WHERE key = ?").bind(key.as_str());
         let row = query.fetch_optional(&self.readers).await.during("reading a record")?;
-        let entry = row.map(|row| (row.get(0), row.get::<&str, _>(1).into()));
+        let entry =
+            row.map(|row| Arc::new(Record { revision: row.get(0), json: row.get(1), decoded: OnceLock::new() }));
         // Anybody can request other keys that do not exist. Caching them would evict the real ones.
         if is_hot(key) && (entry.is_some() || matches!(key.kind(), RecordKind::Site | RecordKind::Comment)) {
             cache.insert(key, entry.clone(), changes);
@@ -103,7 +126,7 @@ impl HotRecords {
             state.entries.clear();
             state.added_bytes = 0;
         }
-        state.added_bytes += ENTRY_BYTES + entry.as_ref().map_or(0, |(_, json)| json.len());
+        state.added_bytes += ENTRY_BYTES + entry.as_ref().map_or(0, |record| 2 * record.json.len());
         state.entries.insert(key.clone(), entry);
     }
 
