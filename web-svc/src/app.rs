@@ -1,6 +1,6 @@
 //! The state that all parts of the service share.
 
-use std::{path::PathBuf, sync::Arc};
+use std::{ops::Deref, path::PathBuf, sync::Arc};
 
 use jiff::SignedDuration;
 use tokio::sync::Semaphore;
@@ -38,9 +38,21 @@ use crate::{
     },
 };
 
-/// The state of the service. Cloning is cheap.
+/// The state of the service. It is one pointer, because each layer of the router clones it for each request.
 #[derive(Clone)]
-pub struct App {
+pub struct App(pub(crate) Arc<AppParts>);
+
+impl Deref for App {
+    type Target = AppParts;
+
+    fn deref(&self) -> &AppParts {
+        &self.0
+    }
+}
+
+/// The content of an [`App`].
+#[derive(Clone)]
+pub struct AppParts {
     /// Reads metadata.
     pub store: Store,
     /// Finds what was said in videos.
@@ -132,7 +144,7 @@ impl App {
     #[must_use]
     pub fn in_term(&self, term: Term, ended: CancellationToken) -> Self {
         let journal = Arc::new(Fenced::new(Arc::clone(&self.journal), term));
-        Self { journal, shutdown: ended, ..self.clone() }
+        Self(Arc::new(AppParts { journal, shutdown: ended, ..AppParts::clone(self) }))
     }
 
     /// The pipeline for probes and plans. All processes have to understand their results.

@@ -48,7 +48,7 @@ use self::{
     open_storage::Node,
 };
 use crate::{
-    app::App,
+    app::{App, AppParts},
     base::http::admission::Admission,
     config::{Config, Role, RtmpAddresses},
     ingest::{
@@ -149,6 +149,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
         app.https = Some(renewer.https.clone());
         tasks.spawn(background::run(renewer, stop.clone()));
     }
+    let app = App(Arc::new(app));
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
     let sources_stop = CancellationToken::new();
     tasks.spawn(sources.serve(source_listener, sources_stop.clone()).boxed());
@@ -211,7 +212,7 @@ async fn build_app(
     live: Live,
     tasks: &TaskTracker,
     stop: CancellationToken,
-) -> Result<App, StartError> {
+) -> Result<AppParts, StartError> {
     let (_, threads) = config.slots_and_threads();
     let pipeline = pipeline(config, threads).await?;
     let mut tesseract = None;
@@ -225,7 +226,7 @@ async fn build_app(
         metadata.membership.set_reads_slides(tesseract.is_some());
     }
     metadata.store.cache_records();
-    Ok(App {
+    Ok(AppParts {
         store: metadata.store.clone(),
         captions: CaptionIndex::new(&config.data_dir.join("captions.db"), &metadata.store),
         journal: Arc::clone(&metadata.journal),
