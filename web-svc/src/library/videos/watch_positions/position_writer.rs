@@ -6,6 +6,7 @@ use std::{
     time::Duration,
 };
 
+use futures_util::future::try_join_all;
 use serde::de::IgnoredAny;
 use tokio::{
     sync::{Mutex, mpsc, oneshot},
@@ -124,8 +125,10 @@ impl Committer {
             batch.iter().map(|new| (RecordKey::position(new.person, new.video), new)).collect();
         let mut change = None::<Change>;
         let mut displaced = BTreeSet::new();
-        for (key, new) in &latest {
-            let Some(videos) = self.displaced_by(new).await? else { continue };
+        // On a busy service, each read waits for a processor. One after the other, they would fall behind the viewers.
+        let reads: Vec<_> = latest.values().map(|new| self.displaced_by(new)).collect();
+        for ((key, new), videos) in latest.iter().zip(try_join_all(reads).await?) {
+            let Some(videos) = videos else { continue };
             change = Some(change.unwrap_or_default().put(key.clone(), Expect::Anything, &new.position)?);
             displaced.extend(videos.into_iter().map(|video| RecordKey::position(new.person, video)));
         }
