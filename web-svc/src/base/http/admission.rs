@@ -35,8 +35,10 @@ const CROWD_MIN: usize = 100;
 /// The load of a viewer shows only after a while. So after an overload, the admissions rise slowly for this many ticks.
 const RECOVERY_TICKS: u32 = 150;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
-/// During an overload, this many other requests begin in each round of the scheduler. Media need no permit.
-const OTHERS_PER_ROUND: usize = 8;
+/// On a busy service, this many other requests begin in each round of the scheduler. Media need no permit.
+const OTHERS_PER_ROUND: usize = 4;
+/// Media come first from this delay on. Storing a live segment takes dozens of steps, and each of them waits so long.
+const BUSY_DELAY: Duration = Duration::from_millis(4);
 const RETRY_AFTER_SECONDS: u32 = 5;
 /// Each report of refusals is a log line, and a write to etcd.
 const REPORT_PAUSE: SignedDuration = SignedDuration::from_mins(1);
@@ -55,6 +57,7 @@ pub(crate) struct Admission {
 struct Gate {
     delay_max: Option<Duration>,
     mean_delay: Duration,
+    is_busy: bool,
     /// The ticks since the last overload. `None` while everybody is admitted.
     calm_ticks: Option<u32>,
     admitted_in_tick: u32,
@@ -112,7 +115,7 @@ impl Admission {
 
     /// Tokio has no priorities. But tasks that wait for a permit are not in its queues, which therefore stay short.
     async fn yield_to_media(&self) {
-        if self.lock().calm_ticks.is_some() {
+        if self.lock().is_busy {
             let _permit = self.others.acquire().await;
             yield_now().await;
         }
@@ -128,7 +131,7 @@ pub(crate) fn busy() -> ApiError {
         .with_retry_after_seconds(RETRY_AFTER_SECONDS)
 }
 
-/// A layer. During an overload, pages, comments and the rest of the API get the time that media leave.
+/// A layer. On a busy service, pages, comments and the rest of the API get the time that media leave.
 pub(crate) async fn media_first(State(admission): State<Admission>, request: Request, next: Next) -> Response {
     let path = request.uri().path();
     // Viewers also wait for the slices that a browser sends of its broadcast.
@@ -149,6 +152,7 @@ impl Gate {
         } else {
             self.calm_ticks.map(|ticks| ticks + 1).filter(|ticks| *ticks < RECOVERY_TICKS)
         };
+        self.is_busy = self.calm_ticks.is_some() || (self.mean_delay > BUSY_DELAY && connections >= CROWD_MIN);
     }
 
     fn admit(&mut self) -> bool {
