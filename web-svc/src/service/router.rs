@@ -32,10 +32,10 @@ pub(crate) fn service(
     guard: SiteGuard,
     https: Option<HttpsSite>,
 ) -> Service {
-    let (player, accounts) = (Arc::new(app.clone()), app.accounts.clone());
-    let (media, media_document) = media_routes().with_state(Arc::clone(&player)).split_for_parts();
+    let (player, accounts) = (app.clone(), app.accounts.clone());
+    let (media, media_document) = media_routes().with_state(player.clone()).split_for_parts();
     let account_routes = triton_accounts::routes().with_state(accounts.clone());
-    let reports = statistics::routes::player_routes().with_state(Arc::clone(&player));
+    let reports = statistics::routes::player_routes().with_state(player.clone());
     let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).merge(reports).split_for_parts();
     let (admin, admin_document) = jobs::routes::routes()
         .with_state(app.clone())
@@ -51,7 +51,7 @@ pub(crate) fn service(
     let docs = document::docs(|| assemble(document, [media_document, admin_document, service_document]));
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
-    let page = site::routes::page::page.with_state(Arc::clone(&player));
+    let page = site::routes::page::page.with_state(player.clone());
     let router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
     let router = router.layer(middleware::from_fn_with_state(player.admission.clone(), admission::media_first));
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
@@ -131,9 +131,8 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(webhooks::routes::routes())
 }
 
-/// The routes for players and platforms, which ignore sessions. Their state is a single pointer, because axum clones it for
-/// each of a player's many small requests.
-fn media_routes() -> OpenApiRouter<Arc<App>> {
+/// The routes for players and platforms, which ignore sessions.
+fn media_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .merge(playback::routes::media_routes())
         .merge(videos::routes::media_routes())

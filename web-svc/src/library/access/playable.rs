@@ -1,7 +1,5 @@
 //! Decides who may play a video. Players send no cookies, so this depends on the video and on the grant in the path.
 
-use std::sync::Arc;
-
 use axum::{
     Router,
     extract::{FromRequestParts, Request},
@@ -100,10 +98,10 @@ impl Playable {
     }
 }
 
-impl FromRequestParts<Arc<App>> for Playable {
+impl FromRequestParts<App> for Playable {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         let id = path_id(parts).await?;
         let mut state = app.store.media_state(id).await?;
         if let Some(GrantInPath(grant)) = parts.extensions.get() {

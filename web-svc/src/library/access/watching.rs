@@ -1,7 +1,5 @@
 //! Admits viewers to a route of the API by their identity or by the grant of the media. Guests have only a grant.
 
-use std::sync::Arc;
-
 use axum::extract::FromRequestParts;
 use http::request::Parts;
 use triton_accounts::grant;
@@ -23,7 +21,7 @@ impl FromRequestParts<App> for Watching {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         if let Some(GrantInPath(granted)) = parts.extensions.get::<GrantInPath>().cloned() {
-            let playable = Playable::from_request_parts(parts, &Arc::new(app.clone())).await?;
+            let playable = Playable::from_request_parts(parts, app).await?;
             let video = find(app, playable.id()).await?.value;
             return Ok(Self { video, media_prefix: format!("{}{granted}", grant::PREFIX) });
         }

@@ -7,7 +7,7 @@ mod viewer_count;
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{Mutex, MutexGuard},
     time::Duration,
 };
 
@@ -157,8 +157,8 @@ impl Audience {
         }
         let id = self.id;
         let new_look = || {
-            let app = Arc::new(app.clone());
-            move |last| look(Arc::clone(&app), id, last)
+            let app = app.clone();
+            move |last| look(app.clone(), id, last)
         };
         let newest = self.follower.newest(&app.tasks, &app.shutdown, new_look).await;
         (LiveEdge { segments: newest.segments.max(reached), started_at, is_over: false }, newest.is_filler)
@@ -166,7 +166,7 @@ impl Audience {
 }
 
 /// Without the storage, viewers get the segments that are known.
-async fn look(app: Arc<App>, id: VideoId, last: Newest) -> Newest {
+async fn look(app: App, id: VideoId, last: Newest) -> Newest {
     let broadcast = app.store.media_state(id).await.ok().and_then(|state| state.broadcast);
     let Some(broadcast) = broadcast.filter(|broadcast| !broadcast.is_over()) else { return last };
     let mut segments = last.segments.max(broadcast.reached().segments);

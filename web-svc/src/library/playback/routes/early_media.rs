@@ -1,9 +1,6 @@
 //! Serves the files of early renditions. A request for a segment waits while that is made.
 
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 use axum::{
     body::Body,
@@ -34,7 +31,7 @@ const WAIT_MIN: Duration = Duration::from_millis(100);
 const HEAD_WAIT_MAX: Duration = Duration::from_secs(2);
 
 pub(super) async fn file(
-    app: &Arc<App>,
+    app: &App,
     playable: &Playable,
     (generation, track, file): (Generation, EarlyTrack, &str),
     headers: &HeaderMap,
@@ -50,7 +47,7 @@ pub(super) async fn file(
     // Every job stores the init segment before its first segment.
     let number = if file == INIT_FILE { 1 } else { segment_number(file).ok_or_else(not_a_file)? };
     let wanted = Wanted { id: playable.id(), generation, track, number };
-    let mut answer = Box::pin(segment(Arc::clone(app), playable.clone(), wanted, file.to_owned(), headers.clone()));
+    let mut answer = Box::pin(segment(app.clone(), playable.clone(), wanted, file.to_owned(), headers.clone()));
     // The status of other requests depends on the segment.
     let wants_all = !is_conditional(headers) && range_of(headers).is_none_or(|range| range == "bytes=0-");
     if !wants_all {
@@ -60,7 +57,7 @@ pub(super) async fn file(
 }
 
 async fn segment(
-    app: Arc<App>,
+    app: App,
     playable: Playable,
     wanted: Wanted,
     file: String,

@@ -1,7 +1,5 @@
 //! Media for players: manifests are built from metadata, segments and images come from the ring.
 
-use std::sync::Arc;
-
 use axum::{extract::State, response::Response};
 use bytes::Bytes;
 use http::{HeaderMap, Uri};
@@ -56,7 +54,7 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
               (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn dash(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     shortage: Shortage,
     uri: Uri,
@@ -89,7 +87,7 @@ async fn is_growing(app: &App, playable: &Playable) -> Result<bool, ApiError> {
               (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn hls(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     shortage: Shortage,
     headers: HeaderMap,
@@ -110,7 +108,7 @@ pub(super) async fn hls(
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
 pub(super) async fn poster(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     Query(PosterQuery { small }): Query<PosterQuery>,
     headers: HeaderMap,
@@ -146,7 +144,7 @@ pub(super) async fn poster(
     responses((status = 200, description = "The WebVTT file.", content_type = "text/vtt", body = String))
 )]
 pub(super) async fn storyboard(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -159,7 +157,7 @@ pub(super) async fn storyboard(
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
 pub(super) async fn storyboard_sprite(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -197,7 +195,7 @@ pub(crate) struct MediaFile {
     )
 )]
 pub(super) async fn file(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
     uri: Uri,

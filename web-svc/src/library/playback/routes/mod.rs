@@ -8,8 +8,6 @@ pub(crate) mod media;
 pub(crate) mod zip_routes;
 pub(crate) mod zip_stream;
 
-use std::sync::Arc;
-
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -23,7 +21,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(zip_routes::of_selection))
 }
 
-pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+pub(crate) fn media_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(media::dash))
         .routes(routes!(media::hls))

@@ -5,8 +5,6 @@ mod oembed;
 pub(crate) mod page;
 mod site_routes;
 
-use std::sync::Arc;
-
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -19,6 +17,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
 }
 
-pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+pub(crate) fn media_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(site_routes::show_logo))
 }

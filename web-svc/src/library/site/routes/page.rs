@@ -1,6 +1,6 @@
 //! Serves the embedded web page. It gets every path outside the API, because its own router handles them.
 
-use std::{borrow::Cow, sync::Arc};
+use std::borrow::Cow;
 
 use axum::{
     extract::State,
@@ -21,7 +21,7 @@ use crate::{app::App, base::http::immutable_content::IMMUTABLE, library::site};
 
 const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
 
-pub(crate) async fn page(State(app): State<Arc<App>>, method: Method, uri: Uri, request: HeaderMap) -> Response {
+pub(crate) async fn page(State(app): State<App>, method: Method, uri: Uri, request: HeaderMap) -> Response {
     let path = uri.path().trim_start_matches('/');
     let of_api = ["api", "media", "docs"].iter().any(|prefix| path.split('/').next() == Some(prefix));
     if of_api || !matches!(method, Method::GET | Method::HEAD) {

@@ -1,7 +1,5 @@
 //! The settings of the site, and its logo.
 
-use std::sync::Arc;
-
 use axum::{
     Extension,
     extract::{FromRequest, Request, State},
@@ -74,7 +72,7 @@ pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Requ
         (status = 404, description = "The site has no logo of its own."),
     )
 )]
-pub(super) async fn show_logo(State(app): State<Arc<App>>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
+pub(super) async fn show_logo(State(app): State<App>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
     let logo = logo::read(&app.store).await?.ok_or_else(|| ApiError::not_found("The site has no logo of its own."))?;
     let version = logo::version_of(&logo);
     let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(&version);

@@ -10,8 +10,6 @@ mod video_events;
 pub(crate) mod video_list;
 mod video_routes;
 
-use std::sync::Arc;
-
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -45,6 +43,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .merge(edits::routes())
 }
 
-pub(crate) fn media_routes() -> OpenApiRouter<Arc<App>> {
+pub(crate) fn media_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(captions::file)).routes(routes!(slide_routes::picture))
 }

@@ -1,7 +1,5 @@
 //! The slides of a video, and their pictures.
 
-use std::sync::Arc;
-
 use axum::{extract::State, response::Response};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -79,7 +77,7 @@ pub(crate) struct PictureFile {
     )
 )]
 pub(crate) async fn picture(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     Path(PictureFile { file }): Path<PictureFile>,
     headers: HeaderMap,

@@ -1,6 +1,6 @@
 //! The routes that platforms call: login, launch, keys and registration.
 
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
 use axum::{
     Form,
@@ -72,7 +72,7 @@ pub(super) struct LaunchForm {
         (status = 200, description = "A browser gets a page, which continues there.", content_type = "text/html", body = String),
     )
 )]
-pub(super) async fn login(State(app): State<Arc<App>>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn login(State(app): State<App>, headers: HeaderMap, request: Request) -> Response {
     let mut exchange = Exchange::new(&app, &headers);
     // A page can keep the secret in the browser, too. Some browsers drop every cookie in a frame.
     let is_browser = matches!(exchange.header("sec-fetch-dest"), Some("document" | "iframe" | "frame"));
@@ -94,7 +94,7 @@ pub(super) async fn login(State(app): State<Arc<App>>, headers: HeaderMap, reque
         (status = 200, description = "A browser gets a page, which continues there.", content_type = "text/html", body = String),
     )
 )]
-pub(super) async fn post_login(app: State<Arc<App>>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn post_login(app: State<App>, headers: HeaderMap, request: Request) -> Response {
     login(app, headers, request).await
 }
 
@@ -107,7 +107,7 @@ pub(super) async fn post_login(app: State<Arc<App>>, headers: HeaderMap, request
     request_body(content = LaunchForm, content_type = "application/x-www-form-urlencoded"),
     responses((status = 200, description = "The person is signed in for this course.", body = LtiStep))
 )]
-pub(super) async fn launch(State(app): State<Arc<App>>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn launch(State(app): State<App>, headers: HeaderMap, request: Request) -> Response {
     let mut exchange = Exchange::new(&app, &headers);
     let step = Box::pin(finish(&mut exchange, request)).await;
     exchange.answer(step).await
@@ -118,7 +118,7 @@ pub(super) async fn launch(State(app): State<Arc<App>>, headers: HeaderMap, requ
     get, path = route::JWKS, tag = "lti", operation_id = "showToolKeys",
     responses((status = 200, description = "A JSON Web Key Set. It is empty until there is an administrator.", body = Object))
 )]
-pub(super) async fn keys(State(app): State<Arc<App>>) -> Result<Json<Value>, ApiError> {
+pub(super) async fn keys(State(app): State<App>) -> Result<Json<Value>, ApiError> {
     // A new installation must stay empty for a restore, which brings the key that the platforms know.
     let is_in_use = app.accounts.is_protected().await?;
     let key = if is_in_use { Some(ToolKey::of(&app).await?) } else { ToolKey::existing(&app).await? };
@@ -134,7 +134,7 @@ pub(super) async fn keys(State(app): State<Arc<App>>) -> Result<Json<Value>, Api
     responses((status = 200, description = "The platform is connected.", body = LtiStep))
 )]
 pub(super) async fn register(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     Path(token): Path<String>,
     Query(query): Query<RegistrationQuery>,
     headers: HeaderMap,

@@ -6,8 +6,6 @@ mod launch_routes;
 mod platform_routes;
 mod steps;
 
-use std::sync::Arc;
-
 use axum::extract::DefaultBodyLimit;
 use http::HeaderMap;
 use triton_http::{public_url::page_address, routes};
@@ -19,7 +17,7 @@ use crate::app::App;
 const FORM_BYTES_MAX: usize = 128 * 1024;
 
 /// The routes that platforms call. They ignore sessions.
-pub(crate) fn public_routes() -> OpenApiRouter<Arc<App>> {
+pub(crate) fn public_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(launch_routes::login, launch_routes::post_login))
         .routes(routes!(launch_routes::launch))

@@ -5,7 +5,7 @@ mod csv_tables;
 mod figure_routes;
 mod played_route;
 
-use std::{collections::HashSet, sync::Arc};
+use std::collections::HashSet;
 
 use triton_accounts::Identity;
 use triton_api::VideoId;
@@ -31,7 +31,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// The route for players. It has the state of the other media routes, but also needs the caller's identity.
-pub(crate) fn player_routes() -> OpenApiRouter<Arc<App>> {
+pub(crate) fn player_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(played_route::report))
 }
 

@@ -1,7 +1,5 @@
 //! Receives the reports of players.
 
-use std::sync::Arc;
-
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::StatusCode;
 use triton_accounts::{Identity, Unaudited};
@@ -39,7 +37,7 @@ use crate::{
     )
 )]
 pub(super) async fn report(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     caller: Identity,
     address: ClientAddress,

@@ -1,7 +1,5 @@
 //! Serves captions to players, as `WebVTT` or as an HLS playlist that refers to it, and to people as a transcript.
 
-use std::sync::Arc;
-
 use axum::{extract::State, response::Response};
 use http::HeaderMap;
 use serde::Deserialize;
@@ -45,7 +43,7 @@ pub(crate) struct CaptionFile {
     )
 )]
 pub(crate) async fn file(
-    State(app): State<Arc<App>>,
+    State(app): State<App>,
     playable: Playable,
     Path(CaptionFile { file }): Path<CaptionFile>,
     headers: HeaderMap,
