@@ -5,6 +5,7 @@ use std::{cell::RefCell, collections::BTreeMap, rc::Rc, time::Duration};
 use serde_json::{Value, json};
 use tokio::{
     join,
+    sync::watch,
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::sync::CancellationToken;
@@ -127,15 +128,24 @@ impl Pupil {
     }
 
     async fn follow_edge(&self, dash: &str, player: &mut Player) {
+        let (listed, mut edge) = watch::channel(0);
+        let load = async {
+            while edge.wait_for(|edge| *edge >= player.next).await.is_ok() {
+                self.load_next(player, LIVE_SEGMENT).await;
+            }
+        };
+        join!(self.poll_manifest(dash, listed), load);
+    }
+
+    async fn poll_manifest(&self, dash: &str, listed: watch::Sender<u32>) {
         let path = format!("{dash}?broadcast");
         let mut tag = None;
         loop {
             let began = Instant::now();
             let manifest = self.count("manifest", self.site.revalidate(&path, &mut tag).await);
             self.tally.borrow_mut().manifest_times.push(began.elapsed());
-            let edge = manifest.and_then(|manifest| edge_of(manifest.text())).unwrap_or(0);
-            while player.next <= edge {
-                self.load_next(player, LIVE_SEGMENT).await;
+            if let Some(edge) = manifest.and_then(|manifest| edge_of(manifest.text())) {
+                listed.send_replace(edge);
             }
             sleep_until(began + MANIFEST_PAUSE).await;
         }
