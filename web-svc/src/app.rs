@@ -24,6 +24,7 @@ use crate::{
     library::{
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         videos::{
+            followers::Followers,
             job_summary::{JobSummaries, JobSummary},
             lifecycle::{backlog::Beginning, forecast::Forecast},
             watch_positions::PositionWriter,
@@ -95,6 +96,8 @@ pub struct AppParts {
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
     pub(crate) reports: Reports,
+    /// Wakes the event streams of videos.
+    pub(crate) followers: Followers,
     /// Commits watch positions in batches.
     pub(crate) position_writer: PositionWriter,
     /// Limits how fast people write comments.

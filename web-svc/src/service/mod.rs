@@ -61,6 +61,7 @@ use crate::{
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         search::caption_indexer::CaptionIndexer,
         videos::{
+            followers::Followers,
             job_summary::JobSummaries,
             lifecycle::{backlog::Beginning, forecast::Forecast},
             watch_positions::PositionWriter,
@@ -247,6 +248,7 @@ async fn build_app(
         uploads: Uploads::new(config.upload_expiry_hours),
         tasks: TaskTracker::new(),
         quota_checks: Arc::new(Semaphore::new(1)),
+        followers: Followers::default(),
         reports: Reports::default(),
         position_writer: PositionWriter::new(metadata.store.clone(), Arc::clone(&metadata.journal)),
         comment_rates: CommentRates::default(),
@@ -308,6 +310,8 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
         let (accounts, stop) = (app.accounts.clone(), app.shutdown.clone());
         tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }).boxed());
         tasks.spawn(leader_tasks::run(app.clone(), cluster).boxed());
+        let wake_streams = app.followers.clone().dispatch(app.store.subscribe());
+        tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(wake_streams));
         tasks.spawn(live::report(app.clone()).boxed());
         tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
         let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));

@@ -114,7 +114,7 @@ impl Admission {
     }
 
     /// Tokio has no priorities. But tasks that wait for a permit are not in its queues, which therefore stay short.
-    async fn yield_to_media(&self) {
+    pub(crate) async fn yield_to_media(&self) {
         if self.lock().is_busy {
             let _permit = self.others.acquire().await;
             yield_now().await;

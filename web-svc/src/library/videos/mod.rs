@@ -3,6 +3,7 @@
 pub(crate) mod captions;
 pub(crate) mod details;
 pub(crate) mod duplicates;
+pub(crate) mod followers;
 pub mod job_summary;
 pub(crate) mod lifecycle;
 pub(crate) mod posters;

@@ -1,6 +1,6 @@
 //! Server-sent events of one video.
 
-use std::{convert::Infallible, time::Duration};
+use std::{convert::Infallible, sync::Arc, time::Duration};
 
 use axum::{
     extract::State,
@@ -10,22 +10,20 @@ use axum::{
     },
 };
 use futures_util::stream;
-use tokio::sync::broadcast::Receiver;
-use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, RecordKind, VideoId,
+    CollectionId, VideoId,
     rest::video::{ShowQuery, VideoEvent, route},
 };
 use triton_http::{ApiError, request::extract::Query};
-use triton_metadata::{
-    journal::RecordKey,
-    store::{Changed, wait_for_change},
-};
+use triton_metadata::records::VideoRecord;
 
 use crate::{
     app::App,
     base::http::admission::{self, Shortage},
-    library::access::{Authorized, Watch, view_through, visible_video},
+    library::{
+        access::{Authorized, Watch, view_through, visible_video},
+        videos::followers::Interest,
+    },
 };
 
 /// The minimum time between two events of a stream.
@@ -49,7 +47,7 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
 )]
 pub(super) async fn events(
     State(app): State<App>,
-    Authorized { permit, caller, .. }: Authorized<Watch>,
+    Authorized { permit, caller, video, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
     shortage: Shortage,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -57,19 +55,10 @@ pub(super) async fn events(
         return Err(admission::busy());
     }
     // The first event is read after this, so no change in between is missed.
-    let changes = app.store.subscribe();
+    let interest = app.followers.add(permit.id(), collections_of(&video.value), caller);
     let through = query.ok().and_then(|query| query.0.collection);
-    let follower = Follower {
-        app,
-        id: permit.id(),
-        through,
-        collections: Vec::new(),
-        caller,
-        changes,
-        last: None,
-        pause: EVENT_INTERVAL_MIN,
-        ended: false,
-    };
+    let follower =
+        Follower { app, id: permit.id(), through, interest, last: None, pause: EVENT_INTERVAL_MIN, ended: false };
     let events = stream::unfold(follower, |mut follower| async move {
         let event = follower.next().await?;
         Some((Ok::<_, Infallible>(event), follower))
@@ -79,19 +68,15 @@ pub(super) async fn events(
     Ok(([("x-accel-buffering", "no")], events))
 }
 
-/// Returns true if a record belongs to a video. Watch positions and statistics change all the time, and no event shows them.
-fn concerns(key: &RecordKey, video: &str) -> bool {
-    !matches!(key.kind(), RecordKind::Position | RecordKind::Statistics) && key.as_str().contains(video)
+fn collections_of(video: &VideoRecord) -> Vec<CollectionId> {
+    video.loans.iter().map(|loan| loan.collection).chain(video.collection).collect()
 }
 
 struct Follower {
     app: App,
     id: VideoId,
     through: Option<CollectionId>,
-    /// The home and the borrowers of the video.
-    collections: Vec<CollectionId>,
-    caller: Identity,
-    changes: Receiver<Changed>,
+    interest: Arc<Interest>,
     /// The last event that was sent.
     last: Option<VideoEvent>,
     /// The time between a change and its event. After it, the summary of the jobs contains the change.
@@ -114,6 +99,7 @@ impl Follower {
         while !self.ended {
             if self.last.is_some() {
                 self.changed().await?;
+                self.app.admission.yield_to_media().await;
             }
             match self.current().await {
                 Ok(Current::Video(event)) if self.last.as_ref() == Some(&*event) => {}
@@ -137,9 +123,11 @@ impl Follower {
 
     async fn current(&mut self) -> Result<Current, ApiError> {
         // The caller may have signed out or lost access since the last event.
-        let Some(caller) = self.app.accounts.current(&self.caller).await? else { return Ok(Current::SignedOut) };
+        let Some(caller) = self.app.accounts.current(&self.interest.caller).await? else {
+            return Ok(Current::SignedOut);
+        };
         let Some(video) = visible_video(&self.app, &caller, self.id).await? else { return Ok(Current::Deleted) };
-        self.collections = video.loans.iter().map(|loan| loan.collection).chain(video.collection).collect();
+        self.interest.set_collections(collections_of(&video));
         let jobs = self.app.jobs_of(&video).await?;
         self.pause = jobs.age_max.max(EVENT_INTERVAL_MIN);
         let collections = self.app.store.collections_of(&video).await?;
@@ -149,21 +137,14 @@ impl Follower {
 
     /// Waits for a change of this video, its jobs, its collections or the caller's permissions, but not forever. Returns `None` when the
     /// service stops.
-    async fn changed(&mut self) -> Option<()> {
-        let own = self.id.to_string();
-        let is_relevant = |key: &RecordKey| {
-            concerns(key, &own)
-                || key.collection_id().is_some_and(|id| self.collections.contains(&id))
-                || self.caller.depends_on(key)
-        };
-        // All are cancel safe: a token, a timer and a broadcast receiver.
+    async fn changed(&self) -> Option<()> {
+        // All are cancel safe: a token, a timer and a notification.
         tokio::select! {
             () = self.app.shutdown.cancelled() => return None,
             () = tokio::time::sleep(CHECK_INTERVAL_MAX) => return Some(()),
-            () = wait_for_change(&mut self.changes, is_relevant) => {}
+            () = self.interest.changed.notified() => {}
         }
         // The next event covers the changes so far. The summary may lack those during the pause, so they cause another.
-        while self.changes.try_recv().is_ok() {}
         tokio::time::sleep(self.pause).await;
         Some(())
     }

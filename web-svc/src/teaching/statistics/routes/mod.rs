@@ -30,7 +30,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(attendance_routes::remind))
 }
 
-/// The route for players. It has the state of the other media routes, but also needs the caller's identity.
+/// The route for players. Unlike the other media routes, it needs the caller's identity.
 pub(crate) fn player_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(played_route::report))
 }
