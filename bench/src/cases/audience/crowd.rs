@@ -19,8 +19,6 @@ use crate::{
     process_usage::{own_cpu_time, peak_resident_bytes},
 };
 
-/// 5,000 people arrive within 100 s.
-const ARRIVAL_GAP: Duration = Duration::from_millis(20);
 const SETTLING: Duration = Duration::from_secs(5);
 const COMMENT_EVERY_S: u32 = 20;
 
@@ -43,7 +41,7 @@ pub(super) async fn watch(
     let mut pupils = JoinSet::new();
     let began = Instant::now();
     for number in 0..school.pupils {
-        sleep_until(began + ARRIVAL_GAP * number).await;
+        sleep_until(began + school.arrival_gap * number).await;
         let cache = cache.map(|cache| Browser::new(&cache.origin));
         let pupil = Pupil { site: Browser::new(&school.web.origin), cache, tally: Rc::clone(&tally) };
         pupils.spawn_local(pupil.watch(number, id.to_owned(), end.child_token()));

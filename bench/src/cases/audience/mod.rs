@@ -112,13 +112,16 @@ pub(super) fn cache(bench: &Bench) -> anyhow::Result<Outcome> {
 /// The service gets a part of one core, because the generator could not overload a whole one threefold.
 pub(super) fn overload(bench: &Bench) -> anyhow::Result<Outcome> {
     run(async {
-        let mut school = School::open(4000, |program| program.under("taskset", ["-c", "0"])).await?;
+        let mut school = School::open(1200, |program| program.under("taskset", ["-c", "0"])).await?;
         let id = school.begin(bench, Show::Broadcast).await?;
+        // Otherwise, loading the page would fill the service before many watch.
+        school.arrival_gap *= 5;
         let rival =
             |_| Command::new("taskset").args(["-c", "0", "sh", "-c", "while :; do :; done"]).kill_on_drop(true).spawn();
         let _rivals = (0..bench.audience.audience_rivals).map(rival).collect::<Result<Vec<_>, _>>()?;
         let tally = watch(bench, &school, &id, None).await?.tally;
         Ok(vec![
+            ("overload-viewers", tally.watching.into()),
             ("overload-factor", f64::from(school.pupils) / f64::from(tally.watching)),
             ("overload-undisturbed", 100.0 - percent(tally.disturbed, tally.watching)),
             ("overload-late", percent(tally.late, tally.segments)),

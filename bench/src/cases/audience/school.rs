@@ -44,6 +44,7 @@ pub(super) struct School {
     sender: Option<Child>,
     pub(super) web: WebService,
     pub(super) pupils: u32,
+    pub(super) arrival_gap: Duration,
     http: Client,
     admin: String,
 }
@@ -56,7 +57,9 @@ impl School {
     pub(super) async fn open(pupils: u32, adapt: impl FnOnce(Program) -> Program) -> anyhow::Result<Self> {
         let web = WebService::start_with(&[&rtmp_argument(), "--ladder=full"], adapt).await;
         let (admin, _) = post(&web.origin, "setup", "", &json!({"name": "admin", "password": PASSWORD})).await?;
-        let mut school = Self { sender: None, web, pupils, http: Client::new(), admin };
+        // Real hashes must be done before the rates are measured.
+        let arrival_gap = Duration::from_millis(if pupils > REAL_HASHES_MAX { 20 } else { 100 });
+        let mut school = Self { sender: None, web, pupils, arrival_gap, http: Client::new(), admin };
         if pupils > REAL_HASHES_MAX {
             school.write_pupils().await?;
         } else {
