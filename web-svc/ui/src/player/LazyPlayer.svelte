@@ -4,6 +4,7 @@
   import { thumbnailUrl, type Playback, type Video } from '../api/video';
   import Notice from '../components/Notice.svelte';
   import type { PreparedPlayer } from './engine';
+  import { untilFirstFilesRequested } from './network/first-files';
   import { PlayerState } from './player-state.svelte';
 
   interface Props {
@@ -45,7 +46,7 @@
   }: Props = $props();
 
   // Most of the page's weight is the player, so it loads while people see the poster.
-  const playerModule = import('./Player.svelte');
+  const playerModule = untilFirstFilesRequested().then(() => import('./Player.svelte'));
   let stage: HTMLElement | undefined = $state();
 
   const WIDE = 16 / 9;

@@ -2,7 +2,7 @@
   import { RotateCw } from 'lucide';
   import Icon from '../components/Icon.svelte';
   import { m } from '../paraglide/messages';
-  import type { Failure } from './failure';
+  import type { Failure } from './network/failure';
 
   interface Props {
     failure: Failure;

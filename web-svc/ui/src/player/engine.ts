@@ -8,10 +8,11 @@ import { offerToAirPlay } from './airplay';
 import type { AudioTrack } from './controls/audio-tracks';
 import { qualitiesOf, withActiveSize, type Quality } from './controls/quality';
 import { EarlyPlayback } from './early/early-playback';
-import { failureOf, isAboutManifest, isAboutMissing, isAboutNetwork, isBusy, isInterrupted, isRecoverable, type Failure } from './failure';
+import { failureOf, isAboutManifest, isAboutMissing, isAboutNetwork, isBusy, isInterrupted, isRecoverable, type Failure } from './network/failure';
+import { forgetFirstFiles } from './network/first-files';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
-import { loadSegmentsFrom, noteCacheFailure, throughCache } from './media-cache';
+import { loadSegmentsFrom, noteCacheFailure, throughCache } from './network/media-cache';
 import { keepInitSegments } from './webkit-on-linux';
 
 export interface EngineEvents {
@@ -199,6 +200,7 @@ export class Engine {
 
   async close(): Promise<void> {
     this.#closed.abort();
+    forgetFirstFiles();
     this.#early?.close();
     this.#endAirPlay?.();
     await this.player?.destroy();

@@ -6,7 +6,7 @@ import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
 import { Engine, type PreparedPlayer, type Source } from './engine';
-import type { Failure } from './failure';
+import type { Failure } from './network/failure';
 import { START_LEAD_S } from './live/delay';
 import { LiveEdge } from './live/live-edge.svelte';
 

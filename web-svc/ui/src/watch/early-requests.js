@@ -17,4 +17,6 @@
   for (const file of document.currentScript.dataset.player.split(' ')) {
     preload(file, file.endsWith('.css') ? { rel: 'preload', as: 'style' } : { rel: 'modulepreload' });
   }
+  // The first formatter loads the data of all others. The processor has time for that now.
+  setTimeout(() => new Intl.ListFormat());
 })();

@@ -1,9 +1,12 @@
 /** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../api/client';
+import type { Video } from '../api/video';
+import { launch } from '../lib/launch';
 import { cutPath, editPath, parseRoute, type Route } from '../lib/route';
 import { session } from '../lib/session.svelte';
 import type { PreparedPlayer } from '../player/engine';
+import { requestFirstFiles } from '../player/network/first-files';
 import { resumeAt_s } from './resume';
 
 /** A pointer that only passes over a card does not load the video. */
@@ -32,13 +35,16 @@ export function prepareCode(): void {
   if (!savesData && matchMedia('(hover: hover)').matches) setTimeout(() => void loadCode(), IDLE_MS);
 }
 
-/** Requests the player's code and the video at once, if a visit begins with a video. Its page would request one after the other. */
+/** Gives the player a head start, if a visit begins with a video. early-requests.js has asked for its code. */
 export function prepareFirstPage(route: Route): void {
   if (PAGES_WITH_PLAYER.includes(route.page)) void loadCode();
   if (route.page !== 'watch') return;
-  prepare(route);
-  // The page explains a failure.
-  prepared?.tagged.then(preloadManifest, () => undefined);
+  prepare(route, async (tagged) => {
+    requestFirstFiles(tagged, (video) => startOf(video, route.start_s));
+    // early-requests.js does not know the pages of a course.
+    if (launch.token) void loadCode();
+    return null;
+  });
 }
 
 /** For the document: follows the pointer and the focus to the links of videos. */
@@ -74,24 +80,17 @@ export function dropPrepared(id: string): void {
 
 whenVideoChanges((video) => dropPrepared(video.id));
 
-function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>): void {
+function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>, load: typeof loadBeginning = loadBeginning): void {
   if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
   const tagged = getVideo(id, undefined, collection);
-  const player = loadBeginning(tagged, start_s).catch(() => null);
+  const player = load(tagged, start_s).catch(() => null);
   const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;
   // The page then asks again, because the error may be over.
   tagged.catch(() => {
     if (prepared === current) prepared = null;
   });
-}
-
-/** The manifest then arrives while the browser still loads the player's code. */
-function preloadManifest({ video }: TaggedVideo): void {
-  if (!video.playback || video.state !== 'ready' || !('MediaSource' in window || 'ManagedMediaSource' in window)) return;
-  const attributes = { rel: 'preload', as: 'fetch', href: video.playback.dash, crossOrigin: 'anonymous' };
-  document.head.append(Object.assign(document.createElement('link'), attributes));
 }
 
 /** Browsers load each file only once. A failure matters only when somebody opens a video, and the page then explains it. */
@@ -105,5 +104,9 @@ async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | und
   const [{ preparePlayer }, { video }] = await Promise.all([loadCode(), tagged]);
   // The beginning of a growing video would be out of date soon.
   if (!video.playback || video.state !== 'ready') return null;
-  return preparePlayer({ ...video.playback, complete: true, start_s: start_s ?? resumeAt_s(video, session.user === null) });
+  return preparePlayer({ ...video.playback, complete: true, start_s: startOf(video, start_s) });
+}
+
+function startOf(video: Video, start_s: number | undefined): number {
+  return start_s ?? resumeAt_s(video, session.user === null);
 }

@@ -31,6 +31,13 @@ test('a long video plays before its ladder exists, and then changes to it', asyn
     }
   });
 
+  await test.step('a segment that a proxy delivers empty is loaded again', async () => {
+    await page.route(/\/early\/seg-00031/, (route) => route.fulfill({ body: '' }), { times: 1 });
+    const whole = page.waitForResponse(async (answer) => answer.url().includes('/early/seg-00031') && (await answer.body()).length > 0);
+    await openAndPlay(session, `/v/${id}?t=58`, 58);
+    await whole;
+  });
+
   await test.step('the page waits and says how long if the server is too slow', async () => {
     await page.route(EARLY_SEGMENT, encodeSlowly);
     await openAndPlay(session, `/v/${id}?t=20`, 20);

@@ -43,6 +43,12 @@ test('the first picture waits for as little as possible', async ({ installation,
     await page.unrouteAll();
   });
 
+  await test.step('the first segments are requested before the player arrives', async () => {
+    await page.route('**/assets/engine-*.js', (route) => route.abort());
+    await Promise.all([page.waitForRequest(/\dp\/seg-00003/), page.waitForRequest(/audio-0\/seg-00003/), session.visit(`/v/${id}?t=7`)]);
+    await page.unrouteAll();
+  });
+
   await test.step('the first picture does not wait for the second segment', async () => {
     await page.route(/\dp\/seg-0*2\.m4s/, () => undefined);
     await session.visit(`/v/${id}?t=0`);

@@ -1,7 +1,8 @@
 /** Sets how the player chooses its quality, and how much it loads ahead. */
 
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
-import { connection, measureDownloads } from './line';
+import { connection } from './clues';
+import { measureDownloads } from './line';
 import { QualityManager } from './manager';
 import { VideoSegments } from './video-segments';
 

@@ -4,7 +4,7 @@ const UNKNOWN_BPS = 1_000_000;
 /** After this time, the device is often in another network. */
 const REMEMBERED_MS = 24 * 3600 * 1000;
 /** The time of a smaller file shows mostly the latency. */
-const LARGE_BYTES = 100_000;
+const LARGE_BYTES = 60_000;
 
 type FileTiming = Pick<PerformanceResourceTiming, 'requestStart' | 'responseEnd' | 'transferSize'>;
 

@@ -4,30 +4,20 @@
  */
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
-import { readChoice, saveChoice } from '../../lib/storage';
+import { saveChoice } from '../../lib/storage';
+import { takeManifest } from '../network/first-files';
+import { guessedRate_bps, RATE_KEY } from './clues';
 import { Download, type Progress } from './download';
-import { firstRate_bps, rememberedText, type Clues } from './first-rate';
+import { rememberedText } from './first-rate';
 import { Throughput } from './throughput';
 
 const { NetworkingEngine, HttpFetchPlugin } = shaka.net;
 
-const KEY = 'line rate';
 const SAVE_EVERY_MS = 2_000;
 
 const throughput = new Throughput();
 const running = new Map<shaka.extern.Request, Download>();
 let saved_ms = -Infinity;
-
-/** Only Chromium has this information. */
-interface Connection {
-  saveData?: boolean;
-  /** In Mb/s. */
-  downlink?: number;
-}
-
-export function connection(): Connection {
-  return (navigator as { connection?: Connection }).connection ?? {};
-}
 
 /** Sends the requests of all players through the measurement. */
 export function measureDownloads(): void {
@@ -39,7 +29,7 @@ export function measureDownloads(): void {
 
 export function lineRate_bps(): number {
   for (const download of running.values()) download.measure(performance.now());
-  return throughput.rate_bps ?? firstRate_bps(clues(), Date.now());
+  return throughput.rate_bps ?? guessedRate_bps();
 }
 
 export function isLoading(): boolean {
@@ -51,9 +41,20 @@ export function progressOf(request: shaka.extern.Request): Progress | null {
   return running.get(request)?.progress(performance.now()) ?? null;
 }
 
+const fetchManifest: shaka.extern.SchemePlugin = (uri, request, ...rest) => {
+  const load = (): ReturnType<shaka.extern.SchemePlugin> => HttpFetchPlugin.parse(uri, request, ...rest);
+  const early = takeManifest(uri);
+  if (!early) return load();
+  const answer = (text: string): shaka.extern.Response => {
+    return { uri: new URL(uri, location.href).href, originalUri: uri, originalRequest: request, headers: {}, data: new TextEncoder().encode(text) };
+  };
+  return shaka.util.AbortableOperation.notAbortable(early).chain((text: string | null) => (text ? answer(text) : load()));
+};
+
 const fetchMeasured: shaka.extern.SchemePlugin = (uri, request, type, onProgress, onHeaders, config) => {
-  if (type !== NetworkingEngine.RequestType.SEGMENT) return HttpFetchPlugin.parse(uri, request, type, onProgress, onHeaders, config);
-  const download = new Download(throughput, performance.now());
+  if (type !== NetworkingEngine.RequestType.SEGMENT) return fetchManifest(uri, request, type, onProgress, onHeaders, config);
+  const began_ms = performance.now();
+  const download = new Download(throughput, began_ms);
   const noteProgress: shaka.extern.ProgressUpdated = (elapsed_ms, bytes, remaining_bytes) => {
     download.noteBytes(bytes);
     onProgress(elapsed_ms, bytes, remaining_bytes);
@@ -73,23 +74,25 @@ const fetchMeasured: shaka.extern.SchemePlugin = (uri, request, type, onProgress
   operation.promise.catch((error: shaka.util.Error) => {
     if (new URL(uri, location.href).origin !== location.origin) error.severity = shaka.util.Error.Severity.RECOVERABLE;
   });
-  return operation.finally((hasSucceeded) => {
+  return operation.chain(refuseIfEmpty).finally((hasSucceeded: boolean) => {
     timings.push(...observer.takeRecords());
     observer.disconnect();
     running.delete(request);
     if (!hasSucceeded) return;
     finish(
       download,
-      timings.find(({ name }) => name === uri),
+      // The page may have asked for the first segment earlier.
+      timings.find(({ name, startTime }) => name === uri && startTime >= Math.floor(began_ms)),
     );
     remember();
   });
 };
 
-function clues(): Clues {
-  const files = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
-  const scripts = files.filter(({ name }) => name.endsWith('.js'));
-  return { remembered: readChoice(KEY), scripts, downlink_mbps: connection().downlink };
+/** Some proxies make a segment that fails after its head look complete. */
+function refuseIfEmpty(response: shaka.extern.Response): shaka.extern.Response {
+  const { Severity, Category, Code } = shaka.util.Error;
+  if (response.data.byteLength === 0) throw new shaka.util.Error(Severity.RECOVERABLE, Category.NETWORK, Code.HTTP_ERROR, response.uri);
+  return response;
 }
 
 /** A busy page notices the end of a download late, so the browser's own time is better. */
@@ -102,5 +105,5 @@ function remember(): void {
   const { rate_bps } = throughput;
   if (rate_bps === null || performance.now() - saved_ms < SAVE_EVERY_MS) return;
   saved_ms = performance.now();
-  saveChoice(KEY, rememberedText(rate_bps, Date.now()));
+  saveChoice(RATE_KEY, rememberedText(rate_bps, Date.now()));
 }

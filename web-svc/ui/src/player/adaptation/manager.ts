@@ -1,9 +1,11 @@
 /** Takes the place of shaka's ABR manager, which knows neither the buffer nor the progress of a download. */
 
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import { firstQuality, forgetFirstFiles } from '../network/first-files';
 import { chooseRung, rungInstead, type Rung, type Situation } from './choice';
-import { connection, lineRate_bps, progressOf } from './line';
-import { usefulSizes, type Size } from './useful-sizes';
+import { usefulHere } from './clues';
+import { lineRate_bps, progressOf } from './line';
+import type { Size } from './useful-sizes';
 import type { VideoSegments } from './video-segments';
 
 const SEGMENT_S = 4;
@@ -61,6 +63,8 @@ export class QualityManager implements shaka.extern.AbrManager {
   }
 
   chooseVariant(): shaka.extern.Variant {
+    const requested = this.#variants.find(({ video }) => video?.originalId === firstQuality());
+    if (requested) return requested;
     const chosen = chooseRung(this.#options(), this.#present(), this.#situation());
     if (!chosen) throw new Error('shaka has offered no variant');
     return chosen.variant;
@@ -106,6 +110,7 @@ export class QualityManager implements shaka.extern.AbrManager {
     const onAppended = (event: Event): void => {
       if (!('contentType' in event) || event.contentType !== 'video') return;
       this.#hasBegun = true;
+      forgetFirstFiles();
       this.trySuggestStreams();
     };
     const onSeeking = (): void => {
@@ -131,14 +136,14 @@ export class QualityManager implements shaka.extern.AbrManager {
     const present = this.#present();
     if (!present) return;
     const instead = rungInstead(this.#options(), present, progress, this.#situation());
-    if (instead !== present) this.#switchTo?.(instead.variant);
+    if (instead === present) return;
+    forgetFirstFiles();
+    this.#switchTo?.(instead.variant);
   }
 
   /** The qualities to choose from, lowest first. */
   #options(): Option[] {
-    const options = this.#variants.map((variant) => this.#optionOf(variant));
-    const pixels = { width: screen.width * devicePixelRatio, height: screen.height * devicePixelRatio };
-    return usefulSizes(options, pixels, connection().saveData ?? false);
+    return usefulHere(this.#variants.map((variant) => this.#optionOf(variant)));
   }
 
   #present(): Option | undefined {
