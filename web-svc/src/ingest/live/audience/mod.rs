@@ -12,6 +12,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures_util::future::join_all;
 use tokio::time::{Instant, timeout};
 use triton_api::{VideoId, clock};
 use triton_media::{
@@ -31,6 +32,9 @@ use crate::app::App;
 /// A DASH manifest tells players the time, so it must not grow old while segments fail to arrive.
 const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
 const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
+const PREFETCH_WAIT_MAX: Duration = Duration::from_millis(250);
+/// Fewer viewers may not want every rendition.
+const PREFETCH_VIEWERS_MIN: u32 = 20;
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
 
 pub(crate) struct Audience {
@@ -176,8 +180,23 @@ async fn look(app: App, id: VideoId, last: Newest) -> Newest {
     if segments == last.segments {
         return last;
     }
-    let place = timeout(STORAGE_WAIT_MAX, read_place(&app, id, &broadcast, segments)).await;
+    let (place, _) = tokio::join!(
+        timeout(STORAGE_WAIT_MAX, read_place(&app, id, &broadcast, segments)),
+        timeout(PREFETCH_WAIT_MAX, prefetch(&app, id, &broadcast, segments)),
+    );
     Newest { segments, is_filler: matches!(place, Ok(Ok(Place { is_filler: true, .. }))) }
+}
+
+/// Otherwise, a crowd would wait for the first read, and each of its requests would pass the router.
+async fn prefetch(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) {
+    if app.live.audience(id).await.viewers().total() < PREFETCH_VIEWERS_MIN {
+        return;
+    }
+    let rungs = broadcast.format.iter().flat_map(|format| &format.rungs);
+    let keys: Vec<_> = rungs.filter_map(|rung| broadcast.segment(id, rung.name.as_str(), number)).collect();
+    let reads: Vec<_> = keys.iter().map(|key| app.hot_cache.get(key)).collect();
+    // The requests of viewers report a failure.
+    join_all(reads).await;
 }
 
 /// RFC 1952, without a name or a time.
