@@ -15,11 +15,15 @@ use axum::{
 };
 use jiff::{SignedDuration, Timestamp};
 use tokio::{
+    runtime::Handle,
     sync::Semaphore,
     task::{spawn_blocking, yield_now},
     time::{Instant, sleep_until, timeout},
 };
-use triton_api::{clock, rest::video::route::MEDIA_PREFIX};
+use triton_api::{
+    clock,
+    rest::{statistics::route::is_played, video::route::MEDIA_PREFIX},
+};
 use triton_http::{
     ApiError,
     server::{
@@ -34,9 +38,9 @@ const TICK: Duration = Duration::from_millis(100);
 const CROWD_MIN: usize = 100;
 /// The load of a viewer shows only after a while. So after an overload, the admissions rise slowly for this many ticks.
 const RECOVERY_TICKS: u32 = 150;
+/// The load also falls while a broadcast stalls.
+const CLOSED_TICKS: u32 = 10;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
-/// On a busy service, this many other requests begin in each round of the scheduler. Media need no permit.
-const OTHERS_PER_ROUND: usize = 4;
 /// Media come first from this delay on. Storing a live segment takes dozens of steps, and each of them waits so long.
 const BUSY_DELAY: Duration = Duration::from_millis(4);
 const RETRY_AFTER_SECONDS: u32 = 5;
@@ -50,6 +54,7 @@ pub(crate) type Shortage = Option<Extension<FewConnectionsLeft>>;
 #[derive(Debug, Clone)]
 pub(crate) struct Admission {
     gate: Arc<Mutex<Gate>>,
+    /// On a busy service, each thread begins one other request in a round of the scheduler. Media need no permit.
     others: Arc<Semaphore>,
 }
 
@@ -67,7 +72,10 @@ struct Gate {
 impl Admission {
     pub(crate) fn new(delay_max: Option<Duration>) -> Self {
         let gate = Gate { delay_max, ..Gate::default() };
-        Self { gate: Arc::new(Mutex::new(gate)), others: Arc::new(Semaphore::new(OTHERS_PER_ROUND)) }
+        Self {
+            gate: Arc::new(Mutex::new(gate)),
+            others: Arc::new(Semaphore::new(Handle::current().metrics().num_workers())),
+        }
     }
 
     /// Call it for the first request of a player.
@@ -135,7 +143,8 @@ pub(crate) fn busy() -> ApiError {
 pub(crate) async fn media_first(State(admission): State<Admission>, request: Request, next: Next) -> Response {
     let path = request.uri().path();
     // Viewers also wait for the slices that a browser sends of its broadcast.
-    if !path.starts_with(MEDIA_PREFIX) && !is_for_monitoring(path) && !path.contains("/slices/") {
+    let is_media = (path.starts_with(MEDIA_PREFIX) && !is_played(path)) || path.contains("/slices/");
+    if !is_media && !is_for_monitoring(path) {
         admission.yield_to_media().await;
     }
     next.run(request).await
@@ -157,7 +166,7 @@ impl Gate {
 
     fn admit(&mut self) -> bool {
         let Some(calm_ticks) = self.calm_ticks else { return true };
-        let is_admitted = self.admitted_in_tick < calm_ticks / TICKS_PER_FURTHER_ADMISSION;
+        let is_admitted = self.admitted_in_tick < calm_ticks.saturating_sub(CLOSED_TICKS) / TICKS_PER_FURTHER_ADMISSION;
         self.admitted_in_tick += u32::from(is_admitted);
         is_admitted
     }
@@ -188,6 +197,6 @@ mod tests {
 
     #[test]
     fn admissions_rise_slowly_after_an_overload() {
-        assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [2, 25, 1000]);
+        assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [0, 22, 1000]);
     }
 }
