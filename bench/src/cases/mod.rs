@@ -87,6 +87,7 @@ pub(crate) const CASES: &[Case] = &[
         what: "playback on slow lines, beside hls.js and dash.js",
         run: player::beside_other_players,
     },
+    Case { name: "player-start", what: "first visits and jumps, beside hls.js and dash.js", run: player::start },
     Case { name: "live-latency", what: "a broadcast in Chromium, beside MediaMTX and nginx-rtmp", run: live::latency },
     Case { name: "live-viewers", what: "commits of a broadcast without and with 500 viewers", run: live::viewers },
     Case { name: "live-length", what: "costs early and late in a long broadcast", run: live::length },

@@ -112,7 +112,7 @@ pub(super) fn cache(bench: &Bench) -> anyhow::Result<Outcome> {
 /// The service gets a part of one core, because the generator could not overload a whole one threefold.
 pub(super) fn overload(bench: &Bench) -> anyhow::Result<Outcome> {
     run(async {
-        let mut school = School::open(1200, |program| program.under("taskset", ["-c", "0"])).await?;
+        let mut school = School::open(1400, |program| program.under("taskset", ["-c", "0"])).await?;
         let id = school.begin(bench, Show::Broadcast).await?;
         // Otherwise, loading the page would fill the service before many watch.
         school.arrival_gap *= 5;
@@ -123,6 +123,7 @@ pub(super) fn overload(bench: &Bench) -> anyhow::Result<Outcome> {
         Ok(vec![
             ("overload-viewers", tally.watching.into()),
             ("overload-factor", f64::from(school.pupils) / f64::from(tally.watching)),
+            ("overload-first", 100.0 - percent(tally.first_disturbed, tally.first_watching)),
             ("overload-undisturbed", 100.0 - percent(tally.disturbed, tally.watching)),
             ("overload-late", percent(tally.late, tally.segments)),
             ("overload-errors", tally.errors.into()),

@@ -35,6 +35,9 @@ pub(super) struct Tally {
     pub(super) watching: u32,
     /// Viewers with a late segment.
     pub(super) disturbed: u32,
+    /// The same two for those who watched before anybody was refused.
+    pub(super) first_watching: u32,
+    pub(super) first_disturbed: u32,
     pub(super) segments: u32,
     pub(super) late: u32,
     pub(super) hits: u32,
@@ -76,6 +79,7 @@ impl Pupil {
         let (video, mut player) = end.run_until_cancelled(self.open(&id)).await??;
         self.tally.borrow_mut().watching += 1;
         self.tally.borrow_mut().start_times.push(arrived.elapsed());
+        let is_among_first = self.tally.borrow().refusal_times.is_empty();
         let api = format!("/api/v1/videos/{id}");
         let is_live = video["live"].is_object();
         let dash = video["playback"]["dash"].as_str()?;
@@ -87,7 +91,11 @@ impl Pupil {
                 end.run_until_cancelled(self.fill_buffer(&mut player)).await;
             }
             // The segment may never have arrived.
-            self.count_stall(&player);
+            let is_disturbed = !(self.count_stall(&player) + player.stalled).is_zero();
+            let mut tally = self.tally.borrow_mut();
+            tally.disturbed += u32::from(is_disturbed);
+            tally.first_watching += u32::from(is_among_first);
+            tally.first_disturbed += u32::from(is_among_first && is_disturbed);
         };
         let page = async { join!(self.follow_comments(&api, &video), self.load_side(&video)) };
         join!(play, end.run_until_cancelled(page), self.report(&api, &video, &end));
@@ -165,9 +173,7 @@ impl Pupil {
     fn count_stall(&self, player: &Player) -> Duration {
         let stall = player.due.elapsed();
         if !stall.is_zero() {
-            let mut tally = self.tally.borrow_mut();
-            tally.late += 2;
-            tally.disturbed += u32::from(player.stalled.is_zero());
+            self.tally.borrow_mut().late += 2;
         }
         stall
     }

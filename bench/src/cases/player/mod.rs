@@ -23,10 +23,13 @@ const FIRST_VISIT: Viewing =
 
 pub(super) fn beside_other_players(bench: &Bench) -> anyhow::Result<Outcome> {
     let video = ServedVideo::upload(bench)?;
-    let mut findings = first_visits(&video, bench.rounds)?;
-    findings.push(steady_line(&video)?);
+    let mut findings = vec![steady_line(&video)?];
     findings.extend(mobile_lines(&video)?);
     Ok(Outcome { findings, ..Outcome::default() })
+}
+
+pub(super) fn start(bench: &Bench) -> anyhow::Result<Outcome> {
+    Ok(Outcome { findings: first_visits(&ServedVideo::upload(bench)?, bench.rounds)?, ..Outcome::default() })
 }
 
 fn first_visits(video: &ServedVideo, count: u32) -> anyhow::Result<Vec<Finding>> {
