@@ -109,9 +109,6 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "editComment"
         | "deleteComment"
         | "editDiscussion" => Access::OfVideo,
-        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
-        | "slidePicture" => Access::Media,
-        "checkMediaAccess" => Access::Caches,
         // Creators search for people and groups to share a video with.
         "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
         | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
@@ -128,9 +125,19 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "cancelYearEnd" | "countRoles" | "testMail" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => {
-            return [access_in_library, access_for_platforms, access_to_broadcasts].iter().find_map(|of| of(operation));
+            let others = [access_in_library, access_for_platforms, access_to_broadcasts, access_to_media];
+            return others.iter().find_map(|of| of(operation));
         }
     })
+}
+
+fn access_to_media(operation: &str) -> Option<Access> {
+    match operation {
+        "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
+        | "slidePicture" => Some(Access::Media),
+        "checkMediaAccess" => Some(Access::Caches),
+        _ => None,
+    }
 }
 
 fn access_to_broadcasts(operation: &str) -> Option<Access> {
