@@ -57,7 +57,5 @@ export async function endStreamLink(id: string, link_id: string): Promise<void> 
 }
 
 export function openStreamLink(token: string, password: string | null, signal: AbortSignal): Promise<SharedStream> {
-  return bodyOf(
-    api.POST('/api/v1/stream-links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal }),
-  );
+  return bodyOf(api.POST('/api/v1/stream-links/{token}', { params: { path: { token } }, body: password ? { password } : {}, signal }));
 }

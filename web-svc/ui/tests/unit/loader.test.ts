@@ -40,7 +40,7 @@ async function lose(loader: Loader, media: HTMLVideoElement): Promise<void> {
 
 it('an address is renewed as often as it changes, and otherwise once until somebody tries again', async () => {
   const addresses = ['a', 'b', 'c', 'c', 'd'];
-  const media = { currentTime: 0, readyState: 0, HAVE_CURRENT_DATA: 2 } as HTMLVideoElement;
+  const media = Object.assign(new EventTarget(), { currentTime: 0, readyState: 0, HAVE_CURRENT_DATA: 2 }) as HTMLVideoElement;
   const loader = new Loader({
     start_s: 0,
     autoplay: false,
@@ -67,7 +67,7 @@ it.each([
 ])('a broadcast that is opened with the time %s starts at %d', async (start_s, expected_s) => {
   const source = () => ({ dash: 'live', hls: '', duration_s: 1, complete: false, live: true });
   const loader = new Loader({ start_s, autoplay: false, prepared: null, source, onMissing: async () => false });
-  const release = loader.attach({} as HTMLVideoElement);
+  const release = loader.attach(new EventTarget() as HTMLVideoElement);
   await vi.waitFor(() => expect(engines.loaded).toEqual(['live']));
   release();
   expect(engines.starts_s.at(-1)).toBe(expected_s);

@@ -46,7 +46,13 @@ const fetchManifest: shaka.extern.SchemePlugin = (uri, request, ...rest) => {
   const early = takeManifest(uri);
   if (!early) return load();
   const answer = (text: string): shaka.extern.Response => {
-    return { uri: new URL(uri, location.href).href, originalUri: uri, originalRequest: request, headers: {}, data: new TextEncoder().encode(text) };
+    return {
+      uri: new URL(uri, location.href).href,
+      originalUri: uri,
+      originalRequest: request,
+      headers: {},
+      data: new TextEncoder().encode(text),
+    };
   };
   return shaka.util.AbortableOperation.notAbortable(early).chain((text: string | null) => (text ? answer(text) : load()));
 };
@@ -74,7 +80,7 @@ const fetchMeasured: shaka.extern.SchemePlugin = (uri, request, type, onProgress
   operation.promise.catch((error: shaka.util.Error) => {
     if (new URL(uri, location.href).origin !== location.origin) error.severity = shaka.util.Error.Severity.RECOVERABLE;
   });
-  return operation.chain(refuseIfEmpty).finally((hasSucceeded: boolean) => {
+  return (operation as shaka.util.AbortableOperation<shaka.extern.Response>).chain(refuseIfEmpty).finally((hasSucceeded: boolean) => {
     timings.push(...observer.takeRecords());
     observer.disconnect();
     running.delete(request);

@@ -76,7 +76,9 @@ function firstFilesIn(mpd: Document, start_s: number): string[] {
   const video = chooseRung(usefulHere(rungs), undefined, { line_bps: guessedRate_bps(), speed: 1, buffered_s: 0, segment_s: 1 })?.track;
   quality = video?.id ?? '';
   const folder = mpd.querySelector('Period > BaseURL')?.textContent ?? '';
-  return [video, audio].flatMap((track) => (track ? [segmentAt(track, start_s), 'init.mp4'].map((file) => `${folder}${track.id}/${file}`) : []));
+  return [video, audio].flatMap((track) =>
+    track ? [segmentAt(track, start_s), 'init.mp4'].map((file) => `${folder}${track.id}/${file}`) : [],
+  );
 }
 
 /** Returns none if there are several codecs or languages, because the player chooses among them. */

@@ -38,7 +38,11 @@ export function startCompressingNginx(installation, origin) {
 }
 
 export async function startCache(installation, origin) {
-  const changes = { '127.0.0.1:8080': hostOf(installation.url), 'listen 8081': `listen ${hostOf(origin)}`, '/var/lib/nginx': installation.dir };
+  const changes = {
+    '127.0.0.1:8080': hostOf(installation.url),
+    'listen 8081': `listen ${hostOf(origin)}`,
+    '/var/lib/nginx': installation.dir,
+  };
   await startNginx(installation, origin, await deployed('nginx-cache.conf', changes));
 }
 
