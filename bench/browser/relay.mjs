@@ -83,6 +83,8 @@ function sendPackets(links, credit_bytes) {
     link.client.write(packet);
     credit_bytes -= packet.length;
     if (link.upstream.readableLength > 0) waiting.push(link);
+    // The server may have closed the connection meanwhile. The browser must learn that before it sends another request.
+    else link.upstream.read(0);
     // The next tick begins with the link that has waited longest.
     links.delete(link);
     links.add(link);
