@@ -4,6 +4,7 @@ import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { connection } from './clues';
 import { measureDownloads } from './line';
 import { QualityManager } from './manager';
+import { loadVideoFirst } from './video-first';
 import { VideoSegments } from './video-segments';
 
 /** Long enough for a tunnel. */
@@ -14,6 +15,7 @@ const SAVING_AHEAD_S = 12;
 export function configureAdaptation(player: shaka.Player): void {
   measureDownloads();
   const segments = new VideoSegments(player.getNetworkingEngine());
+  loadVideoFirst(player, segments);
   player.configure({
     abrFactory: () => new QualityManager(player, segments),
     // On televisions and in WebKitGTK, shaka would refuse a video whose only quality is larger than the screen.

@@ -11,6 +11,8 @@ const SHARE_MIN = 0.5;
 export class VideoSegments {
   /** The latest request, which may have ended. */
   request: shaka.extern.Request | null = null;
+  /** The time in the video at which its segment begins. */
+  start_s = 0;
   readonly #shareOfPeak = new FadingRatio(HALF_LIFE_S);
 
   constructor(network: shaka.net.NetworkingEngine | null) {
@@ -18,6 +20,7 @@ export class VideoSegments {
       if (!context?.segment || context.stream?.type !== 'video') return;
       // An early segment is the same in every quality, so giving it up gains nothing.
       this.request = request.uris.some(isEarlySegment) ? null : request;
+      this.start_s = context.segment.getStartTime();
     });
     network?.registerResponseFilter((_type, response, context) => {
       const { segment, stream } = context ?? {};
