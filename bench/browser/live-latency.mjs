@@ -67,6 +67,7 @@ async function waitFor(url, isReady = () => true) {
 async function openOurPage(page) {
   const { video } = JSON.parse(await waitFor(address, (text) => JSON.parse(text).video));
   await page.goto(new URL(`/v/${video}`, address).href);
+  await page.locator('.controls').waitFor({ state: 'attached', timeout: START_TIMEOUT_MS });
 }
 
 async function openHlsJs(page) {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { Play, VolumeX } from 'lucide';
-  import { tick, untrack } from 'svelte';
+  import { onMount, tick, untrack } from 'svelte';
   import { captionName } from '../api/caption-names';
   import { thumbnailUrl, type Playback, type Video } from '../api/video';
   import Icon from '../components/Icon.svelte';
@@ -50,6 +50,8 @@
   /** The time to wait is an estimate, and screen readers announce each change. */
   const WAIT_STEP_S = 10;
   const JUMP_S = 10;
+  /** Drawing the controls would delay the first picture, so they wait for it, but at most this long. */
+  const CONTROLS_WAIT_MS = 700;
   /**
    * Media Chrome hides everything over the picture after a while, except elements with this attribute. Svelte's types know it
    * only for elements of Media Chrome, so others get it from here.
@@ -60,6 +62,7 @@
   let controller: (HTMLElement & { fullscreenElement: HTMLElement }) | undefined = $state();
   const captionChoice = new CaptionChoice();
   const descriptionChoice = new DescriptionChoice();
+  let isPictureLate = $state(false);
   let helpOpen = $state(false);
   // Few people open the help, and its files would delay the first picture.
   let ShortcutHelp: (typeof import('./controls/ShortcutHelp.svelte'))['default'] | undefined = $state.raw();
@@ -93,6 +96,11 @@
     if (!isLive) return loader.isAhead ? m.player_ahead() : null;
     const { interruption } = loader.edge;
     return interruption && (interruption === 'signal' ? m.live_interrupted() : m.live_reconnecting());
+  });
+
+  onMount(() => {
+    const timer = setTimeout(() => (isPictureLate = true), CONTROLS_WAIT_MS);
+    return () => clearTimeout(timer);
   });
 
   $effect(() => (media ? loader.attach(media) : undefined));
@@ -261,24 +269,26 @@
       {onMissing}
     />
   {/if}
-  <Controls
-    {player}
-    {total_s}
-    edge={isLive ? loader.edge : null}
-    hasStoryboard={Boolean(playback.storyboard)}
-    {chapter}
-    {captions}
-    {captionChoice}
-    qualities={loader.qualities}
-    pickedQuality={loader.pickedQuality}
-    audioTracks={loader.audioTracks}
-    isDescribing={hasDescriptions ? descriptionChoice.isOn : null}
-    {inTheatre}
-    onAction={act}
-    onQuality={chooseQuality}
-    onAudio={chooseAudio}
-    {onChapters}
-  />
+  {#if player.hasData || isPictureLate}
+    <Controls
+      {player}
+      {total_s}
+      edge={isLive ? loader.edge : null}
+      hasStoryboard={Boolean(playback.storyboard)}
+      {chapter}
+      {captions}
+      {captionChoice}
+      qualities={loader.qualities}
+      pickedQuality={loader.pickedQuality}
+      audioTracks={loader.audioTracks}
+      isDescribing={hasDescriptions ? descriptionChoice.isOn : null}
+      {inTheatre}
+      onAction={act}
+      onQuality={chooseQuality}
+      onAudio={chooseAudio}
+      {onChapters}
+    />
+  {/if}
   {#if loader.silenced && player.muted}
     <button class="button unmute" type="button" {...ALWAYS_SHOWN} onclick={() => act({ do: 'toggle-mute' })}><Icon icon={VolumeX} />{m.player_unmute()}</button>
   {/if}

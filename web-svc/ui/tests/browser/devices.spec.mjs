@@ -66,6 +66,7 @@ test('a recording with two audio tracks and a location plays in each kind of bro
       HTMLVideoElement.prototype.webkitShowPlaybackTargetPicker = () => (window.isPickerShown = true);
     });
     await expect(tab.locator('video > source[src$="master.m3u8"]:not(:first-of-type)')).toBeAttached();
+    await expect(tab.locator('media-time-range')).toBeAttached();
     await tab.evaluate(() => {
       const event = new Event('webkitplaybacktargetavailabilitychanged');
       window.triton.video.dispatchEvent(Object.assign(event, { availability: 'available' }));
