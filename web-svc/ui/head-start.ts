@@ -1,7 +1,7 @@
 /** Adds `src/watch/early-requests.js` to index.html, with the names that the build has given to the player's files. */
 
 import { readFile } from 'node:fs/promises';
-import type { Plugin, Rollup } from 'vite';
+import { minify, type Plugin, type Rollup } from 'vite';
 import { withImports } from './compression.ts';
 
 const SCRIPT = 'early-requests.js';
@@ -9,19 +9,20 @@ const MARK = '<!--early-requests-->';
 const PLAYER = '/src/player/Player.svelte';
 
 export function headStart(): Plugin {
+  let source = '';
   return {
     name: 'head-start',
     apply: 'build',
     async buildStart() {
-      const source = await readFile(new URL(`src/watch/${SCRIPT}`, import.meta.url));
-      this.emitFile({ type: 'asset', name: SCRIPT, source });
+      source = (await minify(SCRIPT, await readFile(new URL(`src/watch/${SCRIPT}`, import.meta.url), 'utf8'))).code;
+      // web-svc allows the script by the hash of this copy.
+      this.emitFile({ type: 'asset', fileName: SCRIPT, source });
     },
     transformIndexHtml(html, { bundle = {} }) {
       const files = Object.values(bundle);
-      const script = files.find((file) => file.type === 'asset' && file.names.includes(SCRIPT));
-      if (!script || !html.includes(MARK)) throw new Error(`cannot add ${SCRIPT} to index.html`);
+      if (!source || !html.includes(MARK)) throw new Error(`cannot add ${SCRIPT} to index.html`);
       const addresses = filesOfPlayer(files.filter((file) => file.type === 'chunk')).map((name) => `/${name}`);
-      return html.replace(MARK, `<script src="/${script.fileName}" data-player="${addresses.join(' ')}"></script>`);
+      return html.replace(MARK, () => `<script data-player="${addresses.join(' ')}">${source}</script>`);
     },
   };
 }

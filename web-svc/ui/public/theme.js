@@ -1,4 +1,4 @@
-// Sets the theme before the first paint. The content security policy forbids inline scripts, so this is a file.
+// Sets the theme before the first paint. It is a file, because the content security policy of a proxy may forbid inline scripts.
 (() => {
   const darkSystem = matchMedia('(prefers-color-scheme: dark)');
 

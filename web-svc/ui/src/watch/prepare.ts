@@ -17,6 +17,8 @@ const FRESH_MS = 30_000;
 
 const PAGES_WITH_PLAYER: Route['page'][] = ['guest', 'guest-collection', 'embed', 'embed-link', 'embed-collection', 'embed-collection-link'];
 
+type WatchRoute = Extract<Route, { page: 'watch' }>;
+
 export interface PreparedVideo {
   id: string;
   tagged: Promise<TaggedVideo>;
@@ -39,12 +41,11 @@ export function prepareCode(): void {
 export function prepareFirstPage(route: Route): void {
   if (PAGES_WITH_PLAYER.includes(route.page)) void loadCode();
   if (route.page !== 'watch') return;
-  prepare(route, async (tagged) => {
-    requestFirstFiles(tagged, (video) => startOf(video, route.start_s));
-    // early-requests.js does not know the pages of a course.
-    if (launch.token) void loadCode();
-    return null;
-  });
+  const tagged = firstVideo(route);
+  requestFirstFiles(tagged, (video) => startOf(video, route.start_s));
+  keep(route, tagged, Promise.resolve(null));
+  // early-requests.js does not know the pages of a course.
+  if (launch.token) void loadCode();
 }
 
 /** For the document: follows the pointer and the focus to the links of videos. */
@@ -80,11 +81,21 @@ export function dropPrepared(id: string): void {
 
 whenVideoChanges((video) => dropPrepared(video.id));
 
-function prepare({ id, start_s, collection }: Extract<Route, { page: 'watch' }>, load: typeof loadBeginning = loadBeginning): void {
+async function firstVideo({ id, collection }: WatchRoute): Promise<TaggedVideo> {
+  const video = await window.earlyAnswers?.video;
+  return video?.id === id && video.etag ? { video, tag: video.etag } : getVideo(id, undefined, collection);
+}
+
+function prepare(route: WatchRoute): void {
+  const { id, start_s, collection } = route;
   if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
   const tagged = getVideo(id, undefined, collection);
-  const player = load(tagged, start_s).catch(() => null);
+  const player = loadBeginning(tagged, start_s).catch(() => null);
+  keep(route, tagged, player);
+}
+
+function keep({ id, start_s, collection }: WatchRoute, tagged: PreparedVideo['tagged'], player: PreparedVideo['player']): void {
   const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;
   // The page then asks again, because the error may be over.

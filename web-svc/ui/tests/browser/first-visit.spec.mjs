@@ -43,6 +43,12 @@ test('the first picture waits for as little as possible', async ({ installation,
     await page.unrouteAll();
   });
 
+  await test.step('the manifest is requested before that code, too', async () => {
+    await page.route('**/assets/index-*.js', (route) => route.abort());
+    await Promise.all([page.waitForRequest('**/manifest.mpd'), session.visit(`/v/${id}`)]);
+    await page.unrouteAll();
+  });
+
   await test.step('the first segments are requested before the player arrives', async () => {
     await page.route('**/assets/engine-*.js', (route) => route.abort());
     await Promise.all([page.waitForRequest(/\dp\/seg-00003/), page.waitForRequest(/audio-0\/seg-00003/), session.visit(`/v/${id}?t=7`)]);

@@ -6,6 +6,7 @@ use axum::{
     extract::State,
     response::{Html, IntoResponse, Redirect, Response},
 };
+use base64::{Engine as _, engine::general_purpose::STANDARD};
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use percent_encoding::percent_decode_str;
 use rust_embed::EmbeddedFile;
@@ -20,6 +21,8 @@ use super::link_preview;
 use crate::{app::App, base::http::immutable_content::IMMUTABLE, library::site};
 
 const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
+/// A copy of the only inline script of index.html.
+const INLINE_SCRIPT: &str = "early-requests.js";
 
 pub(crate) async fn page(State(app): State<App>, method: Method, uri: Uri, request: HeaderMap) -> Response {
     let path = uri.path().trim_start_matches('/');
@@ -102,9 +105,13 @@ async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, 
 /// Allows browsers to load resources only from this service, and media also from its cache.
 fn source_policy(app: &App) -> String {
     let cache = app.media_url.as_ref().map(|url| format!(" {url}")).unwrap_or_default();
+    let inline = (app.page_files)(INLINE_SCRIPT)
+        .map(|script| format!(" 'sha256-{}'", STANDARD.encode(script.metadata.sha256_hash())))
+        .unwrap_or_default();
     format!(
         "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:{cache}; connect-src 'self'{cache}; \
-         style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; object-src 'none'"
+         script-src 'self'{inline}; style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; \
+         object-src 'none'"
     )
 }
 

@@ -31,9 +31,7 @@ export function untilFirstFilesRequested(): Promise<void> {
 }
 
 async function request({ dash, media_url }: Playback, start_s: number): Promise<void> {
-  const loading = fetch(dash, { signal: AbortSignal.timeout(MANIFEST_MS) })
-    .then((response) => (response.ok ? response.text() : null))
-    .catch(() => null);
+  const loading = loadManifest(dash).catch(() => null);
   manifests.set(dash, loading);
   setTimeout(() => manifests.delete(dash), KEPT_MS);
   const text = await loading;
@@ -43,6 +41,13 @@ async function request({ dash, media_url }: Playback, start_s: number): Promise<
       .then((response) => response.arrayBuffer())
       .catch(() => undefined);
   }
+}
+
+async function loadManifest(dash: string): Promise<string | null> {
+  const early = window.earlyAnswers;
+  if (early && (await early.video)?.playback?.dash === dash) return early.manifest;
+  const response = await fetch(dash, { signal: AbortSignal.timeout(MANIFEST_MS) });
+  return response.ok ? response.text() : null;
 }
 
 /** The player has to begin with this rendition, unless it is empty. */
