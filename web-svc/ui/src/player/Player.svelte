@@ -21,7 +21,7 @@
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
-  import { playerLanguage } from './media-chrome';
+  import { playerLanguage, spinOnlyWhileLoading } from './media-chrome';
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
   import ViewingAids from './ViewingAids.svelte';
@@ -251,7 +251,7 @@
     </div>
   {/if}
   {#if player.hasPicture || !player.paused}
-    <media-loading-indicator slot="centered-chrome" noautohide></media-loading-indicator>
+    <media-loading-indicator slot="centered-chrome" noautohide {@attach spinOnlyWhileLoading}></media-loading-indicator>
   {:else}
     <button class="big-play" slot="centered-chrome" type="button" aria-label={m.player_play()} onclick={() => act({ do: 'toggle-play' })}>
       <Icon icon={Play} size_px={34} />

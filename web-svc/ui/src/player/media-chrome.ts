@@ -17,3 +17,16 @@ export function playerLanguage(): string {
   if (catalogue) addTranslation(language, catalogue.player);
   return language;
 }
+
+/** An attachment for the loading indicator. Its invisible icon would otherwise cause a layout of the page in every frame. */
+export function spinOnlyWhileLoading(indicator: HTMLElement): () => void {
+  const follow = (): void => {
+    const icon = indicator.shadowRoot?.querySelector('svg');
+    if (indicator.matches('[medialoading]:not([mediapaused])')) icon?.unpauseAnimations();
+    else icon?.pauseAnimations();
+  };
+  const observer = new MutationObserver(follow);
+  observer.observe(indicator, { attributes: true });
+  follow();
+  return () => observer.disconnect();
+}

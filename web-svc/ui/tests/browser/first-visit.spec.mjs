@@ -62,6 +62,21 @@ test('the first picture waits for as little as possible', async ({ installation,
   });
 });
 
+test('the loading indicator spins only while the viewer waits', async ({ installation, openSession }) => {
+  const id = await installation.startWithVideo(DETAILS);
+  const session = await openSession();
+  const { page } = session;
+  const isSpinning = () => page.locator('media-loading-indicator svg').evaluate((icon) => !icon.animationsPaused());
+  await page.route(/\dp\/seg-0*2\.m4s/, () => undefined);
+  await session.visit(`/v/${id}`);
+  await untilLoaded(page);
+  await page.evaluate(() => window.triton.video.play());
+  await expect.poll(isSpinning).toBe(true);
+
+  await page.evaluate(() => window.triton.video.pause());
+  await expect.poll(isSpinning).toBe(false);
+});
+
 /** If the first picture is late, a timer loads the rest of the page before it. A slow machine would count those requests, too. */
 function dropLongTimers(page) {
   return page.addInitScript(() => {
