@@ -453,6 +453,16 @@
     transform: translateX(-50%);
   }
 
+  /* A long text would leave the picture at the top. */
+  @media (max-width: 29.99rem) {
+    .ahead {
+      top: var(--space-1);
+      bottom: auto;
+      font-size: var(--text-s);
+      line-height: 1.25;
+    }
+  }
+
   .flash {
     position: absolute;
     top: 12%;
