@@ -2,7 +2,9 @@
 
 import { gently } from '../lib/scroll';
 
-const EVENTS = ['play', 'playing', 'pause', 'timeupdate', 'seeking', 'seeked', 'durationchange', 'loadeddata', 'volumechange', 'ratechange', 'ended'];
+const EVENTS = ['play', 'playing', 'pause', 'timeupdate', 'seeking', 'seeked', 'durationchange', 'loadeddata', 'volumechange', 'ratechange', 'ended', 'progress'];
+/** Longer than the short first segment of a video. */
+const RESERVE_S = 2;
 
 export class PlayerState {
   /** The media element, as soon as the player is in the page. */
@@ -19,6 +21,8 @@ export class PlayerState {
   hasData: boolean = $state(false);
   /** A picture of the video has replaced the poster. */
   hasPicture: boolean = $state(false);
+  /** More than the first moments of the video have arrived. */
+  hasReserve: boolean = $state(false);
   /** The moments that have comments. */
   marks: { time_s: number; onSelect(): void }[] = $state.raw([]);
   /** The part of the video that somebody has chosen last. */
@@ -62,6 +66,7 @@ export class PlayerState {
     this.muted = media.muted || media.volume === 0;
     this.rate = media.playbackRate;
     this.hasData ||= media.readyState >= media.HAVE_CURRENT_DATA;
+    this.hasReserve ||= media.ended || (media.buffered.length > 0 && media.buffered.end(0) - media.buffered.start(0) > RESERVE_S);
     this.hasPicture ||= isPlaying || (media.readyState >= media.HAVE_CURRENT_DATA && media.currentTime > 0);
   }
 }

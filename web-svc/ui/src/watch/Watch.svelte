@@ -13,6 +13,7 @@
   import { session } from '../lib/session.svelte';
   import { readChoice, saveChoice } from '../lib/storage';
   import { m } from '../paraglide/messages';
+  import { guessedRate_bps } from '../player/adaptation/clues';
   import LazyPlayer from '../player/LazyPlayer.svelte';
   import { PlayerState } from '../player/player-state.svelte';
   import { pageTitle } from '../site/site.svelte';
@@ -55,9 +56,14 @@
 
   /** Everything else waits for the first picture, but not for ever. */
   const PATIENCE_MS = 1_500;
+  /** On a slower line, it also waits for the second segment. That would otherwise queue behind the panel's files, and the video would stop. */
+  const FAST_LINE_BPS = 3_000_000;
+  const SLOW_LINE_PATIENCE_MS = 6_000;
+  const needsReserve = autoplay && guessedRate_bps() < FAST_LINE_BPS;
   let isLate = $state(false);
   const hasStarted = $derived(autoplay ? player.hasPicture : player.hasData);
-  const isPanelDue = $derived(hasStarted || isLate || Boolean(comment) || (video !== null && !isPlayable(video)));
+  const isLineFree = $derived(needsReserve ? player.hasReserve : hasStarted);
+  const isPanelDue = $derived(isLineFree || isLate || Boolean(comment) || (video !== null && !isPlayable(video)));
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
   const areCommentsDue = $derived(session.user !== null && isPanelDue);
   const comments = $derived(areCommentsDue ? loadComments() : null);
@@ -77,7 +83,7 @@
 
   onMount(() => {
     void watched.load();
-    const timer = setTimeout(() => (isLate = true), PATIENCE_MS);
+    const timer = setTimeout(() => (isLate = true), needsReserve ? SLOW_LINE_PATIENCE_MS : PATIENCE_MS);
     return () => {
       clearTimeout(timer);
       watched.close();

@@ -62,6 +62,28 @@ test('the first picture waits for as little as possible', async ({ installation,
   });
 });
 
+test('on a slow line, the side panel waits for the second segment', async ({ installation, openSession }) => {
+  const id = await installation.startWithVideo(DETAILS);
+  const session = await openSession();
+  const { page } = session;
+  await dropLongTimers(page);
+  await page.addInitScript(() => {
+    localStorage.setItem('line rate', `800000 ${Date.now()}`);
+    Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: true } });
+  });
+  let isPanelRequested = false;
+  page.on('request', (request) => (isPanelRequested ||= request.url().includes('/SidePanel-')));
+  let sendSegment;
+  const held = new Promise((resolve) => (sendSegment = resolve));
+  await page.route(/\dp\/seg-0*2\.m4s/, (route) => held.then(() => route.continue()));
+  await session.visit(`/v/${id}`);
+  await page.waitForFunction(() => window.triton?.video.currentTime > 0.5);
+  expect(isPanelRequested).toBe(false);
+
+  sendSegment();
+  await expect.poll(() => isPanelRequested).toBe(true);
+});
+
 test('the loading indicator spins only while the viewer waits', async ({ installation, openSession }) => {
   const id = await installation.startWithVideo(DETAILS);
   const session = await openSession();
