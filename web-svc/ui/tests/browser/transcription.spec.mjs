@@ -101,6 +101,8 @@ test('a talk gets captions by itself, which people search, read and correct', as
     await session.visit(`/v/${id}/edit`);
     await page.getByLabel('Title').fill('Elephants');
     await page.getByLabel('Spoken language').selectOption('English');
+    // The page sends a clone of its request. Chromium reveals such a body only to a route.
+    await page.route('**/transcription', (route) => route.continue());
     const [response] = await Promise.all([page.waitForResponse('**/transcription'), button(page, 'Create again').click()]);
     expect(response.request().postDataJSON()).toEqual({ language: 'en', background: false });
     await expectTranscribed(session, id);
