@@ -124,9 +124,10 @@ const PLAYER: Topic = Topic {
         figure("player-requests", "requests of that visit before the first segment", Unbounded, "requests"),
     ],
     remarks: &[
-        "Our start includes drawing the watch page, and the other players have an empty page. They ask for the manifest \
-                after their code has loaded, and our page asks before. dash.js also \
-                begins with a smaller picture.",
+        "Our start includes drawing the watch page and decoding 720p. The other players have an empty page, and \
+         dash.js begins with 360p. So the processor limits our start on this line.",
+        "The other players ask for the manifest after their code has loaded, and our page asks before. So the time \
+         from that request includes the loading of our code, but not of theirs.",
     ],
 };
 
