@@ -24,6 +24,7 @@ pub mod password_file;
 pub mod personal_data;
 pub mod range;
 pub mod record_kind;
+mod refusal;
 pub mod rest;
 pub mod secret;
 pub mod timeline;
@@ -36,6 +37,7 @@ pub use id::{
 };
 pub use language::Language;
 pub use record_kind::RecordKind;
+pub use refusal::Refusal;
 pub use rest::problem::{Problem, ProblemType};
 pub use unknown_fields::UnknownFields;
 

@@ -10,7 +10,7 @@ use http::{
     HeaderMap, HeaderName, HeaderValue, StatusCode,
     header::{CONTENT_TYPE, RETRY_AFTER},
 };
-use triton_api::{Problem, ProblemType, rest::problem::PROBLEM_JSON};
+use triton_api::{Problem, ProblemType, Refusal, rest::problem::PROBLEM_JSON};
 
 use crate::request::request_id::RequestId;
 
@@ -106,6 +106,12 @@ impl ApiError {
     /// The text for the client. That of a 500 is only for the log.
     pub fn detail(&self) -> &str {
         &self.0.detail
+    }
+}
+
+impl From<Refusal> for ApiError {
+    fn from(refusal: Refusal) -> Self {
+        Self::new(refusal.kind, refusal.reason)
     }
 }
 

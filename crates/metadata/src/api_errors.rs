@@ -8,7 +8,6 @@ use triton_http::ApiError;
 use crate::{
     journal::{EtcdError, JournalError},
     membership::OlderServiceError,
-    records::Refusal,
     store::StoreError,
 };
 
@@ -76,11 +75,5 @@ impl From<JournalError> for ApiError {
 impl From<OlderServiceError> for ApiError {
     fn from(error: OlderServiceError) -> Self {
         Self::new(ProblemType::Conflict, error.to_string())
-    }
-}
-
-impl From<Refusal> for ApiError {
-    fn from(refusal: Refusal) -> Self {
-        Self::new(refusal.kind, refusal.reason)
     }
 }

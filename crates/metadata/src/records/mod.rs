@@ -51,8 +51,8 @@ pub use trash_record::{EarlyTrash, TrashRecord};
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video_media::{
     BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
-    EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, Refusal, SlidesRecord,
-    SourceNote, Work, cut_chapters,
+    EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord, SourceNote,
+    Work, cut_chapters,
 };
 pub use video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord};
 pub use work_mark::{RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};

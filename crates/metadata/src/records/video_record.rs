@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobKey, CollectionId, Generation, LinkId, ProblemType, UnknownFields, UserId, VideoId, clock,
+    BlobKey, CollectionId, Generation, LinkId, ProblemType, Refusal, UnknownFields, UserId, VideoId, clock,
     keeps_unknown_fields,
     rest::{
         file_notice::FileNotice,
@@ -12,7 +12,7 @@ use triton_api::{
     },
 };
 
-use super::{Availability, CaptionRecord, Event, LoanRecord, Media, Refusal, title_of_file};
+use super::{Availability, CaptionRecord, Event, LoanRecord, Media, title_of_file};
 use crate::audience::FormerAudience;
 
 /// The length in bytes of each part of an original except the last one.

@@ -17,8 +17,9 @@ pub(crate) mod stills_job;
 mod worker;
 
 use thiserror::Error;
+use triton_api::Refusal;
 use triton_media::PipelineError;
-use triton_metadata::{journal::JournalError, records::Refusal, store::StoreError};
+use triton_metadata::{journal::JournalError, store::StoreError};
 use triton_ring::RingError;
 
 pub use worker::Worker;

@@ -9,11 +9,11 @@ use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep, timeout};
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, VideoId, clock,
+    ProblemType, Refusal, VideoId, clock,
     rest::{live::NewBroadcast, video::Visibility},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{BroadcastRecord, Refusal, Title, VideoRecord};
+use triton_metadata::records::{BroadcastRecord, Title, VideoRecord};
 use triton_ring::RingError;
 
 use super::{

@@ -3,13 +3,13 @@
 use jiff::Timestamp;
 use triton_accounts::{Action, Identity, may_collection, may_upload_into};
 use triton_api::{
-    CollectionId, ProblemType, VideoId,
+    CollectionId, ProblemType, Refusal, VideoId,
     rest::{
         feature::Feature,
         video::{UploadQuery, Visibility},
     },
 };
-use triton_metadata::records::{Event, Refusal, Title, TitleError, VideoRecord, checked_tags};
+use triton_metadata::records::{Event, Title, TitleError, VideoRecord, checked_tags};
 
 use super::{UploadError, replacement};
 use crate::{

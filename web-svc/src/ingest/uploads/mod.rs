@@ -27,13 +27,13 @@ use std::{
 use jiff::SignedDuration;
 use thiserror::Error;
 use tokio::sync::{Notify, OwnedMutexGuard, Semaphore};
-use triton_api::{ProblemType, UserId, VideoId};
+use triton_api::{ProblemType, Refusal, UserId, VideoId};
 use triton_http::{ApiError, process_memory};
 use triton_media::PipelineError;
 use triton_metadata::{
     journal::JournalError,
     membership::OlderServiceError,
-    records::{Refusal, TagError, TitleError},
+    records::{TagError, TitleError},
     store::StoreError,
 };
 use triton_ring::RingError;

@@ -8,13 +8,13 @@
 use futures_util::TryFutureExt as _;
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, VideoId, clock,
+    ProblemType, Refusal, VideoId, clock,
     rest::{feature::Feature, video::VideoState},
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Expect, JournalError, RecordKey, decide},
-    records::{Event, Original, Refusal, UploadRecord, UploadState, VideoRecord},
+    records::{Event, Original, UploadRecord, UploadState, VideoRecord},
     store::{StoreError, Stored},
 };
 

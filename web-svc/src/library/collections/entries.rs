@@ -8,13 +8,13 @@ use std::collections::HashSet;
 use jiff::Timestamp;
 use triton_accounts::{Identity, is_in_charge_of, list_viewer};
 use triton_api::{
-    CollectionId, ProblemType, UserId, VideoId,
+    CollectionId, ProblemType, Refusal, UserId, VideoId,
     rest::collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, EntriesRecord, Refusal},
+    records::{CollectionRecord, EntriesRecord},
     store::{EntryListing, ListedVideo, StoreError},
 };
 

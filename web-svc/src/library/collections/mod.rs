@@ -16,13 +16,13 @@ pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, reaches_further};
 use triton_api::{
-    CollectionId, clock,
+    CollectionId, Refusal, clock,
     rest::{collection::CollectionPatch, feature::Feature},
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, NoticeRecord, People, Refusal, Title},
+    records::{CollectionRecord, NoticeRecord, People, Title},
     store::Stored,
 };
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use jiff::{SignedDuration, Timestamp};
 use triton_accounts::{Action, Identity, is_visible, may_collection};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, UserId, clock,
+    CollectionId, LinkId, ProblemType, Refusal, UserId, clock,
     rest::{
         feature::Feature,
         hand_in::{HandInLinkPatch, ListedHandInLink, MissingHandIns, NewHandInLink, OwnHandIn},
@@ -15,7 +15,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, Refusal},
+    records::{CollectionLinkTarget, CollectionRecord, LinkRecord},
     store::StoreError,
 };
 

@@ -8,7 +8,7 @@ pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::check_limit, may_upload_into};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, StreamId, UserId, VideoId,
+    CollectionId, LinkId, ProblemType, Refusal, StreamId, UserId, VideoId,
     rest::{
         feature::Feature,
         stream::{NewStream, STREAMS_MAX, StreamKey, StreamPatch},
@@ -17,7 +17,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{People, Refusal, StreamRecord, Title, VideoRecord},
+    records::{People, StreamRecord, Title, VideoRecord},
     store::Stored,
 };
 

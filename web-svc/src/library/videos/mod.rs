@@ -13,10 +13,10 @@ pub(crate) mod transcription;
 pub(crate) mod watch_positions;
 
 use bytes::Bytes;
-use triton_api::{ProblemType, VideoId};
+use triton_api::{ProblemType, Refusal, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{BlobSet, Refusal, VideoRecord},
+    records::{BlobSet, VideoRecord},
     store::Stored,
 };
 use triton_ring::RingError;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use triton_api::{
-    ProblemType,
+    ProblemType, Refusal,
     rest::{
         feature::Feature,
         slides::{Slide, SlideSupport, Slides, SlidesState, route},
@@ -15,7 +15,7 @@ use triton_media::{
     slides::{DECK_BYTES_MAX, StoredSlide, stored_slides},
 };
 use triton_metadata::{
-    records::{BlobSet, Event, JobKind, Refusal, SlidesRecord, VideoRecord},
+    records::{BlobSet, Event, JobKind, SlidesRecord, VideoRecord},
     store::Stored,
 };
 

@@ -1,7 +1,7 @@
 //! Starts the transcription of a video.
 
 use triton_api::{
-    Language, ProblemType, clock,
+    Language, ProblemType, Refusal, clock,
     rest::{
         feature::Feature,
         transcription::{NewTranscription, SPOKEN_LANGUAGES, Transcription},
@@ -10,7 +10,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    records::{CaptionRecord, Event, Occasion, Refusal, TranscriptionRecord, VideoRecord},
+    records::{CaptionRecord, Event, Occasion, TranscriptionRecord, VideoRecord},
     store::Stored,
 };
 

@@ -8,11 +8,11 @@ use std::{collections::BTreeMap, ops::Range};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{BlobKey, Generation, StreamId, UnknownFields, VideoId, rest::video::VideoState};
+use triton_api::{BlobKey, Generation, Refusal, StreamId, UnknownFields, VideoId, rest::video::VideoState};
 use triton_media::{INIT_FILE, live::LiveFormat};
 
 use super::event::{LATE, require};
-use crate::records::{EndReason, Media, Published, Refusal, VideoRecord, video_record::key};
+use crate::records::{EndReason, Media, Published, VideoRecord, video_record::key};
 
 /// A run may store this many slices and segments before it notices its successor. The search for orphans finds later ones.
 const LATE_WRITES_MAX: u32 = 4;

@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobHash, ProblemType, UnknownFields,
+    BlobHash, ProblemType, Refusal, UnknownFields,
     rest::{editing::TimeRange, video::VideoState},
     timeline::Timeline,
 };
@@ -13,7 +13,7 @@ use super::{
     cut_chapters::{chapter_lines, cut_description, uncut_description},
     event::require,
 };
-use crate::records::{CaptionRecord, Media, MovedCaptions, Published, Refusal};
+use crate::records::{CaptionRecord, Media, MovedCaptions, Published};
 
 pub(super) const BEING_REPLACED: &str =
     "The file of the video is being replaced. Wait until the new one plays, or cancel the replacement.";

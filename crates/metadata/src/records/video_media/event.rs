@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
-    Generation, Language, ProblemType, VideoId,
+    Generation, Language, ProblemType, Refusal, VideoId,
     rest::{
         caption::CAPTIONS_MAX,
         editing::TimeRange,
@@ -81,26 +81,6 @@ pub enum Event<'a> {
     Restored(&'a BTreeSet<BlobSet>),
     /// The record may be older than the content of the storage.
     Recovered(&'a FoundVideos),
-}
-
-/// The reason why a change is not possible.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{reason}")]
-pub struct Refusal {
-    pub kind: ProblemType,
-    /// The text for the client.
-    pub reason: String,
-}
-
-impl Refusal {
-    pub fn new(kind: ProblemType, reason: impl Into<String>) -> Self {
-        Self { kind, reason: reason.into() }
-    }
-
-    /// Refuses a detail, such as a title.
-    pub fn invalid(error: impl std::fmt::Display) -> Self {
-        Self::new(ProblemType::Unprocessable, error.to_string())
-    }
 }
 
 pub(super) fn require(holds: bool, reason: &str) -> Result<(), Refusal> {

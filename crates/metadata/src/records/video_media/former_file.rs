@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    ProblemType, UnknownFields, VideoId,
+    ProblemType, Refusal, UnknownFields, VideoId,
     rest::{
         editing::{FORMER_FILES_MAX, TimeRange},
         video::VideoState,
@@ -14,7 +14,7 @@ use super::{
     cut_chapters::{chapter_lines, with_chapter_lines},
     event::require,
 };
-use crate::records::{CaptionRecord, CutsRecord, Media, Original, Published, Refusal, poster::frame_ms};
+use crate::records::{CaptionRecord, CutsRecord, Media, Original, Published, poster::frame_ms};
 
 /// A replaced file with everything that was made from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -46,7 +46,7 @@ pub use cut_chapters::cut_chapters;
 pub use cuts_record::{CompleteCaption, CutsRecord};
 pub use edit_notes::SourceNote;
 pub use end_reason::EndReason;
-pub use event::{Event, Refusal};
+pub use event::Event;
 pub use former_file::FormerFileRecord;
 pub use moved_captions::{CaptionSources, MovedCaptions};
 pub use reach::Download;

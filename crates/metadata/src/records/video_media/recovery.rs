@@ -8,13 +8,13 @@ use std::{
 use jiff::Timestamp;
 use serde::de::DeserializeOwned;
 use triton_api::{
-    BlobHash, BlobKey, VideoId,
+    BlobHash, BlobKey, Refusal, VideoId,
     rest::{storage::InventoryEntry, video::VideoState},
 };
 
 use super::{event::require, former_file::applied};
 use crate::records::{
-    BlobSet, BroadcastRecord, CaptionRecord, CompleteCaption, Media, PART_BYTES, Refusal, SourceNote, VideoRecord,
+    BlobSet, BroadcastRecord, CaptionRecord, CompleteCaption, Media, PART_BYTES, SourceNote, VideoRecord,
 };
 
 /// The content of the storage, by the ids in its keys. A replacement has an id of its own.

@@ -2,10 +2,13 @@
 //! The notices of a generation tell which sound it has.
 
 use jiff::Timestamp;
-use triton_api::rest::{file_notice::kind, video::VideoState};
+use triton_api::{
+    Refusal,
+    rest::{file_notice::kind, video::VideoState},
+};
 
 use super::{cuts_record::BEING_REPLACED, event::require};
-use crate::records::{Media, Published, Refusal};
+use crate::records::{Media, Published};
 
 impl Published {
     fn has_notice(&self, kinds: &[&str]) -> bool {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
-    Generation, VideoId,
+    Generation, Refusal, VideoId,
     rest::{
         editing::TimeRange,
         transcription::TranscriptionState,
@@ -14,7 +14,7 @@ use triton_api::{
 
 use super::event::{LATE, require};
 use crate::records::{
-    JobKind, JobRecord, Media, MovedCaptions, Occasion, Original, Piece, Published, Refusal, TranscriptionRecord,
+    JobKind, JobRecord, Media, MovedCaptions, Occasion, Original, Piece, Published, TranscriptionRecord,
 };
 
 /// The beginning of 2026, in seconds. A restore counts generations from here, which suffices for 68 years.

@@ -8,10 +8,10 @@ use std::{future::Future, pin::pin, time::Duration};
 
 use futures_util::{StreamExt, stream};
 use tokio::time::{Instant, timeout_at};
-use triton_api::{ProblemType, VideoId, clock};
+use triton_api::{ProblemType, Refusal, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
-    records::{PART_BYTES, Refusal, UploadKind, UploadRecord, UploadState, VideoRecord},
+    records::{PART_BYTES, UploadKind, UploadRecord, UploadState, VideoRecord},
     store::{Store, Stored},
 };
 

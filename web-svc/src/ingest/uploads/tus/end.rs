@@ -1,10 +1,10 @@
 //! Ends an upload that has not become a video: it was cancelled, refused or has expired.
 
 use jiff::SignedDuration;
-use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
+use triton_api::{Generation, Refusal, VideoId, clock, rest::video::VideoState};
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{PART_BYTES, Refusal, TrashRecord, UploadKind, UploadRecord, UploadState},
+    records::{PART_BYTES, TrashRecord, UploadKind, UploadRecord, UploadState},
     store::Stored,
 };
 

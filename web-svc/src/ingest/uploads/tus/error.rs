@@ -3,14 +3,14 @@
 use http::{HeaderName, HeaderValue};
 use thiserror::Error;
 use triton_api::{
-    ProblemType, VideoId,
+    ProblemType, Refusal, VideoId,
     rest::upload::{CHECKED_CHUNK_BYTES_MAX, header},
 };
 use triton_http::ApiError;
 use triton_media::{PipelineError, SourceFault};
 use triton_metadata::{
     journal::JournalError,
-    records::{Refusal, TitleError, UploadRecord},
+    records::{TitleError, UploadRecord},
     store::StoreError,
 };
 use triton_ring::RingError;

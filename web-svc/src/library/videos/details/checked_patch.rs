@@ -3,13 +3,11 @@
 use jiff::{Timestamp, tz::TimeZone};
 use triton_accounts::{AuditDetail, Identity, NotedChange};
 use triton_api::{
-    ProblemType, UserId,
+    ProblemType, Refusal, UserId,
     rest::{feature::Feature, video::VideoPatch},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{
-    CollectionRecord, Event, People, Refusal, Title, VideoRecord, checked_tags, folded_tag,
-};
+use triton_metadata::records::{CollectionRecord, Event, People, Title, VideoRecord, checked_tags, folded_tag};
 
 use crate::{
     app::App,

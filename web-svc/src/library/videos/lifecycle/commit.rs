@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use futures_util::FutureExt as _;
 use jiff::SignedDuration;
 use tokio::sync::SemaphorePermit;
-use triton_api::{Generation, VideoId, clock};
+use triton_api::{Generation, Refusal, VideoId, clock};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{BlobSet, BroadcastRecord, EarlyTrash, Event, Media, Original, Refusal, TrashRecord, VideoRecord},
+    records::{BlobSet, BroadcastRecord, EarlyTrash, Event, Media, Original, TrashRecord, VideoRecord},
     store::{StoreError, Stored},
 };
 use triton_ring::RingError;

@@ -1,14 +1,14 @@
 //! Sets and undoes the cuts of a video.
 
 use triton_api::{
-    VideoId,
+    Refusal, VideoId,
     rest::{editing::TimeRange, feature::Feature},
 };
 use triton_http::ApiError;
 use triton_media::{CutError, Plan};
 use triton_metadata::{
     journal::{JournalError, RecordKey},
-    records::{Event, Published, Refusal, VideoRecord},
+    records::{Event, Published, VideoRecord},
     store::{StoreError, Stored},
 };
 

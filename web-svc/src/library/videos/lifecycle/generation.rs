@@ -1,16 +1,14 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
 use triton_api::{
-    Generation, ProblemType, VideoId,
+    Generation, ProblemType, Refusal, VideoId,
     rest::{feature::Feature, job::JobState},
 };
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
-    records::{
-        BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, Refusal, VideoRecord, Work, is_awaited_by_viewer,
-    },
+    records::{BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, VideoRecord, Work, is_awaited_by_viewer},
     store::{JobRow, Stored},
 };
 

@@ -13,11 +13,11 @@ pub(crate) mod generation;
 
 use std::future::Future;
 
-use triton_api::{ProblemType, VideoId};
+use triton_api::{ProblemType, Refusal, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::decide,
-    records::{Event, Refusal, VideoRecord},
+    records::{Event, VideoRecord},
     store::Stored,
 };
 
