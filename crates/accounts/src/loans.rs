@@ -9,7 +9,7 @@ use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, NoticeEntry, NoticeRecord, VideoRecord},
+    records::{CollectionRecord, NoticeEntry, VideoRecord},
     store::{AlikeLoans, LoanScope, StoreError, Stored},
 };
 
@@ -156,7 +156,7 @@ impl Accounts {
                 changed.push(*id);
             }
         }
-        let change = (!changed.is_empty()).then_some(NoticeRecord::add_to(change, notices)?);
+        let change = (!changed.is_empty()).then_some(change.with_notices(notices)?);
         Ok(((count, changed), change))
     }
 }

@@ -54,7 +54,7 @@ pub(crate) async fn reset_password(
             person = None;
         }
         let language = RequestLanguage::of(&headers);
-        let change = Letter::PasswordReset { person, language }.record().add_to(Change::new())?;
+        let change = Change::new().with_message(&Letter::PasswordReset { person, language }.record())?;
         accounts.journal().commit(change).await?;
     }
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))
@@ -91,7 +91,7 @@ pub(crate) async fn mail_password_link(
         return Err(ApiError::new(ProblemType::Conflict, "This person has no password link. Create one first."));
     }
     accounts.mail_limits().count(Counted::PasswordLinksOf(id)).await?;
-    let change = Letter::PasswordLink { person: id }.record().add_to(Change::new())?;
+    let change = Change::new().with_message(&Letter::PasswordLink { person: id }.record())?;
     accounts.journal().commit(change).await?;
     accounts.note(&identity, vec![NotedChange::of_people("password-link-mailed", Some(id), None)]).await;
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))
@@ -176,7 +176,7 @@ pub(crate) async fn request_address(accounts: &Accounts, id: UserId, address: &s
             users::find(accounts, id).await?.ok_or_else(|| users::not_found(id))?;
         user.pending_email = Some(address.to_owned());
         let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
-        Ok::<_, ApiError>(((), Some(Letter::Confirmation { person: id }.record().add_to(change)?)))
+        Ok::<_, ApiError>(((), Some(change.with_message(&Letter::Confirmation { person: id }.record())?)))
     })
     .await
 }

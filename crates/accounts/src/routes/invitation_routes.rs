@@ -211,7 +211,7 @@ pub(super) async fn create_invitation(
         change = change.delete(key.clone(), Expect::Anything);
     }
     if record.email.is_some() {
-        change = Letter::Invitation { id: record.id }.record().add_to(change)?;
+        change = change.with_message(&Letter::Invitation { id: record.id }.record())?;
     }
     accounts.journal().commit(change).await?;
     let invitation = Json(view(&accounts, &headers, &record));

@@ -5,7 +5,10 @@ use std::{collections::HashSet, fmt};
 use serde::Serialize;
 
 use super::{JournalError, RecordKey, Term};
-use crate::store::Stored;
+use crate::{
+    records::{NoticeEntry, NoticeRecord, OutboxRecord},
+    store::Stored,
+};
 
 /// The maximum number of operations in one change. etcd allows 128 per transaction by default; the receipt and the term
 /// need some of them.
@@ -98,6 +101,17 @@ impl Change {
             Ok(json) => Ok(self.with(Operation { key, expect, effect: Effect::Put(json) })),
             Err(source) => Err(JournalError::Encode { key, source }),
         }
+    }
+
+    /// Adds the notices that the change causes. This takes at most one operation.
+    pub fn with_notices(self, notices: Vec<NoticeEntry>) -> Result<Self, JournalError> {
+        let Some((key, record)) = NoticeRecord::of(notices) else { return Ok(self) };
+        self.put(key, Expect::Anything, &record)
+    }
+
+    /// Adds a message that the change causes. This takes one operation.
+    pub fn with_message(self, message: &OutboxRecord) -> Result<Self, JournalError> {
+        self.put(message.key(), Expect::Anything, message)
     }
 
     /// Adds a delete.

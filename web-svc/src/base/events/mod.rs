@@ -12,7 +12,7 @@ use triton_api::{
 };
 use triton_metadata::{
     journal::{Change, JournalError},
-    records::{CaptionRecord, NoticeRecord, OutboxRecord, VideoRecord},
+    records::{CaptionRecord, OutboxRecord, VideoRecord},
 };
 
 use crate::app::App;
@@ -58,7 +58,7 @@ pub(crate) async fn announce(
     after: Option<&VideoRecord>,
 ) -> Result<Change, JournalError> {
     let notices = after.map(|after| causes::of_video(before, after, None)).unwrap_or_default();
-    add_to(app, NoticeRecord::add_to(change, notices)?, of_video(app, before, after)).await
+    add_to(app, change.with_notices(notices)?, of_video(app, before, after)).await
 }
 
 /// Adds events to the change that causes them. This takes one operation, and none if nobody has subscribed.
@@ -73,7 +73,7 @@ pub(crate) async fn add_to(app: &App, change: Change, events: Vec<Event>) -> Res
     if addressed.is_empty() {
         Ok(change)
     } else {
-        OutboxRecord::new(OutboxRecord::EVENTS, json!(addressed)).add_to(change)
+        change.with_message(&OutboxRecord::new(OutboxRecord::EVENTS, json!(addressed)))
     }
 }
 

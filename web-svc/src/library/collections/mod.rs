@@ -22,7 +22,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, NoticeRecord, People, Title},
+    records::{CollectionRecord, People, Title},
     store::Stored,
 };
 
@@ -50,9 +50,7 @@ pub(crate) async fn create(
     let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id());
     let (collection, changes) = patched(app, caller, &empty, details).await?;
     let change = Change::new().put(RecordKey::collection(collection.id), Expect::Absent, &collection)?;
-    app.journal
-        .commit(NoticeRecord::add_to(change, causes::of_collection(&empty, &collection, caller.user_id()))?)
-        .await?;
+    app.journal.commit(change.with_notices(causes::of_collection(&empty, &collection, caller.user_id()))?).await?;
     app.accounts.note(caller, changes).await;
     Ok(collection)
 }
@@ -68,7 +66,7 @@ pub(crate) async fn edit(
         require_on_collection(caller, Action::Manage, &before)?;
         let (collection, changes) = patched(app, caller, &before, patch).await?;
         let mut change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
-        change = NoticeRecord::add_to(change, causes::of_collection(&before, &collection, caller.user_id()))?;
+        change = change.with_notices(causes::of_collection(&before, &collection, caller.user_id()))?;
         if is_widened(&before, &collection) {
             change = with_widening(app, caller, id, change).await?;
         }

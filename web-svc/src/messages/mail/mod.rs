@@ -92,7 +92,7 @@ async fn unpack(app: &App, bundle: &OutboxRecord, letters: &[Letter]) -> Result<
     let not_before = bundle.not_before - SignedDuration::from_mins(1);
     let mut change = Change::new();
     for letter in letters {
-        change = OutboxRecord { not_before, ..letter.record() }.add_to(change)?;
+        change = change.with_message(&OutboxRecord { not_before, ..letter.record() })?;
     }
     Ok(Attempt { outcome: Outcome::Delivered, change })
 }

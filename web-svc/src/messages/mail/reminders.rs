@@ -12,7 +12,7 @@ use triton_http::ApiError;
 use triton_metadata::{
     audience,
     journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{CollectionRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient},
+    records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient},
     store::{StoreError, Stored},
 };
 
@@ -108,8 +108,8 @@ fn with_reminders(
     let mailed = people.iter().filter(|user| gets_mail(app, user));
     let letters: Vec<Letter> = mailed.map(|user| Letter::Reminder { person: user.id, collection, by }).collect();
     for letters in letters.chunks(Letter::BUNDLED_MAX) {
-        change = Letter::Bundle { letters: letters.to_vec() }.record().add_to(change)?;
+        change = change.with_message(&Letter::Bundle { letters: letters.to_vec() }.record())?;
     }
     let notice = NoticeEntry::new(NoticeKind::Reminder, people.iter().map(|user| Recipient::Person(user.id)));
-    NoticeRecord::add_to(change, vec![NoticeEntry { by, collection: Some(collection), ..notice }])
+    change.with_notices(vec![NoticeEntry { by, collection: Some(collection), ..notice }])
 }

@@ -118,7 +118,7 @@ impl NoticeMailer {
             last = Some(person);
             let Some(identity) = app.accounts.identity_of(person).await? else { continue };
             if !reading::within(app, &identity, &window, Catalogue::english()).await?.is_empty() {
-                change = mail::notices_letter(person, &window).add_to(change)?;
+                change = change.with_message(&mail::notices_letter(person, &window))?;
                 mails += 1;
             }
         }

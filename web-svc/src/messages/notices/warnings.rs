@@ -6,7 +6,7 @@ use triton_api::{clock, rest::health::Finding};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey},
-    records::{NoticeEntry, NoticeKind, NoticeRecord, Recipient},
+    records::{NoticeEntry, NoticeKind, Recipient},
     store::StoreError,
 };
 
@@ -54,9 +54,7 @@ pub(crate) async fn update(app: &App, findings: &[Finding]) -> Result<(), ApiErr
         }
     }
     if after != before {
-        app.journal
-            .commit(NoticeRecord::add_to(Change::new().put(RecordKey::warnings(), expect, &after)?, notices)?)
-            .await?;
+        app.journal.commit(Change::new().put(RecordKey::warnings(), expect, &after)?.with_notices(notices)?).await?;
     }
     Ok(())
 }

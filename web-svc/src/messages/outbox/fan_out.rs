@@ -21,7 +21,7 @@ pub(super) async fn pass_on(app: &App, message: &OutboxRecord) -> Result<Attempt
         for webhook in to {
             let receiver = webhook.to_string();
             if app.store.waiting_messages(&receiver).await?.0 < WAITING_MAX {
-                change = OutboxRecord::new(&receiver, body.clone()).add_to(change)?;
+                change = change.with_message(&OutboxRecord::new(&receiver, body.clone()))?;
             } else {
                 tracing::warn!(%webhook, "too many events wait for this webhook, so a new one is dropped");
                 count(&receiver, Outcome::Dropped);

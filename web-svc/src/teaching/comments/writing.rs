@@ -164,7 +164,7 @@ async fn announce(
         comment: Some(comment.id),
         ..notice
     };
-    let change = NoticeRecord::add_to(change, notices.into_iter().map(complete).collect())?;
+    let change = change.with_notices(notices.into_iter().map(complete).collect())?;
     let data = json!({
         "comment_id": comment.id,
         "collection_id": discussion.id.collection_id,

@@ -44,7 +44,7 @@ pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Resu
         let mut change = Change::new().put(key, Expect::unchanged(stored.as_ref()), &grade)?;
         // A learner who has finished will not play the video again.
         if was_gone && grade.is_owed() {
-            change = scores::message(person, &grade).add_to(change)?;
+            change = change.with_message(&scores::message(person, &grade))?;
         }
         Ok::<_, ApiError>(((), Some(change.require(owner, Expect::At(user.revision)))))
     })

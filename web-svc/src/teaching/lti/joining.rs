@@ -42,7 +42,7 @@ pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_
     note(app, caller, "platform-joined", own.id).await;
     // Only now does the platform know this account.
     for grade in owed {
-        app.journal.commit(scores::message(own.id, &grade).add_to(Change::new())?).await?;
+        app.journal.commit(Change::new().with_message(&scores::message(own.id, &grade))?).await?;
     }
     app.accounts.delete_joined(other.id).await
 }

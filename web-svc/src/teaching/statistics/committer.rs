@@ -133,7 +133,7 @@ impl Committer {
             (puts, bytes) = (puts + 1, bytes + write.value.get().len());
             change = change.put(write.key, write.expect, &write.value)?;
             if let Some(message) = write.message {
-                (puts, change) = (puts + 1, message.add_to(change)?);
+                (puts, change) = (puts + 1, change.with_message(&message)?);
             }
             for (key, expect) in write.owners {
                 if !required.contains(&key) {

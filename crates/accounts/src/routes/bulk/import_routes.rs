@@ -156,7 +156,7 @@ async fn mail_links(accounts: &Accounts, people: &[UserRecord]) -> Result<(), Ap
     let waiting = people.iter().filter(|user| awaits_password(user) && user.email.is_some());
     let letters: Vec<Letter> = waiting.map(|user| Letter::PasswordLink { person: user.id }).collect();
     if !letters.is_empty() {
-        accounts.journal().commit(Letter::Bundle { letters }.record().add_to(Change::new())?).await?;
+        accounts.journal().commit(Change::new().with_message(&Letter::Bundle { letters }.record())?).await?;
     }
     Ok(())
 }

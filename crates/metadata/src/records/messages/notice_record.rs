@@ -8,10 +8,7 @@ use serde::{Deserialize, Serialize};
 use triton_api::{CollectionId, CommentId, UserId, VideoId, clock};
 use uuid::Uuid;
 
-use crate::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::VideoRecord,
-};
+use crate::{journal::RecordKey, records::VideoRecord};
 
 /// The time for which a notice is shown.
 pub const NOTICES_KEPT_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
@@ -137,8 +134,8 @@ impl NoticeEntry {
 }
 
 impl NoticeRecord {
-    /// Adds notices to the change that causes them. This takes at most one operation.
-    pub fn add_to(change: Change, notices: Vec<NoticeEntry>) -> Result<Change, JournalError> {
+    /// The record with these notices, and its key. `None` if nobody would get one.
+    pub fn of(notices: Vec<NoticeEntry>) -> Option<(RecordKey, Self)> {
         let (mut entries, mut bytes) = (Vec::<NoticeEntry>::new(), 0);
         for notice in notices.into_iter().filter(|notice| !notice.to.is_empty() && notice.at < clock::now() + AHEAD_MAX)
         {
@@ -150,10 +147,10 @@ impl NoticeRecord {
                 entries.push(notice);
             }
         }
-        let Some(last) = entries.iter().map(|entry| entry.at).max() else { return Ok(change) };
+        let last = entries.iter().map(|entry| entry.at).max()?;
         let key = entries.iter().find_map(|entry| entry.comment).map(Self::key_of_comment);
         let key = key.unwrap_or_else(|| RecordKey::notice(&Uuid::now_v7().simple().to_string()));
-        change.put(key, Expect::Anything, &Self { v: 1, entries, expires_at: last + NOTICES_KEPT_FOR })
+        Some((key, Self { v: 1, entries, expires_at: last + NOTICES_KEPT_FOR }))
     }
 
     /// The notices about a comment.

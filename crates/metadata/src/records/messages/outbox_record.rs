@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, clock};
 use uuid::Uuid;
 
-use crate::journal::{Change, Expect, JournalError, RecordKey};
+use crate::journal::RecordKey;
 
 /// The time for which the delivery is tried.
 const TRIED_FOR: SignedDuration = SignedDuration::from_hours(24);
@@ -56,10 +56,5 @@ impl OutboxRecord {
 
     pub fn key(&self) -> RecordKey {
         RecordKey::outbox(&self.receiver, &self.id)
-    }
-
-    /// Adds the message to the change that causes it. This takes one operation.
-    pub fn add_to(&self, change: Change) -> Result<Change, JournalError> {
-        change.put(self.key(), Expect::Anything, self)
     }
 }

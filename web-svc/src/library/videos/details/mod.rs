@@ -12,7 +12,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, RecordKey, Revision, decide},
-    records::{NoticeRecord, People, VideoRecord},
+    records::{People, VideoRecord},
     store::Stored,
 };
 
@@ -123,7 +123,7 @@ impl<'a> Edit<'a> {
             change = change.require(RecordKey::collection(home.id), Expect::At(revision));
             change = entries::with_moved_in(app, &home, &moved, change).await?;
         }
-        Ok((noted, Some(NoticeRecord::add_to(change, notices)?)))
+        Ok((noted, Some(change.with_notices(notices)?)))
     }
 }
 
