@@ -2,7 +2,7 @@
 
 import { deleteUpload } from '../api/client';
 import { RequestFailed } from '../api/problem';
-import { titleFromFileName } from '../lib/format';
+import { titleFromFileName } from '../api/video';
 import { addSample, rateOf, type Sample } from '../upload/transfer';
 import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../upload/unfinished-uploads';
 import { createUpload, findOffset, sendFile, type Transfer } from '../upload/upload-request';

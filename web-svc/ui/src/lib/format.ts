@@ -1,6 +1,5 @@
 /** Numbers, sizes, times and dates as people read them, in the language of the page. */
 
-import { TITLE_CHARS_MAX, type Video } from '../api/video';
 import { m } from '../paraglide/messages';
 import { language } from './language.svelte';
 
@@ -180,7 +179,7 @@ export function formatAgo(rfc3339: string, now_ms = Date.now(), locale = regiona
 }
 
 /** The day of the recording, or else the age of the upload. */
-export function formatVideoDate({ recorded_at, created_at }: Pick<Video, 'recorded_at' | 'created_at'>, now_ms = Date.now(), locale = regionalLocale()): string {
+export function formatVideoDate({ recorded_at, created_at }: { recorded_at?: string | null; created_at: string }, now_ms = Date.now(), locale = regionalLocale()): string {
   return recorded_at ? formatDay(new Date(recorded_at), new Date(now_ms), locale) : formatAgo(created_at, now_ms, locale);
 }
 
@@ -202,12 +201,4 @@ export function daysBetween(from: Date, to: Date): number {
 function formatDay(day: Date, today: Date, locale: string): string {
   const year = day.getFullYear() === today.getFullYear() ? undefined : 'numeric';
   return dayFormat(locale, year).format(day);
-}
-
-/** A title to start from: the file's name without folders, extension and separators, cut to the server's limit. */
-export function titleFromFileName(name: string): string {
-  const base = name.split(/[\\/]/).pop() ?? name;
-  const stem = base.replace(/\.[A-Za-z0-9]{1,5}$/, '');
-  const words = stem.replace(/[_.]+/g, ' ').replace(/\s+/g, ' ').trim();
-  return [...words].slice(0, TITLE_CHARS_MAX).join('') || m.shell_untitled();
 }

@@ -3,8 +3,7 @@
 import { deleteUpload, getVideo, retryVideo, type NewCaption } from '../api/client';
 import { followVideo } from '../api/live';
 import { explain, RequestFailed, type Explanation } from '../api/problem';
-import { isActive, type Video } from '../api/video';
-import { titleFromFileName } from '../lib/format';
+import { isActive, titleFromFileName, type Video } from '../api/video';
 import { session } from '../lib/session.svelte';
 import { findDuplicate, sendCaptions } from './after-upload';
 import { frameOf } from './file-frame';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { titleFromFileName } from '../../src/api/video';
 import * as format from '../../src/lib/format';
 
 describe('durations', () => {
@@ -103,16 +104,16 @@ describe('dates', () => {
 
 describe('a title from a file name', () => {
   it('drops folders, extension and separators', () => {
-    expect(format.titleFromFileName('Holiday_2026.final.mp4')).toBe('Holiday 2026 final');
-    expect(format.titleFromFileName('C:\\clips\\dog.mov')).toBe('dog');
-    expect(format.titleFromFileName('../../x.mp4')).toBe('x');
+    expect(titleFromFileName('Holiday_2026.final.mp4')).toBe('Holiday 2026 final');
+    expect(titleFromFileName('C:\\clips\\dog.mov')).toBe('dog');
+    expect(titleFromFileName('../../x.mp4')).toBe('x');
   });
 
   it('keeps markup and whole emoji, within the limit, and is never empty', () => {
-    expect(format.titleFromFileName('<b>"hi".mp4')).toBe('<b>"hi"');
-    expect(format.titleFromFileName('😀'.repeat(400) + '.mp4')).toBe('😀'.repeat(300));
-    expect(format.titleFromFileName('.mp4')).toBe('Untitled video');
-    expect(format.titleFromFileName('...mp4')).toBe('Untitled video');
+    expect(titleFromFileName('<b>"hi".mp4')).toBe('<b>"hi"');
+    expect(titleFromFileName('😀'.repeat(400) + '.mp4')).toBe('😀'.repeat(300));
+    expect(titleFromFileName('.mp4')).toBe('Untitled video');
+    expect(titleFromFileName('...mp4')).toBe('Untitled video');
   });
 });
 

@@ -2,8 +2,7 @@
 
 import { SvelteMap } from 'svelte/reactivity';
 import { changeVideos, createCollection, getCollection, listAll, listCollectionVideos, type Collection } from '../../api/collections';
-import { TITLE_CHARS_MAX } from '../../api/video';
-import { titleFromFileName } from '../../lib/format';
+import { TITLE_CHARS_MAX, titleFromFileName } from '../../api/video';
 import { m } from '../../paraglide/messages';
 import { exceedsHome, isWithheld, type Shared } from '../../sharing/reach';
 import type { UploadItem } from '../upload-item.svelte';

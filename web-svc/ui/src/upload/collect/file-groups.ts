@@ -1,7 +1,7 @@
 /** Sorts chosen files into folders and natural order, and gives each video the captions beside it. Pure. */
 
 import type { NewCaption } from '../../api/client';
-import { titleFromFileName } from '../../lib/format';
+import { titleFromFileName } from '../../api/video';
 import { isCaptionFile, mayBeVideo } from '../dropped-files';
 
 export interface ChosenVideo {
