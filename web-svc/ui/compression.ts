@@ -7,7 +7,7 @@ import type { Plugin, Rollup } from 'vite';
 
 const LIMIT_KIB = 80;
 const BEST = { level: 9 };
-const HOME_PAGE = '/src/home/Home.svelte';
+const HOME_PAGE = '/src/app/home/Home.svelte';
 
 /** web-svc sends `NAME.gz` in place of `NAME` to browsers that accept it. */
 export function compression(): Plugin {

@@ -1,4 +1,4 @@
-/** Adds `src/watch/early-requests.js` to index.html, with the names that the build has given to the player's files. */
+/** Adds `src/app/watch/early-requests.js` to index.html, with the names that the build has given to the player's files. */
 
 import { readFile } from 'node:fs/promises';
 import { minify, type Plugin, type Rollup } from 'vite';
@@ -6,7 +6,7 @@ import { withImports } from './compression.ts';
 
 const SCRIPT = 'early-requests.js';
 const MARK = '<!--early-requests-->';
-const PLAYER = '/src/player/Player.svelte';
+const PLAYER = '/src/video/player/Player.svelte';
 
 export function headStart(): Plugin {
   let source = '';
@@ -14,7 +14,7 @@ export function headStart(): Plugin {
     name: 'head-start',
     apply: 'build',
     async buildStart() {
-      source = (await minify(SCRIPT, await readFile(new URL(`src/watch/${SCRIPT}`, import.meta.url), 'utf8'))).code;
+      source = (await minify(SCRIPT, await readFile(new URL(`src/app/watch/${SCRIPT}`, import.meta.url), 'utf8'))).code;
       // web-svc allows the script by the hash of this copy.
       this.emitFile({ type: 'asset', fileName: SCRIPT, source });
     },

@@ -36,8 +36,8 @@ export default defineConfig({
           groups: [
             { name: 'first', tags: ['$initial'] },
             { name: 'common', test: /paraglide|node_modules\/lucide|src\/(api|lib)\/|components\/(Dialog|Question)\./, minShareCount: 4 },
-            { name: 'watch', test: /src\/watch\/Watch\.svelte|src\/player\/(PlayerError\.svelte|chapters|caption-cues)/ },
-            { name: 'engine', test: /src\/player\/(engine|loader)\./ },
+            { name: 'watch', test: /src\/app\/watch\/Watch\.svelte|src\/video\/player\/(PlayerError\.svelte|chapters|captions\/caption-cues)/ },
+            { name: 'engine', test: /src\/video\/player\/(engine|loader)\./ },
           ],
         },
       },

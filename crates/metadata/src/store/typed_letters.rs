@@ -1,7 +1,7 @@
 //! Replaces letters by those that people type, so that a search for `елка` or `strasse` finds `Ёлка` or `Straße`.
 //!
 //! The index and the searches contain only these letters. The index must be built again when they change. The page
-//! marks words by the same rules (`web-svc/ui/src/search/typed-letters.ts`).
+//! marks words by the same rules (`web-svc/ui/src/library/search/typed-letters.ts`).
 
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 

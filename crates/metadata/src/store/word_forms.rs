@@ -2,7 +2,7 @@
 //!
 //! Titles have no language, and neither have searches. So the endings of English and German apply to all words. In
 //! other languages, most of the resulting forms do not exist, and a search for them finds nothing. The page marks words
-//! by the same rules (`web-svc/ui/src/search/word-forms.ts`).
+//! by the same rules (`web-svc/ui/src/library/search/word-forms.ts`).
 //!
 //! Arabic and Hebrew join *particles* such as "and", "the" and "in" to the next word. Their stemmers remove only some of
 //! them, so a search tries each one.

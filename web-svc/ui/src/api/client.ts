@@ -1,7 +1,7 @@
 /** Typed requests to web-svc on the same origin. */
 
-import { launch, launchHeaders } from '../lib/launch';
-import { captionWarnings } from './caption-warnings';
+import { launch, launchHeaders } from '../lib/routing/launch';
+import { captionWarnings } from './captions/caption-warnings';
 import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';

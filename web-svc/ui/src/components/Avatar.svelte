@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { initials } from '../api/accounts';
+  import { initials } from '../api/accounts/accounts';
 
   interface Props {
     name: string;

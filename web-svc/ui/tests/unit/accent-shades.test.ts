@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { accentStyle } from '../../src/site/accent-shades';
+import { accentStyle } from '../../src/components/branding/accent-shades';
 
-const TOKENS = readFileSync(new URL('../../src/styles/tokens.css', import.meta.url), 'utf8');
+const TOKENS = readFileSync(new URL('../../src/components/styles/tokens.css', import.meta.url), 'utf8');
 
 /** The colours of a theme as red, green, blue and alpha, as a browser would resolve them. */
 function themeWith(theme: string, accent: string) {

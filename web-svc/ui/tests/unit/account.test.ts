@@ -10,10 +10,10 @@ import {
   setupToken,
   type Role,
   type User,
-} from '../../src/api/accounts';
-import { deviceName } from '../../src/account/device-name';
-import { freeName, userNameFor } from '../../src/account/free-name';
-import { explainJoining } from '../../src/api/invitations';
+} from '../../src/api/accounts/accounts';
+import { deviceName } from '../../src/site/account/device-name';
+import { freeName, userNameFor } from '../../src/components/fields/free-name';
+import { explainJoining } from '../../src/api/accounts/invitations';
 import { explain, RequestFailed } from '../../src/api/problem';
 
 it('a user name that somebody has gets a number, whatever its capital letters', () => {

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { listActivity } from '../../src/api/activity';
+import { listActivity } from '../../src/api/site/activity';
 
 async function idsOf(page: object) {
   vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ ...page, next_cursor: null })));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { chooseRung, rungInstead } from '../../src/player/adaptation/choice';
-import { Download } from '../../src/player/adaptation/download';
-import { firstRate_bps, rememberedText } from '../../src/player/adaptation/first-rate';
-import { Throughput } from '../../src/player/adaptation/throughput';
-import { usefulSizes } from '../../src/player/adaptation/useful-sizes';
+import { chooseRung, rungInstead } from '../../src/video/player/adaptation/choice';
+import { Download } from '../../src/video/player/adaptation/download';
+import { firstRate_bps, rememberedText } from '../../src/video/player/adaptation/first-rate';
+import { Throughput } from '../../src/video/player/adaptation/throughput';
+import { usefulSizes } from '../../src/video/player/adaptation/useful-sizes';
 
 const rung = (width: number, height: number, video_kbps: number) => ({ width, height, video_bps: video_kbps * 1000, audio_bps: 128_000 });
 const RUNGS = [rung(426, 240, 350), rung(640, 360, 700), rung(854, 480, 1100), rung(1280, 720, 2100), rung(1920, 1080, 4500)];

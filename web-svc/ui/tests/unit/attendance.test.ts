@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { progressOf } from '../../src/statistics/figures';
+import { progressOf } from '../../src/library/statistics/figures';
 
 it('withheld videos count neither as finished nor as missing', () => {
   const videos = ['a', 'b', 'c', 'd'].map((id) => ({ id, title: id, views: 0, watched_ms: 0, unavailable: id > 'b' }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { captionName, preferred } from '../../src/api/caption-names';
+import { captionName, preferred } from '../../src/api/captions/caption-names';
 import type { Caption } from '../../src/api/video';
 
 function caption(language: string, label: string | null = null): Caption {

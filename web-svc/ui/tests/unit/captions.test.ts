@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { captionName, inLanguage, languageName, languageOfFile, languages, preferred } from '../../src/api/caption-names';
+import { captionName, inLanguage, languageName, languageOfFile, languages, preferred } from '../../src/api/captions/caption-names';
 import type { Caption } from '../../src/api/video';
-import { readTexts, replaceTexts } from '../../src/edit/caption-texts';
-import { CaptionChoice } from '../../src/player/captions.svelte';
-import { WatchedVideo } from '../../src/watch/watched-video.svelte';
+import { readTexts, replaceTexts } from '../../src/library/captions/caption-texts';
+import { CaptionChoice } from '../../src/video/player/captions/captions.svelte';
+import { WatchedVideo } from '../../src/video/details/watched-video.svelte';
 
 function caption(language: string, label: string | null = null): Caption {
   return { language, label, kind: 'subtitles', origin: 'uploaded', url: `/${language}.vtt` };

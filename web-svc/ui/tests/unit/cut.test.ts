@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { commandFor } from '../../src/cut/keys';
-import { Draft } from '../../src/cut/model/draft.svelte';
-import { Editing } from '../../src/cut/model/editing.svelte';
-import { Frames } from '../../src/cut/model/frames';
-import { endAt, gapsOf, keptIn, nextKept, remove, restore, startAt, type Part } from '../../src/cut/model/parts';
-import { findSound, highestPeak } from '../../src/cut/model/peaks';
-import { fateOf, sentencesOf, strike } from '../../src/cut/model/sentences';
-import { differs, matchingTime_s } from '../../src/player/edition';
+import { commandFor } from '../../src/app/cut/keys';
+import { Draft } from '../../src/app/cut/model/draft.svelte';
+import { Editing } from '../../src/app/cut/model/editing.svelte';
+import { Frames } from '../../src/app/cut/model/frames';
+import { endAt, gapsOf, keptIn, nextKept, remove, restore, startAt, type Part } from '../../src/app/cut/model/parts';
+import { findSound, highestPeak } from '../../src/app/cut/model/peaks';
+import { fateOf, sentencesOf, strike } from '../../src/app/cut/model/sentences';
+import { differs, matchingTime_s } from '../../src/video/player/edition';
 
 const parts = (...pairs: number[][]): Part[] => pairs.map(([start, end]) => ({ start, end }));
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { CaptionVersion } from '../../src/api/client';
 import type { Caption } from '../../src/api/video';
-import { addText, fileOf, isUnsaved, mergeDraft, newDraft, type Draft } from '../../src/edit/caption-draft';
-import { readTexts, type TimedText } from '../../src/edit/caption-texts';
-import { DRAFT_CHARS_MAX, draftFromSlides, newDescription, spokenCaptions } from '../../src/edit/descriptions/slide-draft';
+import { addText, fileOf, isUnsaved, mergeDraft, newDraft, type Draft } from '../../src/library/captions/caption-draft';
+import { readTexts, type TimedText } from '../../src/library/captions/caption-texts';
+import { DRAFT_CHARS_MAX, draftFromSlides, newDescription, spokenCaptions } from '../../src/library/captions/descriptions/slide-draft';
 
 function timed(start_s: number, end_s: number, text: string): TimedText {
   return { start_ms: start_s * 1000, end_ms: end_s * 1000, text };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Video } from '../../src/api/video';
-import { DetailsForm } from '../../src/edit/details-form.svelte';
+import { DetailsForm } from '../../src/app/edit/details-form.svelte';
 
 /** The video on the server, which has an ETag for each revision. */
 let saved: Pick<Video, 'title' | 'description' | 'visibility' | 'shared_with'>;

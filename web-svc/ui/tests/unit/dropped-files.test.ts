@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { toaster } from '../../src/lib/toast.svelte';
-import { mayBeVideo, takeDropped } from '../../src/upload/dropped-files';
-import { hashStart, isSameFile } from '../../src/upload/unfinished-uploads';
-import type { UploadItem } from '../../src/upload/upload-item.svelte';
-import { ITEMS_MAX, uploadQueue } from '../../src/upload/upload-queue.svelte';
+import { mayBeVideo, takeDropped } from '../../src/video/transfer/dropped-files';
+import { hashStart, isSameFile } from '../../src/video/transfer/unfinished-uploads';
+import type { UploadItem } from '../../src/app/upload/upload-item.svelte';
+import { ITEMS_MAX, uploadQueue } from '../../src/app/upload/upload-queue.svelte';
 
 // The upload queue calls this function when it is imported, but Node.js does not have it.
 vi.hoisted(() => vi.stubGlobal('addEventListener', () => undefined));

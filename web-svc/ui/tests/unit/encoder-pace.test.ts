@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EncoderPace } from '../../src/player/early/encoder-pace';
+import { EncoderPace } from '../../src/video/player/early/encoder-pace';
 
 /** Segments of two seconds that arrive at this interval. */
 function paceOf(interval_s: number, held_s: number, pace = new EncoderPace(), from_s = 0): EncoderPace {

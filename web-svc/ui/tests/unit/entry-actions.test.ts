@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
-import { changeAllVideos } from '../../src/api/collections';
-import { entryActions, release } from '../../src/collections/page/entry-actions';
+import { changeAllVideos } from '../../src/api/library/collections';
+import { entryActions, release } from '../../src/library/collections/entry-actions';
 import { toaster } from '../../src/lib/toast.svelte';
 
-vi.mock('../../src/api/collections', () => ({ changeAllVideos: vi.fn() }));
-vi.mock('../../src/cards/video-actions', () => ({}));
+vi.mock('../../src/api/library/collections', () => ({ changeAllVideos: vi.fn() }));
+vi.mock('../../src/library/actions/video-actions', () => ({}));
 
 const page = { collection: { id: 'home' }, load: vi.fn() };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { SeenVideo } from '../../src/api/watching';
-import { groupByDay, nameDay } from '../../src/home/history-days';
+import type { SeenVideo } from '../../src/api/library/watching';
+import { groupByDay, nameDay } from '../../src/app/home/history-days';
 
 const seen = (watched_at: Date): SeenVideo => ({ video: {} as SeenVideo['video'], position_ms: 0, watched_at: watched_at.toISOString() });
 

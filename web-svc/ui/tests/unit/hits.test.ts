@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import serverTypes from '../../../../crates/api/src/rest/viewing.rs?raw';
-import { isTooLong } from '../../src/api/watching';
-import { hitsOf } from '../../src/search/hits';
-import { markMatched } from '../../src/search/marked-words';
+import { isTooLong } from '../../src/api/library/watching';
+import { hitsOf } from '../../src/library/search/hits';
+import { markMatched } from '../../src/library/search/marked-words';
 
 const shown = (parts) => parts.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join('');
 const hits = (q, matched_words, sentences, chapters = []) => hitsOf({ video: { id: 'a', chapters }, sentences, matched_words }, q);

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { listComments } from '../../src/api/comments';
-import { LiveDiscussions } from '../../src/broadcast/live-discussions.svelte';
+import { listComments } from '../../src/api/library/comments';
+import { LiveDiscussions } from '../../src/library/live/broadcast/live-discussions.svelte';
 
-vi.mock('../../src/api/comments', async (original) => ({ ...(await original()), listComments: vi.fn() }));
+vi.mock('../../src/api/library/comments', async (original) => ({ ...(await original()), listComments: vi.fn() }));
 
 let threads;
 let enabled;

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Video } from '../../src/api/video';
-import { endText, problemText } from '../../src/broadcast/reasons';
-import { differs, editionOf } from '../../src/player/edition';
-import { Delay } from '../../src/player/live/delay';
-import { LiveEdge } from '../../src/player/live/live-edge.svelte';
+import { endText, problemText } from '../../src/video/status/reasons';
+import { differs, editionOf } from '../../src/video/player/edition';
+import { Delay } from '../../src/video/player/live/delay';
+import { LiveEdge } from '../../src/video/player/live/live-edge.svelte';
 
 const SEGMENT_S = 32 / 30;
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { noAnswer } from '../../src/api/problem';
-import { LiveUpload } from '../../src/record/live-upload.svelte';
+import { LiveUpload } from '../../src/app/record/live-upload.svelte';
 
 /** The uploads of a small tus server. */
 let uploads;

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { EngineEvents, Source } from '../../src/player/engine';
-import { START_LEAD_S } from '../../src/player/live/delay';
-import { Loader } from '../../src/player/loader.svelte';
+import type { EngineEvents, Source } from '../../src/video/player/engine';
+import { START_LEAD_S } from '../../src/video/player/live/delay';
+import { Loader } from '../../src/video/player/loader.svelte';
 
 const MISSING = { kind: 'network', detail: '1001', isMissing: true } as const;
 
 const engines = vi.hoisted(() => ({ events: [] as EngineEvents[], loaded: [] as string[], starts_s: [] as number[] }));
 
-vi.mock('../../src/player/engine', () => ({
+vi.mock('../../src/video/player/engine', () => ({
   Engine: class {
     player = null;
     constructor(_media: unknown, _first: unknown, events: EngineEvents) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { hasCome, isDeletionNear } from '../../src/collections/ends/deletion';
-import { countedVideos } from '../../src/statistics/counted-videos';
+import { hasCome, isDeletionNear } from '../../src/library/collections/ends/deletion';
+import { countedVideos } from '../../src/library/statistics/attendance/counted-videos';
 
 it('attendance covers lent videos from their start, and no shortcuts', () => {
   const lent = (id, loan) => ({ id, playable: true, loan: { collection: '7b', ...loan } });

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { nodeUrl, removalsOf } from '../../src/machines/changes/machine-changes';
-import { planRows } from '../../src/machines/changes/plan-rows';
-import { nodeStatus } from '../../src/machines/node-status';
-import { describeFinding, describeReason, describeSurvival } from '../../src/machines/verdict-texts';
+import { nodeUrl, removalsOf } from '../../src/site/machines/changes/machine-changes';
+import { planRows } from '../../src/site/machines/changes/plan-rows';
+import { nodeStatus } from '../../src/site/machines/node-status';
+import { describeFinding, describeReason, describeSurvival } from '../../src/site/machines/verdict-texts';
 
 const VERDICTS = new URL('../../../src/operation/machines/verdicts/', import.meta.url);
 

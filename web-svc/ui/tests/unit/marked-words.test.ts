@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import serverLetters from '../../../../crates/metadata/src/store/typed_letters.rs?raw';
 import serverRules from '../../../../crates/metadata/src/store/word_forms.rs?raw';
-import { markWords, textFilter } from '../../src/search/marked-words';
-import pageLetters from '../../src/search/typed-letters.ts?raw';
-import { wordForms } from '../../src/search/word-forms';
-import pageRules from '../../src/search/word-forms.ts?raw';
+import { markWords, textFilter } from '../../src/library/search/marked-words';
+import pageLetters from '../../src/library/search/typed-letters.ts?raw';
+import { wordForms } from '../../src/library/search/word-forms';
+import pageRules from '../../src/library/search/word-forms.ts?raw';
 
 const marked = (text: string, q: string): string => markWords(text, q).map((part) => (part.isMatch ? `[${part.text}]` : part.text)).join('');
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { audioToChoose } from '../../src/player/descriptions/description-choice.svelte';
-import { LocalSpeaker } from '../../src/player/descriptions/local-speaker';
-import { joinRepeated, joinSimultaneous, Narrator, type Description } from '../../src/player/descriptions/narrator';
+import { audioToChoose } from '../../src/video/player/descriptions/description-choice.svelte';
+import { LocalSpeaker } from '../../src/video/player/descriptions/local-speaker';
+import { joinRepeated, joinSimultaneous, Narrator, type Description } from '../../src/video/player/descriptions/narrator';
 
 const STEP_MS = 250;
 const DOOR = { start_s: 1, end_s: 3, text: 'A door opens.' };

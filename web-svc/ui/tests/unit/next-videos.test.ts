@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Video } from '../../src/api/video';
-import { playsNext } from '../../src/watch/panel/next-videos';
+import { playsNext } from '../../src/app/watch/panel/next-videos';
 
 const lentFrom = (available_from: string) => ({ loan: { available_from } }) as Video;
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { changeUser, endSession, getSession, listUsers, signIn } from '../../src/api/accounts';
+import { changeUser, endSession, getSession, listUsers, signIn } from '../../src/api/accounts/accounts';
 import { isAborted, whenSignedOut } from '../../src/api/client';
-import { listComments } from '../../src/api/comments';
+import { listComments } from '../../src/api/library/comments';
 import { api } from '../../src/api/operations';
 import { RequestFailed } from '../../src/api/problem';
 

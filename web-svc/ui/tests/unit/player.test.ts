@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { chapterAt, neighbourStart_s } from '../../src/player/chapters';
-import { perform } from '../../src/player/controls/actions';
-import { qualitiesOf, type VariantLike } from '../../src/player/controls/quality';
-import { actionFor, belongsToControl, type PlayerAction } from '../../src/player/controls/shortcuts';
-import { listed_s } from '../../src/player/growing-manifest';
+import { chapterAt, neighbourStart_s } from '../../src/video/player/chapters';
+import { perform } from '../../src/video/player/controls/actions';
+import { qualitiesOf, type VariantLike } from '../../src/video/player/controls/quality';
+import { actionFor, belongsToControl, type PlayerAction } from '../../src/video/player/controls/shortcuts';
+import { listed_s } from '../../src/video/player/growing-manifest';
 
 const press = (key: string, mods = {}) => ({ key, altKey: false, ctrlKey: false, metaKey: false, ...mods });
 const track = (id: number, width: number, height: number, bandwidth: number, more = {}): VariantLike => ({

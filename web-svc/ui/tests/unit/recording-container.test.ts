@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { chooseType } from '../../src/record/container';
+import { chooseType } from '../../src/app/record/container';
 
 afterEach(() => vi.unstubAllGlobals());
 

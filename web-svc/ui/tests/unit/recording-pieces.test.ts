@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { LiveUpload } from '../../src/record/live-upload.svelte';
+import { LiveUpload } from '../../src/app/record/live-upload.svelte';
 
 afterEach(() => {
   vi.unstubAllGlobals();

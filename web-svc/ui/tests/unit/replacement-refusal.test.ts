@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Video } from '../../src/api/video';
-import { replacementRefusal } from '../../src/replace/refusal';
+import { replacementRefusal } from '../../src/library/replace/refusal';
 
 const refusalOf = (fields: object) => replacementRefusal({ state: 'ready', files: { replacement: null, former: [] }, ...fields } as Video);
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { SearchFilters } from '../../src/lib/route';
-import { fits, loadResults } from '../../src/search/search-pages';
+import type { SearchFilters } from '../../src/lib/routing/route';
+import { fits, loadResults } from '../../src/library/search/search-pages';
 
 const found = { matches: 2, video: { duration_ms: 300_000 } };
 

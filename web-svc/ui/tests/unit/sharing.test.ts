@@ -1,11 +1,11 @@
 import { mount } from 'svelte';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RequestFailed } from '../../src/api/problem';
-import { aboutLink, embedCode, endsInDays, explainLinkPassword, tokenOf, type ShareLink } from '../../src/api/share-urls';
-import { shareVideo } from '../../src/sharing/share-video';
+import { aboutLink, embedCode, endsInDays, explainLinkPassword, tokenOf, type ShareLink } from '../../src/api/library/share-urls';
+import { shareVideo } from '../../src/library/sharing/share-video';
 
 vi.mock('svelte', async (original) => ({ ...(await original<object>()), mount: vi.fn() }));
-vi.mock('../../src/sharing/ShareDialog.svelte', () => ({ default: () => undefined }));
+vi.mock('../../src/library/sharing/ShareDialog.svelte', () => ({ default: () => undefined }));
 
 afterEach(() => vi.unstubAllGlobals());
 

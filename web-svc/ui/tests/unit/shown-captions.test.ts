@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Caption } from '../../src/api/video';
-import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from '../../src/player/captions.svelte';
-import { CaptionStyle } from '../../src/player/captions/caption-style.svelte';
-import { rowsOf, type CueSettings } from '../../src/player/captions/cue-layout';
-import { LiveText, segmentToShow } from '../../src/player/live/live-captions';
+import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from '../../src/video/player/captions/captions.svelte';
+import { CaptionStyle } from '../../src/video/player/captions/caption-style.svelte';
+import { rowsOf, type CueSettings } from '../../src/video/player/captions/cue-layout';
+import { LiveText, segmentToShow } from '../../src/video/player/live/live-captions';
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { SliceUpload } from '../../src/broadcast/slice-upload.svelte';
+import { SliceUpload } from '../../src/app/record/slice-upload.svelte';
 
-vi.mock('../../src/api/broadcasts', async (original) => ({
+vi.mock('../../src/api/library/broadcasts', async (original) => ({
   ...(await original<object>()),
   beginBroadcast: () => Promise.resolve({ id: 'v' }),
 }));

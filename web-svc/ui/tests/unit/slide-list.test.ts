@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { slideAt, slidesUrl } from '../../src/slides/slide-list';
+import { slideAt, slidesUrl } from '../../src/video/slides/slide-list';
 
 it('a slide is current only while the video shows it', () => {
   const slides = [2000, 6000, 20_000].map((start_ms) => ({ start_ms, end_ms: start_ms + 4000 }));

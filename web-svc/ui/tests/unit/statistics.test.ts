@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { barsOf } from '../../src/statistics/figures';
-import { reportPlayed } from '../../src/statistics/played-reports';
+import { barsOf } from '../../src/library/statistics/figures';
+import { reportPlayed } from '../../src/video/player/network/played-reports';
 
 let media, reports, status, stop;
 

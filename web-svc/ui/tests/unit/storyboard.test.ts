@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readFrames, spreadFrames } from '../../src/cards/storyboard';
+import { readFrames, spreadFrames } from '../../src/video/cards/storyboard';
 
 const clock = (s: number): string => `01:00:${String(s).padStart(2, '0')}.500`;
 const cues = Array.from({ length: 20 }, (_, i) => `\n${clock(i)} --> ${clock(i + 1)}\n1/storyboard.jpg#xywh=${i * 160},0,160,90\n`);

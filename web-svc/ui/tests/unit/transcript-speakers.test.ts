@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { joinCues, spoken } from '../../src/watch/panel/transcript-lines';
+import { joinCues, spoken } from '../../src/library/captions/transcript-lines';
 
 it('a line begins with the name of each new speaker', () => {
   const said = [

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { CaptionVersion } from '../../src/api/client';
-import { SPOKEN_LANGUAGES } from '../../src/api/transcription';
-import { isUnsaved, mergeDraft, newDraft, type Draft } from '../../src/edit/caption-draft';
-import { readTexts, replaceTexts } from '../../src/edit/caption-texts';
+import { SPOKEN_LANGUAGES } from '../../src/api/captions/transcription';
+import { isUnsaved, mergeDraft, newDraft, type Draft } from '../../src/library/captions/caption-draft';
+import { readTexts, replaceTexts } from '../../src/library/captions/caption-texts';
 
 /** Each cue is its second and its text. The file ends without a line break. */
 function version(...cues: [number, string][]): CaptionVersion {

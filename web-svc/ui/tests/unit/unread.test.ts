@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { countUnread } from '../../src/api/notices';
-import { Unread } from '../../src/notices/unread.svelte';
+import { countUnread } from '../../src/api/accounts/notices';
+import { Unread } from '../../src/site/notices/unread.svelte';
 
-vi.mock('../../src/api/notices', () => ({ countUnread: vi.fn(() => Promise.resolve(3)) }));
+vi.mock('../../src/api/accounts/notices', () => ({ countUnread: vi.fn(() => Promise.resolve(3)) }));
 
 afterEach(() => {
   vi.useRealTimers();

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { RequestFailed } from '../../src/api/problem';
 import type { Video } from '../../src/api/video';
-import { UploadItem } from '../../src/upload/upload-item.svelte';
-import { createUpload, sendFile } from '../../src/upload/upload-request';
+import { UploadItem } from '../../src/app/upload/upload-item.svelte';
+import { createUpload, sendFile } from '../../src/video/transfer/upload-request';
 
-vi.mock('../../src/upload/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn(), sendFile: vi.fn() }));
+vi.mock('../../src/video/transfer/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn(), sendFile: vi.fn() }));
 
 afterEach(() => {
   vi.unstubAllGlobals();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Video } from '../../src/api/video';
-import { audiencePatch, commonAudience } from '../../src/studio/video-changes';
+import { audiencePatch, commonAudience } from '../../src/app/studio/video-changes';
 
 it('videos with different audiences keep what the person has not changed', () => {
   const videos = [

@@ -1,10 +1,10 @@
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { beforeEach, describe, expect, it, vi, type Mock } from 'vitest';
-import { progressOf } from '../../src/player/adaptation/line';
-import { loadVideoFirst } from '../../src/player/adaptation/video-first';
-import type { VideoSegments } from '../../src/player/adaptation/video-segments';
+import { progressOf } from '../../src/video/player/adaptation/line';
+import { loadVideoFirst } from '../../src/video/player/adaptation/video-first';
+import type { VideoSegments } from '../../src/video/player/adaptation/video-segments';
 
-vi.mock('../../src/player/adaptation/line', () => ({ progressOf: vi.fn() }));
+vi.mock('../../src/video/player/adaptation/line', () => ({ progressOf: vi.fn() }));
 
 beforeEach(() => {
   vi.useFakeTimers();

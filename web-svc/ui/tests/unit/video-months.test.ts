@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { groupByMonth } from '../../src/home/video-months';
+import { groupByMonth } from '../../src/app/home/video-months';
 import { formatVideoDate } from '../../src/lib/format';
 
 const created_at = '2026-12-15T11:42:00Z';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { listVideos } from '../../src/api/client';
 import type { Video, VideoState } from '../../src/api/video';
-import { appendPage, refreshShown } from '../../src/cards/video-pages';
+import { appendPage, refreshShown } from '../../src/video/lists/video-pages';
 
 function video(id: string, state: VideoState = 'ready'): Video {
   return {

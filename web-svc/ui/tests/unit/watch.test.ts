@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { saveLocalPosition } from '../../src/api/local-positions';
+import { saveLocalPosition } from '../../src/api/library/local-positions';
 import type { Video } from '../../src/api/video';
-import { splitDescription } from '../../src/watch/description-parts';
-import { joinCues, lineEnd_s, type CueText } from '../../src/watch/panel/transcript-lines';
-import { isBegun, resumeAt_s } from '../../src/watch/resume';
+import { splitDescription } from '../../src/video/details/description-parts';
+import { joinCues, lineEnd_s, type CueText } from '../../src/library/captions/transcript-lines';
+import { isBegun, resumeAt_s } from '../../src/video/details/resume';
 
 describe('a description', () => {
   const parts = (text: string, duration_ms: number | null = 600_000): string =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { exceedsHome, type Shared } from '../../src/sharing/reach';
-import { whoCanOpen } from '../../src/sharing/share-video';
-import { chosenNames, describeOwn, whoCanWatch } from '../../src/sharing/who-can-watch';
+import { exceedsHome, type Shared } from '../../src/video/audience/reach';
+import { whoCanOpen } from '../../src/library/sharing/share-video';
+import { chosenNames, describeOwn, whoCanWatch } from '../../src/video/audience/who-can-watch';
 
 const [YOU, GUESTS, EVERYONE] = [{ kind: 'you' }, { kind: 'guests' }, { kind: 'public' }];
 const [CLASS, STAFF] = ['Biology 101', 'staff'].map((name) => ({ kind: 'group', name }));

@@ -1,0 +1,55 @@
+/** Invitations: addresses with which people create their own account. */
+
+import { m } from '../../paraglide/messages';
+import type { Role, SessionState } from './accounts';
+import { api, bodyOf, patiently } from '../operations';
+import { explain, RequestFailed, type Explanation } from '../problem';
+import type { components } from '../schema';
+
+type Schemas = components['schemas'];
+
+export type Invitation = Schemas['Invitation'];
+/** An invitation as the invited person sees it. */
+export type InvitationView = Schemas['OpenInvitation'];
+export type NewAccount = Schemas['AcceptedInvitation'];
+
+export async function listInvitations(): Promise<Invitation[]> {
+  return (await bodyOf(api.GET('/api/v1/invitations'))).items;
+}
+
+export function addInvitation(role: Role, groups: string[], uses_max: number, email?: string): Promise<Invitation> {
+  return bodyOf(api.POST('/api/v1/invitations', { body: { role, groups, uses_max, email } }));
+}
+
+export async function withdrawInvitation(id: string): Promise<void> {
+  await api.DELETE('/api/v1/invitations/{token}', { params: { path: { token: id } } });
+}
+
+export function getInvitation(token: string): Promise<InvitationView> {
+  return bodyOf(api.GET('/api/v1/invitations/{token}', { params: { path: { token } } }));
+}
+
+/** The same user name if nobody has it, or else a similar one. */
+export async function findFreeName(token: string, name: string): Promise<string> {
+  const invitation = await bodyOf(api.GET('/api/v1/invitations/{token}', { params: { path: { token }, query: { name } } }));
+  return invitation.free_name ?? name;
+}
+
+/** Creates the account and signs in. */
+export function acceptInvitation(token: string, account: NewAccount): Promise<SessionState> {
+  return bodyOf(api.POST('/api/v1/invitations/{token}', { params: { path: { token } }, body: account, fetch: patiently }));
+}
+
+export function isEnded(error: unknown): boolean {
+  return error instanceof RequestFailed && error.problem.status === 404;
+}
+
+export function explainJoining(error: unknown): Explanation {
+  if (error instanceof RequestFailed && error.problem.status === 409) {
+    return { what: m.account_name_taken(), why: null, todo: m.account_name_taken_hint(), reference: null };
+  }
+  if (isEnded(error)) {
+    return { what: m.account_invitation_ended(), why: null, todo: m.account_invitation_ended_hint(), reference: null };
+  }
+  return explain(error);
+}

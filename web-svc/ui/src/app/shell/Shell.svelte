@@ -1,0 +1,106 @@
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { Route } from '../../lib/routing/route';
+  import { m } from '../../paraglide/messages';
+  import { session } from '../../api/session.svelte';
+  import LegalLink from '../../components/branding/LegalLink.svelte';
+  import { site } from '../../components/branding/site.svelte';
+  import Brand from './Brand.svelte';
+  import DropAnywhere from './DropAnywhere.svelte';
+  import PlaceTabs from './PlaceTabs.svelte';
+  import SideBar from './SideBar.svelte';
+  import { sidebar } from './sidebar-width.svelte';
+  import TabBar from './TabBar.svelte';
+  import TopBar from './top-bar/TopBar.svelte';
+
+  interface Props {
+    page: Route['page'];
+    main: HTMLElement | undefined;
+    children: Snippet;
+  }
+  let { page, main = $bindable(), children }: Props = $props();
+
+  const isEmbed = $derived(page.startsWith('embed'));
+  /** Pages for people who are not in yet, or who only see one video. */
+  const isPlain = $derived(['login', 'setup', 'invite', 'password', 'mail-link', 'guest', 'guest-collection', 'guest-stream', 'hand-in', 'join'].includes(page));
+
+  /** Only administrators load this code. If it does not arrive, the page works without the banner. */
+  const loadBanner = () => import('../../site/machines/HealthBanner.svelte').catch(() => null);
+
+  function skip(event: MouseEvent): void {
+    event.preventDefault();
+    main?.focus();
+  }
+</script>
+
+{#if isEmbed}
+  {@render children()}
+{:else if isPlain}
+  <div class="plain">
+    <header><Brand /></header>
+    <main id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
+    {#if site.current.legal_url}<footer><LegalLink /></footer>{/if}
+  </div>
+{:else}
+  <div class="app" data-sidebar={sidebar.isRail ? 'rail' : undefined}>
+    <a class="skip" href="#main" onclick={skip}>{m.shell_skip()}</a>
+    <TopBar />
+    <SideBar />
+    <main class="sheet" id="main" tabindex="-1" bind:this={main}>
+      <PlaceTabs {page} />
+      {#if session.isAdmin}
+        {#await loadBanner() then banner}
+          {#if banner}<banner.default />{/if}
+        {/await}
+      {/if}
+      {@render children()}
+    </main>
+    <TabBar />
+  </div>
+  {#if session.mayUpload}<DropAnywhere />{/if}
+{/if}
+
+<style>
+  main:focus {
+    outline: none;
+  }
+
+  .plain {
+    display: grid;
+    grid-template: auto 1fr / minmax(0, 1fr);
+    min-height: 100dvh;
+    padding-inline: env(safe-area-inset-left) env(safe-area-inset-right);
+    /* Pictures can be behind the content. */
+    isolation: isolate;
+    background: var(--surface);
+  }
+
+  .plain > header {
+    display: flex;
+    padding: var(--space-4) var(--space-6);
+  }
+
+  /* Leaves room for the picture beside the form. */
+  .plain > header > :global(.brand) {
+    max-width: 24rem;
+  }
+
+  .plain > main {
+    padding: 0 var(--space-4);
+  }
+
+  .plain > footer {
+    padding: var(--space-2) var(--space-4) var(--space-4);
+  }
+
+  /* Aligned with the content. */
+  @media (max-width: 39.99rem) {
+    .plain > header {
+      padding-inline: var(--space-4);
+    }
+
+    .plain > footer {
+      padding-inline: var(--space-2);
+    }
+  }
+</style>

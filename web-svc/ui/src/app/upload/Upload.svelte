@@ -1,0 +1,373 @@
+<script lang="ts">
+  import { Check, ListChecks, Pause, Pencil, Play, X } from 'lucide';
+  import { tick, untrack } from 'svelte';
+  import { getVideo } from '../../api/client';
+  import { RequestFailed } from '../../api/problem';
+  import { isPlayable } from '../../api/video';
+  import Dialog from '../../components/Dialog.svelte';
+  import EmptyState from '../../components/feedback/EmptyState.svelte';
+  import Icon from '../../components/Icon.svelte';
+  import ProgressBar from '../../components/feedback/ProgressBar.svelte';
+  import { formatAbout, formatBytes } from '../../lib/format';
+  import { launch } from '../../lib/routing/launch';
+  import { watchPath } from '../../lib/routing/route';
+  import { session } from '../../api/session.svelte';
+  import { m } from '../../paraglide/messages';
+  import { describeOwn } from '../../video/audience/who-can-watch';
+  import Gate from '../../components/feedback/Gate.svelte';
+  import { pageTitle } from '../../components/branding/site.svelte';
+  import CollectOffer from './collect/CollectOffer.svelte';
+  import Destination from './collect/Destination.svelte';
+  import { destinations, loadDestination } from './collect/destinations.svelte';
+  import DropZone from './DropZone.svelte';
+  import { CAPTION_TYPES, VIDEO_TYPES } from '../../video/transfer/dropped-files';
+  import { timeLeft } from '../../video/transfer/transfer';
+  import UploadDetails from './UploadDetails.svelte';
+  import type { UploadItem } from './upload-item.svelte';
+  import { uploadQueue as queue } from './upload-queue.svelte';
+  import UploadRow from './UploadRow.svelte';
+
+  interface Props {
+    /** The collection into which new files go. */
+    collection?: string;
+  }
+  const { collection }: Props = $props();
+
+  /** The details stand beside the list from this width on. Below it, they open over the list. */
+  const WIDE_PX = 880;
+  /** A list of so many files is shorter than most windows, so the details scroll with the page. */
+  const SHORT_LIST = 6;
+
+  // People look around while files are sent, also when the connection is lost meanwhile.
+  void Promise.allSettled([import('../home/Home.svelte'), import('../home/Videos.svelte'), import('../watch/Watch.svelte')]);
+
+  let width_px = $state(0);
+  const isWide = $derived(width_px >= WIDE_PX);
+  let input: HTMLInputElement | undefined = $state();
+  let list: HTMLElement | undefined = $state();
+  /** The interrupted upload for which a file is being chosen. */
+  let resumed: UploadItem | null = null;
+
+  let chosen: UploadItem[] = $state.raw([]);
+  /** The items in the dialog of narrow windows. */
+  let opened: UploadItem[] = $state.raw([]);
+  let isOpen = $state(false);
+
+  const { items, unfinished } = $derived(queue);
+  const editable = $derived(items.filter((item) => !item.isRefused));
+  const selected = $derived.by(() => {
+    const left = chosen.filter((item) => editable.includes(item));
+    return left.length === 0 && isWide ? editable.slice(0, 1) : left;
+  });
+  const edited = $derived(isWide ? selected : opened.filter((item) => editable.includes(item)));
+  const detailsTitle = $derived(edited.length > 1 ? m.upload_details_of({ count: edited.length }) : m.upload_details());
+  const next = $derived(items.find((item) => item.stage === 'waiting'));
+  const settled = $derived(items.filter((item) => item.isRefused || ['ready', 'failed'].includes(item.video?.state ?? '')));
+
+  /** The collections of this page, as one text, so that it only changes when they do. */
+  const homeIds = $derived([...new Set([collection, ...items.map((item) => item.collection)])].filter(Boolean).join());
+  const homes = $derived(homeIds.split(',').flatMap((id) => destinations.get(id) ?? []));
+  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection));
+  let missing: string[] = $state.raw([]);
+  const isForbidden = $derived(collection !== undefined && (missing.includes(collection) || destinations.get(collection)?.can_manage === false));
+
+  const failed = $derived(items.filter((item) => item.video?.state === 'failed').length);
+  const received = $derived(items.filter((item) => item.stage === 'received').length - failed);
+
+  const heading = $derived.by(() => {
+    if (queue.isPaused) return m.upload_all_paused({ count: unfinished.length });
+    if (unfinished.length > 0) return m.upload_sending({ count: unfinished.length });
+    if (received > 0) return m.upload_done({ count: received });
+    if (failed > 0) return m.upload_some_failed({ count: failed });
+    const interrupted = items.filter((item) => item.stage === 'interrupted').length;
+    return interrupted > 0 ? m.upload_to_continue({ count: interrupted }) : m.upload_none();
+  });
+
+  const summary = $derived.by(() => {
+    if (unfinished.length === 0 && failed > 0) return received > 0 ? m.upload_some_failed({ count: failed }) : '';
+    if (unfinished.length === 0) return items.some((item) => item.stage === 'received') && !launch.token ? m.upload_may_close() : '';
+    if (unfinished.some((item) => item.isOffline)) return m.upload_offline();
+    if (unfinished.some((item) => item.setback)) return m.upload_held_up();
+    if (queue.rest_bytes === 0) return m.upload_checking_all();
+    const left_ms = timeLeft(queue.rest_bytes, queue.bytes_per_s);
+    const parts = [m.upload_rest({ size: formatBytes(queue.rest_bytes) }), left_ms && formatAbout(left_ms), m.upload_keep_open()];
+    return parts.filter(Boolean).join(' · ');
+  });
+
+  $effect(() => {
+    if (session.mayUpload) void queue.restore();
+  });
+
+  // Their audience may have changed on another page.
+  $effect(() => {
+    if (session.mayUpload && homeIds) for (const id of homeIds.split(',')) untrack(() => void refreshHome(id));
+  });
+
+  async function refreshHome(id: string): Promise<void> {
+    try {
+      await loadDestination(id);
+    } catch (error) {
+      if (error instanceof RequestFailed && [400, 403, 404].includes(error.problem.status)) missing = [...missing, id];
+    }
+    // The other videos show the audience of the collection itself.
+    for (const item of items) {
+      if (item.collection !== id || !item.latest || !describeOwn(item.latest)) continue;
+      item.latest = await getVideo(item.latest.id).then(({ video }) => video, () => null);
+    }
+  }
+
+  function browse(item: UploadItem | null = null): void {
+    resumed = item;
+    input?.click();
+  }
+
+  function take(): void {
+    const files = [...(input?.files ?? [])];
+    // The same file can be picked again only after the field has forgotten it.
+    if (input) input.value = '';
+    void (resumed ? queue.resume(resumed, files) : queue.add(files, 0, { collection }));
+    resumed = null;
+  }
+
+  /** Like in file managers: Ctrl adds one, Shift adds all in between. */
+  function select(item: UploadItem, event: MouseEvent): void {
+    if (event.ctrlKey || event.metaKey) return toggle(item);
+    if (!isWide && !event.shiftKey) return open([item]);
+    const from = editable.indexOf(selected.at(-1) ?? item);
+    const to = editable.indexOf(item);
+    chosen = event.shiftKey ? editable.slice(Math.min(from, to), Math.max(from, to) + 1) : [item];
+  }
+
+  /** The details beside the list have the next steps, so they must not show another video. */
+  function showCopied(item: UploadItem): void {
+    if (isWide && !selected.includes(item)) chosen = [item];
+  }
+
+  function open(some: UploadItem[]): void {
+    opened = some;
+    isOpen = true;
+  }
+
+  function toggle(item: UploadItem): void {
+    chosen = selected.includes(item) ? selected.filter((other) => other !== item) : [...selected, item];
+  }
+
+  async function remove(item: UploadItem): Promise<void> {
+    const index = items.indexOf(item);
+    if (item.isRefused) queue.clear([item]);
+    else queue.cancel(item);
+    isOpen = false;
+    await tick();
+    // The focus was on a button that is gone.
+    const rows = [...(list?.querySelectorAll<HTMLElement>('button.title') ?? [])];
+    (rows[index] ?? rows.at(-1) ?? input)?.focus({ preventScroll: true });
+  }
+</script>
+
+<svelte:head><title>{pageTitle(m.upload_title())}</title></svelte:head>
+
+<Gate allowed={session.mayUpload}>
+  <div class={['upload-page', { wide: isWide }]} bind:clientWidth={width_px}>
+    <input
+      bind:this={input}
+      class="visually-hidden"
+      type="file"
+      accept="{VIDEO_TYPES},{CAPTION_TYPES}"
+      multiple
+      tabindex="-1"
+      aria-label={m.upload_files()}
+      onchange={take}
+    />
+    {#if isForbidden}
+      <EmptyState title={m.collect_forbidden()}>
+        <p>{m.collect_forbidden_hint()}</p>
+        <a class="button" href="/upload">{m.collect_without()}</a>
+      </EmptyState>
+    {:else if items.length === 0}
+      <div>
+        {#each homes as home (home.id)}<Destination collection={home} hasUploads={false} />{/each}
+        <DropZone isLarge {collection} onBrowse={() => browse()} />
+      </div>
+    {:else}
+      <section aria-label={m.upload_list()}>
+        <div class="total">
+          <div>
+            <h1>{heading}</h1>
+            <p class="muted number">{summary}</p>
+          </div>
+          {#if editable.length > 1}
+            {@const isAll = selected.length === editable.length}
+            {@render action(ListChecks, isAll ? m.upload_select_none() : m.upload_select_all(), () => (chosen = isAll ? [] : editable))}
+          {/if}
+          {#if selected.length > 0 && !isWide}
+            {@render action(Pencil, m.upload_edit_selected({ count: selected.length }), () => open(selected))}
+          {:else if queue.isPaused}
+            {@render action(Play, m.upload_continue_all(), () => queue.continue(unfinished))}
+          {:else if unfinished.length > 0}
+            {@render action(Pause, m.upload_pause_all(), () => queue.pauseAll())}
+          {:else if settled.length > 0}
+            {@render action(X, m.upload_clear(), () => queue.clear(settled))}
+          {/if}
+          <div class={['total-progress', { away: unfinished.length === 0 }]}><ProgressBar label={heading} share={queue.share} /></div>
+        </div>
+        {#each homes as home (home.id)}
+          <Destination collection={home} hasUploads={items.some((item) => item.collection === home.id)} />
+        {/each}
+        {#if homeless.length > 1 && !launch.token}<CollectOffer items={homeless} />{/if}
+        <ul class={{ several: selected.length > 1 }} bind:this={list}>
+          {#each items as item (item.key)}
+            <UploadRow
+              {item}
+              isNext={item === next}
+              isSelected={selected.includes(item)}
+              hasCheckbox={editable.length > 1}
+              onSelect={(event) => select(item, event)}
+              onToggle={() => toggle(item)}
+              onCopied={() => showCopied(item)}
+              onChooseFile={() => browse(item)}
+              onRemove={() => void remove(item)}
+            />
+          {/each}
+        </ul>
+        <DropZone {collection} onBrowse={() => browse()} />
+      </section>
+      {#if isWide && edited.length > 0}
+        <aside class={['details', { beside: items.length > SHORT_LIST }]} aria-label={m.upload_details()}>
+          <div class="details-head"><h2>{detailsTitle}</h2>{@render saved()}</div>
+          <UploadDetails items={edited} />
+        </aside>
+      {/if}
+    {/if}
+  </div>
+</Gate>
+
+{#if !isWide && edited.length > 0}
+  {@const [item] = edited}
+  <Dialog title={detailsTitle} bind:open={isOpen}>
+    <UploadDetails items={edited} />
+    {#snippet footer()}
+      {@render saved()}
+      <!-- Rows on phones have no room for these. -->
+      {#if item?.id && edited.length === 1 && item.video && isPlayable(item.video)}
+        <a class="button" href={watchPath(item.id)}><Icon icon={Play} />{m.upload_watch()}</a>
+      {:else if item && edited.length === 1 && item.stage !== 'received'}
+        <button class="button quiet" type="button" onclick={() => void remove(item)}>{m.upload_cancel()}</button>
+        {#if item.stage === 'sending'}
+          <button class="button" type="button" onclick={() => item.pause()}>{m.upload_pause()}</button>
+        {:else if item.stage === 'paused'}
+          <button class="button" type="button" onclick={() => queue.continue([item])}>{m.upload_continue()}</button>
+        {/if}
+      {/if}
+      <button class="button primary" type="button" data-focus onclick={() => (isOpen = false)}>{m.shell_close()}</button>
+    {/snippet}
+  </Dialog>
+{/if}
+
+{#snippet saved()}
+  <span class="saved" role="status">
+    {#if edited.every((item) => item.draft.isSaved)}<Icon icon={Check} small />{m.upload_saved()}{:else}{m.upload_saving()}{/if}
+  </span>
+{/snippet}
+
+{#snippet action(icon: typeof Pause, name: string, run: () => void)}
+  <button class="button" type="button" onclick={run}><Icon {icon} /><span>{name}</span></button>
+{/snippet}
+
+<style>
+  .upload-page {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--space-8);
+  }
+
+  .wide:has(.details) {
+    grid-template-columns: minmax(0, 1fr) 25rem;
+  }
+
+  .details {
+    align-self: start;
+    padding: var(--space-4);
+    border: 1px solid var(--line);
+    border-radius: var(--radius-l);
+  }
+
+  /* Stay beside a long list while it scrolls. */
+  .beside {
+    position: var(--sticky);
+    top: calc(var(--topbar) + var(--space-6));
+    max-height: calc(100dvh - var(--topbar) - var(--space-6) - var(--space-4));
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+
+  .details-head {
+    display: flex;
+    align-items: center;
+    margin-bottom: var(--space-4);
+  }
+
+  .details-head h2 {
+    flex: 1;
+  }
+
+  .saved {
+    display: flex;
+    align-items: center;
+    gap: 0.375rem;
+    /* Away from the buttons of a dialog. */
+    margin-right: auto;
+    color: var(--text-muted);
+    font-size: var(--text-s);
+  }
+
+  .total {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0.25rem var(--space-2);
+    margin-bottom: var(--space-4);
+  }
+
+  .total > div:first-child {
+    flex: 1 1 0;
+    min-width: 0;
+  }
+
+  /* Keeps its room when there is nothing to say. */
+  .total p {
+    min-height: 1lh;
+  }
+
+  .total > .total-progress {
+    flex: 1 0 100%;
+    margin-top: var(--space-2);
+  }
+
+  /* Keeps its room, so that the list does not move. */
+  .away {
+    visibility: hidden;
+  }
+
+  ul {
+    container: files / inline-size;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 2px;
+  }
+
+  @media (max-width: 39.99rem) {
+    .total .button {
+      gap: 0;
+      width: var(--control);
+      padding: 0;
+      /* Screen readers still read the text. */
+      font-size: 0;
+    }
+
+    .total .button :global(.icon) {
+      width: 1.25rem;
+      height: 1.25rem;
+      margin: 0;
+    }
+  }
+</style>

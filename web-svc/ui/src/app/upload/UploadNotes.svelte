@@ -1,0 +1,76 @@
+<script lang="ts">
+  import { Copy, MapPin, TriangleAlert } from 'lucide';
+  import { changeVideo, deleteVideo, restoreVideo } from '../../api/client';
+  import { explain } from '../../api/problem';
+  import { revealsLocation } from '../../api/video';
+  import Icon from '../../components/Icon.svelte';
+  import { watchPath } from '../../lib/routing/route';
+  import { toaster } from '../../lib/toast.svelte';
+  import { m } from '../../paraglide/messages';
+  import type { UploadItem } from './upload-item.svelte';
+  import { uploadQueue as queue } from './upload-queue.svelte';
+
+  const { item }: { item: UploadItem } = $props();
+
+  async function deleteCopy(copy: UploadItem, id: string): Promise<void> {
+    try {
+      await deleteVideo(id);
+      queue.clear([copy]);
+      toaster.show(m.collect_copy_deleted(), () => restoreVideo(id));
+    } catch (error) {
+      toaster.show(explain(error).what);
+    }
+  }
+
+  function turnDownloadsOff(id: string): void {
+    changeVideo(id, { allow_download: false }, null).catch((error) => toaster.show(explain(error).what));
+  }
+</script>
+
+{#if item.duplicateOf && item.id}
+  {@const { id } = item}
+  <p class="note">
+    <Icon icon={Copy} small />
+    <span>{m.collect_duplicate()}</span>
+    <a href={watchPath(item.duplicateOf)}>{m.collect_duplicate_show()}</a>
+    <button class="link-button" type="button" onclick={() => void deleteCopy(item, id)}>{m.collect_duplicate_delete()}</button>
+  </p>
+{/if}
+{#if item.video && revealsLocation(item.latest ?? item.video)}
+  {@const { id } = item.video}
+  <p class="note">
+    <Icon icon={MapPin} small />
+    <span>{m.sharing_download_location()}</span>
+    <button class="link-button" type="button" onclick={() => turnDownloadsOff(id)}>{m.watch_downloads_off()}</button>
+  </p>
+{/if}
+{#each item.captionProblems as problem, index (index)}
+  <p class="note"><Icon icon={TriangleAlert} small /><span>{problem}</span></p>
+{/each}
+
+<style>
+  .note {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0 0.375rem;
+    color: var(--warning);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
+
+  /* A long text stays beside its icon. */
+  span {
+    max-width: calc(100% - 1.5rem);
+  }
+
+  /* Above the title, which makes the whole row clickable. */
+  a,
+  button {
+    position: relative;
+    min-height: 1.5rem;
+    margin-right: var(--space-2);
+    font: inherit;
+    line-height: 1.5rem;
+  }
+</style>

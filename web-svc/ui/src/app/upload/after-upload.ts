@@ -1,0 +1,27 @@
+/** The requests that follow a complete upload. None of them can make it fail. */
+
+import { putCaption, type NewCaption } from '../../api/client';
+import { api, bodyOf } from '../../api/operations';
+import { explain } from '../../api/problem';
+import { m } from '../../paraglide/messages';
+
+/** The id of another video with the same file, if the person can watch one. */
+export async function findDuplicate(id: string): Promise<string | null> {
+  const found = await bodyOf(api.GET('/api/v1/videos/{id}/duplicates', { params: { path: { id } } })).catch(() => null);
+  return found?.items[0]?.id ?? null;
+}
+
+/** Returns a sentence for each file that was refused. */
+export async function sendCaptions(id: string, captions: NewCaption[]): Promise<string[]> {
+  const problems: string[] = [];
+  for (const caption of captions) {
+    try {
+      await putCaption(id, caption);
+    } catch (error) {
+      const { what, why } = explain(error);
+      const name = caption.file instanceof File ? caption.file.name : caption.language;
+      problems.push(`${m.collect_captions_refused({ name })} ${why ?? what}`);
+    }
+  }
+  return problems;
+}

@@ -1,0 +1,89 @@
+/** Sorts chosen files into folders and natural order, and gives each video the captions beside it. Pure. */
+
+import type { NewCaption } from '../../../api/client';
+import { titleFromFileName } from '../../../api/video';
+import { isCaptionFile, mayBeVideo } from '../../../video/transfer/dropped-files';
+
+export interface ChosenVideo {
+  file: File;
+  captions: NewCaption[];
+}
+
+export interface FileGroup {
+  /** The name of the outermost folder. Null for files that came without one. */
+  folder: string | null;
+  videos: ChosenVideo[];
+}
+
+export interface GroupedFiles {
+  groups: FileGroup[];
+  /** The number of caption files that fit no video, or whose video has others in that language. */
+  strayCaptions: number;
+}
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+/** `2 Cells` comes before `10 Plants`. */
+export function compareNaturally(a: string, b: string): number {
+  return collator.compare(a, b);
+}
+
+/** `paths` has the paths of dropped files. Files from the folder picker know their own. */
+export function groupFiles(files: File[], paths = new Map<File, string>()): GroupedFiles {
+  const located = files.map((file) => ({ file, path: (paths.get(file) ?? (file.webkitRelativePath || file.name)).normalize() }));
+  // Folders also contain documents. A file that somebody chose by itself gets a row that says what is wrong.
+  const wanted = located.filter(({ file, path }) => !path.includes('/') || isWantedInFolder(file, path));
+  wanted.sort((a, b) => compareNaturally(withoutExtension(a.path), withoutExtension(b.path)));
+  const groups = new Map<string | null, ChosenVideo[]>();
+  const byName = new Map<string, ChosenVideo>();
+  for (const { file, path } of wanted.filter(({ file }) => !isCaptionFile(file.name))) {
+    const video = { file, captions: [] };
+    const folder = path.includes('/') ? path.slice(0, path.indexOf('/')) : null;
+    groups.set(folder, [...(groups.get(folder) ?? []), video]);
+    for (const name of [path, withoutExtension(path)]) byName.set(name.toLowerCase(), video);
+  }
+  // In this order, `NAME.en.srt` wins over `NAME.en.forced.srt`.
+  const strays = wanted.filter(({ file, path }) => isCaptionFile(file.name) && !attach(file, path, byName));
+  return { groups: [...groups].map(([folder, videos]) => ({ folder, videos })), strayCaptions: strays.length };
+}
+
+function isWantedInFolder(file: File, path: string): boolean {
+  const isHidden = path.split('/').some((name, depth) => depth > 0 && (name.startsWith('.') || name === '@eaDir'));
+  return !isHidden && (mayBeVideo(file.name) || isCaptionFile(file.name));
+}
+
+function withoutExtension(path: string): string {
+  return path.replace(/\.[^./]*$/, '');
+}
+
+/** Gives `NAME.en.forced.srt` to the video with the longest name that fits. Returns false if no video takes it. */
+function attach(file: File, path: string, byName: Map<string, ChosenVideo>): boolean {
+  const parts = withoutExtension(path).toLowerCase().split('.');
+  for (let end = parts.length; end > 0; end -= 1) {
+    const video = byName.get(parts.slice(0, end).join('.'));
+    const words = parts.slice(end);
+    // `Lesson 1.2.srt` does not belong to `Lesson 1.mp4`.
+    if (!video || /^\d/.test(words[0] ?? '')) continue;
+    const caption = describe(file, words);
+    if (video.captions.some(({ language }) => language === caption.language)) return false;
+    video.captions.push(caption);
+    return true;
+  }
+  return false;
+}
+
+function describe(file: File, words: string[]): NewCaption {
+  const place = words.findIndex((word) => /^[a-z]{2,3}([-_][a-z\d]{2,4})*$/.test(word) && !['sdh', 'cc'].includes(word));
+  const language = words[place]?.replace(/-orig$/, '').replaceAll('_', '-') ?? 'und';
+  // After a language, `hi` means "hearing impaired" and not Hindi.
+  const describesSounds = words.some((word, index) => index !== place && ['sdh', 'cc', 'hi'].includes(word));
+  return { file, language, label: '', kind: describesSounds ? 'captions' : 'subtitles' };
+}
+
+/** The words with which all names begin, as a title for their collection. */
+export function commonTitle(names: string[]): string {
+  const [first = [], ...others] = names.map((name) => titleFromFileName(name).split(' '));
+  const end = first.findIndex((word, index) => others.some((words) => words[index] !== word));
+  const title = first.slice(0, end < 0 ? undefined : end).join(' ');
+  return /^(img|vid|pxl|mov|mvi|dsc)\b/i.test(title) ? '' : title.replace(/[\s,:–-]+$/, '');
+}

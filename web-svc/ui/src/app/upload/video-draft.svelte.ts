@@ -1,0 +1,137 @@
+/** Title, description and audience of a video while somebody writes them. Saves them without a button. */
+
+import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
+import { changeVideo } from '../../api/client';
+import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import type { Video, VideoPatch, Visibility } from '../../api/video';
+import { launch } from '../../lib/routing/launch';
+import { session } from '../../api/session.svelte';
+import { readChoice, saveChoice } from '../../lib/storage';
+import { site } from '../../components/branding/site.svelte';
+import { isWorthRetrying } from '../../video/transfer/upload-request';
+
+export interface Details extends AudienceChoice {
+  title: string;
+  description: string;
+}
+
+const EMPTY: Details = { title: '', description: '', visibility: 'private', shared_with: { users: [], groups: [] } };
+
+const PAUSE_MS = 600;
+const RETRY_MS = 3_000;
+
+/** Contains the person's id, because people share computers. */
+const lastVisibilityKey = (): string => `visibility ${session.user?.id ?? ''}`;
+
+/** New videos get the audience that the site has for them, or else the one that the person chose last. */
+export function startingVisibility(): Visibility {
+  // In a launch, the course decides who can watch.
+  if (launch.token) return 'private';
+  if (site.current.default_visibility) return site.current.default_visibility;
+  const last = readChoice(lastVisibilityKey());
+  if (last === 'public' || last === 'unlisted') return last;
+  // The other audiences need accounts.
+  if (session.open) return 'public';
+  return last === 'private' ? last : 'internal';
+}
+
+export class VideoDraft {
+  details: Details = $state.raw(EMPTY);
+  error: Explanation | null = $state.raw(null);
+
+  /** The server's details. */
+  #saved: Details = $state.raw(EMPTY);
+  #id: string | null = $state(null);
+  #isSaving = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(title: string) {
+    this.details = { ...EMPTY, title, visibility: startingVisibility() };
+  }
+
+  get isSaved(): boolean {
+    return Object.keys(this.#changes()).length === 0;
+  }
+
+  /** Saves the details to this video from now on. `sent` are those that it already has. */
+  attach(id: string, sent: Partial<Details>): void {
+    this.#id = id;
+    this.#saved = { ...this.#saved, ...sent };
+    void this.save();
+  }
+
+  /** Continues with the details of a video that an earlier visit began to upload. */
+  load(video: Video): void {
+    this.#id = video.id;
+    this.#saved = { title: video.title, description: video.description, ...audienceOf(video) };
+    this.details = this.#saved;
+  }
+
+  /** Shows an audience that another part of the page has saved. */
+  takeAudience(video: Video): void {
+    const audience = audienceOf(video);
+    this.#saved = { ...this.#saved, ...audience };
+    this.details = { ...this.details, ...audience };
+    saveChoice(lastVisibilityKey(), audience.visibility);
+  }
+
+  /** The video has entered a collection, where it starts as private. That is not the person's choice for later uploads. */
+  becomePrivate(): void {
+    const audience = { visibility: EMPTY.visibility, shared_with: EMPTY.shared_with };
+    this.#saved = { ...this.#saved, ...audience };
+    this.details = { ...this.details, ...audience };
+  }
+
+  /** The video is gone. Its details stay, for another try. */
+  detach(): void {
+    this.#id = null;
+    this.#saved = { ...this.#saved, description: '', shared_with: EMPTY.shared_with };
+  }
+
+  change(part: Partial<Details>): void {
+    this.details = { ...this.details, ...part };
+    if (part.visibility) saveChoice(lastVisibilityKey(), part.visibility);
+    this.#saveAfter(PAUSE_MS);
+  }
+
+  /** A video cannot be without a title. */
+  restoreEmptyTitle(): void {
+    if (!this.details.title.trim()) this.change({ title: this.#saved.title });
+  }
+
+  async save(): Promise<void> {
+    clearTimeout(this.#timer);
+    const [id, changes, sent] = [this.#id, this.#changes(), this.details];
+    if (!id || this.#isSaving || Object.keys(changes).length === 0) return;
+    this.#isSaving = true;
+    this.error = null;
+    try {
+      await changeVideo(id, changes, null);
+      this.#saved = { ...sent, title: changes.title ?? this.#saved.title };
+      // Somebody may have gone on typing.
+      if (!this.isSaved) this.#saveAfter(PAUSE_MS);
+    } catch (error) {
+      const status = error instanceof RequestFailed ? error.problem.status : null;
+      if (isWorthRetrying(status)) this.#saveAfter(RETRY_MS);
+      else this.error = explain(error);
+    }
+    this.#isSaving = false;
+  }
+
+  #saveAfter(pause_ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => void this.save(), pause_ms);
+  }
+
+  /** The differences to what the server has. */
+  #changes(): VideoPatch {
+    const [now, saved] = [this.details, this.#saved];
+    const changes: VideoPatch = {};
+    const title = now.title.trim();
+    if (title && title !== saved.title.trim()) changes.title = title;
+    if (now.description.trim() !== saved.description.trim()) changes.description = now.description.trim();
+    if (now.visibility !== saved.visibility) changes.visibility = now.visibility;
+    if (now.shared_with !== saved.shared_with) changes.shared_with = now.shared_with;
+    return changes;
+  }
+}

@@ -1,0 +1,113 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { authorOf, isWaitingHandIn, type Video } from '../../../api/video';
+  import CardAudience from '../../../video/cards/CardAudience.svelte';
+  import CardNotes from '../../../video/cards/CardNotes.svelte';
+  import { originOf } from '../../../video/cards/origin';
+  import Thumbnail from '../../../video/cards/Thumbnail.svelte';
+  import { formatVideoDate } from '../../../lib/format';
+  import { launch } from '../../../lib/routing/launch';
+  import { focusedField, navigation } from '../../../lib/routing/navigation.svelte';
+  import { collectionPath, savedPath, watchPath } from '../../../lib/routing/route';
+  import { session } from '../../../api/session.svelte';
+  import { m } from '../../../paraglide/messages';
+  import type { PlayerState } from '../../../video/player/player-state.svelte';
+  import { isWithheld, isWithheldHere } from '../../../video/audience/reach';
+  import { readAutoplay, saveAutoplay } from './autoplay';
+  import { nextVideos, playsNext, type NextVideos } from './next-videos';
+
+  interface Props {
+    video: Video;
+    player: PlayerState;
+    /** The collection through which the person came. Without it, the video's loan or home decides what follows. */
+    collection: string | undefined;
+    /** The next video also follows while another tab is open. */
+    isShown: boolean;
+  }
+  const { video, player, collection, isShown }: Props = $props();
+
+  let following: NextVideos | null = $state.raw(null);
+  const videos = $derived.by(() => following?.videos);
+  const from = $derived.by(() => following?.from ?? null);
+  let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
+
+  const { id, created_at } = $derived(video);
+  // These stay after a release, or Autoplay would take the teacher away from the assignment.
+  const wasWaiting = untrack(() => isWaitingHandIn(video));
+  const assignment = untrack(() => (wasWaiting ? (video.hand_in?.link ?? undefined) : undefined));
+  const source = $derived(collection ?? video.loan?.collection ?? video.collection);
+
+  $effect(() => {
+    if (!session.settled) return;
+    const abort = new AbortController();
+    nextVideos({ id, created_at, assignment }, source, abort.signal).then(
+      (found) => (following = found),
+      // The page is complete without it.
+      () => undefined,
+    );
+    return () => abort.abort();
+  });
+
+  $effect(() => {
+    const next = playsNext(videos ?? []);
+    // Do not leave the page while somebody is typing, such as a correction of the captions.
+    const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
+    if (player.ended && autoplay && next && !isBusy && !wasWaiting) navigation.go(pathOf(next));
+  });
+
+  function pathOf(next: Video): string {
+    return watchPath(next.id, undefined, undefined, from?.id);
+  }
+
+  function choose(): void {
+    saveAutoplay(from !== null, autoplay);
+  }
+</script>
+
+{#if isShown && videos}
+  <div class="tab-head">
+    {#if from}
+      <span>
+        <a href={from.is_saved ? savedPath() : collectionPath(from.id)}>{m.collections_from({ title: from.is_saved ? m.collections_saved() : from.title })}</a>
+        {#if videos.length === 0}<br />{m.collections_last()}{/if}
+      </span>
+    {:else}
+      <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
+    {/if}
+    {#if videos.length > 0 && !launch.isOfVideo && !wasWaiting}
+      <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
+    {/if}
+  </div>
+  <ul class="tab-list">
+    {#each videos as next (next.id)}
+      {@const person = originOf(next) || (session.open ? null : authorOf(next))}
+      <li data-video={next.id}>
+        <a class="video-line" href={pathOf(next)}>
+          <Thumbnail video={next} position_ms={next.position_ms} />
+          <span>
+            <span class="title">{next.title || m.shell_untitled()}</span>
+            <span class="muted">{#if person}{person} ·{' '}{/if}{formatVideoDate(next)}</span>
+            {#if isWithheld(next)}
+              <span class="card-meta"><CardAudience shared={next} /></span>
+            {:else if isWithheldHere(next)}
+              <CardNotes video={next} showsLoan />
+            {/if}
+          </span>
+        </a>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  .tab-head > :first-child {
+    flex: 1;
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+
+  /* These pictures are too small for words. */
+  li :global(.thumb .state) {
+    display: none;
+  }
+</style>

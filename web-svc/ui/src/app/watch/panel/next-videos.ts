@@ -1,0 +1,68 @@
+/** The videos that follow one: those after it in its collection, or else older ones and then the newest. */
+
+import { listVideos, type VideoQuery } from '../../../api/client';
+import { getCollection, listCollectionVideos, type Collection } from '../../../api/library/collections';
+import { RequestFailed } from '../../../api/problem';
+import { isPlayable, isWaitingHandIn, type Video } from '../../../api/video';
+import { session } from '../../../api/session.svelte';
+import { isWithheldHere } from '../../../video/audience/reach';
+
+const SHOWN_MAX = 20;
+
+export interface CurrentVideo {
+  id: string;
+  created_at: string;
+  /** The link of a hand-in that waits for its release. */
+  assignment?: string;
+}
+
+export interface NextVideos {
+  /** Null if the videos are from no collection. */
+  from: Collection | null;
+  videos: Video[];
+}
+
+/** Hand-ins that the class cannot watch yet follow only each other, within their assignment. */
+export async function nextVideos(current: CurrentVideo, collection: string | null, signal: AbortSignal): Promise<NextVideos> {
+  const following = collection ? await nextInCollection(current, collection, signal) : null;
+  return following ?? { from: null, videos: await nextByAge(current, signal) };
+}
+
+/** The first video that may play by itself. The screen may be a projector, so it is never one that the audience cannot watch. */
+export function playsNext(videos: Video[]): Video | undefined {
+  return videos.find((video) => !isWithheldHere(video));
+}
+
+/** Returns null if the person cannot open the collection, as after a link that somebody has passed on. */
+async function nextInCollection({ id, assignment }: CurrentVideo, collection: string, signal: AbortSignal): Promise<NextVideos | null> {
+  const filter = assignment ? { hand_in_link: assignment } : { unreleased: false };
+  try {
+    const [from, page] = await Promise.all([
+      getCollection(collection, signal),
+      listCollectionVideos(collection, { ...filter, after: id, limit: SHOWN_MAX }, signal),
+    ]);
+    return { from, videos: page.items.filter(isPlayable) };
+  } catch (error) {
+    if (error instanceof RequestFailed && [400, 401, 404].includes(error.problem.status)) return null;
+    throw error;
+  }
+}
+
+/** The viewer's own private and unlisted videos are among them. */
+async function nextByAge({ id, created_at }: CurrentVideo, signal: AbortSignal): Promise<Video[]> {
+  const list = async (query: VideoQuery): Promise<Video[]> => {
+    // Without accounts, videos have no owner.
+    const own = session.open ? { all: true } : { mine: true };
+    const queries = session.mayUpload ? [query, { ...query, ...own }] : [query];
+    const pages = await Promise.all(queries.map((one) => listVideos({ ...one, limit: SHOWN_MAX + 1 }, signal)));
+    const videos = pages.flatMap((page) => page.items).filter((video) => video.id !== id && isPlayable(video) && !isWaitingHandIn(video));
+    return unique(videos.sort((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at)));
+  };
+  const older = await list({ before: created_at });
+  const newest = older.length < SHOWN_MAX ? await list({}) : [];
+  return unique([...older, ...newest]).slice(0, SHOWN_MAX);
+}
+
+function unique(videos: Video[]): Video[] {
+  return [...new Map(videos.map((video) => [video.id, video])).values()];
+}

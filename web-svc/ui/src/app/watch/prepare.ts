@@ -1,0 +1,123 @@
+/** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
+
+import { getVideo, whenVideoChanges, type TaggedVideo } from '../../api/client';
+import type { Video } from '../../api/video';
+import { launch } from '../../lib/routing/launch';
+import { cutPath, editPath, parseRoute, type Route } from '../../lib/routing/route';
+import { session } from '../../api/session.svelte';
+import type { PreparedPlayer } from '../../video/player/engine';
+import { requestFirstFiles } from '../../video/player/network/first-files';
+import { resumeAt_s } from '../../video/details/resume';
+
+/** A pointer that only passes over a card does not load the video. */
+const HOVER_MS = 80;
+const IDLE_MS = 1_500;
+/** After this time, the video may have changed. */
+const FRESH_MS = 30_000;
+
+const PAGES_WITH_PLAYER: Route['page'][] = ['guest', 'guest-collection', 'embed', 'embed-link', 'embed-collection', 'embed-collection-link'];
+
+type WatchRoute = Extract<Route, { page: 'watch' }>;
+
+export interface PreparedVideo {
+  id: string;
+  tagged: Promise<TaggedVideo>;
+  player: Promise<PreparedPlayer | null>;
+}
+
+let prepared: (PreparedVideo & { start_s?: number; collection?: string; until_ms: number }) | null = null;
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+/**
+ * Loads the player's code while people look at a list. Until then, the connection belongs to the list. Phones load it after a tap:
+ * it would make their lists hang, and many people pay for their data.
+ */
+export function prepareCode(): void {
+  const savesData = 'connection' in navigator && (navigator.connection as { saveData?: boolean }).saveData;
+  if (!savesData && matchMedia('(hover: hover)').matches) setTimeout(() => void loadCode(), IDLE_MS);
+}
+
+/** Gives the player a head start, if a visit begins with a video. early-requests.js has asked for its code. */
+export function prepareFirstPage(route: Route): void {
+  if (PAGES_WITH_PLAYER.includes(route.page)) void loadCode();
+  if (route.page !== 'watch') return;
+  const tagged = firstVideo(route);
+  requestFirstFiles(tagged, (video) => startOf(video, route.start_s));
+  keep(route, tagged, Promise.resolve(null));
+  // early-requests.js does not know the pages of a course.
+  if (launch.token) void loadCode();
+}
+
+/** For the document: follows the pointer and the focus to the links of videos. */
+export function prepareVideo(event: Event): void {
+  // People also touch links when they scroll.
+  if (event.type !== 'click' && event instanceof PointerEvent && event.pointerType === 'touch') return;
+  const link = event.target instanceof Element ? event.target.closest('a[href]') : null;
+  clearTimeout(timer);
+  if (!(link instanceof HTMLAnchorElement) || link.origin !== location.origin) return;
+  const route = parseRoute(link.pathname, link.search, link.hash);
+  if (route.page !== 'watch' || link.pathname === location.pathname) return;
+  // These pages save their changes when somebody leaves them, and the video must be loaded after that.
+  if ([editPath(route.id), cutPath(route.id)].includes(location.pathname)) return;
+  void loadCode();
+  // A press also moves the focus, which must not delay anything.
+  if (event.type === 'pointerdown' || event.type === 'click') prepare(route);
+  else timer = setTimeout(() => prepare(route), HOVER_MS);
+}
+
+/** Returns the prepared beginning of a video, if there is one. The caller must destroy its player. */
+export function takePrepared(id: string): PreparedVideo | null {
+  clearTimeout(timer);
+  const taken = prepared;
+  if (taken?.id !== id || taken.until_ms < Date.now()) return null;
+  prepared = null;
+  return taken;
+}
+
+/** Forgets the prepared beginning of a video, because its page must not show what was loaded before a change. */
+export function dropPrepared(id: string): void {
+  void takePrepared(id)?.player.then((unused) => unused?.player.destroy());
+}
+
+whenVideoChanges((video) => dropPrepared(video.id));
+
+async function firstVideo({ id, collection }: WatchRoute): Promise<TaggedVideo> {
+  const video = await window.earlyAnswers?.video;
+  return video?.id === id && video.etag ? { video, tag: video.etag } : getVideo(id, undefined, collection);
+}
+
+function prepare(route: WatchRoute): void {
+  const { id, start_s, collection } = route;
+  if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
+  void prepared?.player.then((unused) => unused?.player.destroy());
+  const tagged = getVideo(id, undefined, collection);
+  const player = loadBeginning(tagged, start_s).catch(() => null);
+  keep(route, tagged, player);
+}
+
+function keep({ id, start_s, collection }: WatchRoute, tagged: PreparedVideo['tagged'], player: PreparedVideo['player']): void {
+  const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
+  prepared = current;
+  // The page then asks again, because the error may be over.
+  tagged.catch(() => {
+    if (prepared === current) prepared = null;
+  });
+}
+
+/** Browsers load each file only once. A failure matters only when somebody opens a video, and the page then explains it. */
+function loadCode(): Promise<typeof import('../../video/player/engine')> {
+  const engine = import('../../video/player/engine');
+  void Promise.allSettled([engine, import('../../video/player/Player.svelte'), import('./Watch.svelte')]);
+  return engine;
+}
+
+async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | undefined): Promise<PreparedPlayer | null> {
+  const [{ preparePlayer }, { video }] = await Promise.all([loadCode(), tagged]);
+  // The beginning of a growing video would be out of date soon.
+  if (!video.playback || video.state !== 'ready') return null;
+  return preparePlayer({ ...video.playback, complete: true, start_s: startOf(video, start_s) });
+}
+
+function startOf(video: Video, start_s: number | undefined): number {
+  return start_s ?? resumeAt_s(video, session.user === null);
+}

@@ -1,0 +1,29 @@
+<script lang="ts">
+  import { revealFocus } from '../../lib/keyboard/focus';
+  import { openDialog, tell } from '../../lib/tell';
+  import { toaster, type Toast } from '../../lib/toast.svelte';
+  import Undo from './Undo.svelte';
+
+  $effect(() => {
+    const text = toaster.current?.text;
+    if (!text) return;
+    // The action may be about to close its dialog.
+    const timer = setTimeout(() => (openDialog() ? tell(text) : revealFocus()));
+    return () => clearTimeout(timer);
+  });
+
+  async function undo(toast: Toast): Promise<void> {
+    await toast.undo?.();
+    if (toaster.current === toast) toaster.hide();
+  }
+</script>
+
+<!-- Always in the page, because screen readers only announce changes of a region that they know. -->
+<div class="toasts" aria-live="polite">
+  {#if toaster.current}
+    {@const toast = toaster.current}
+    {#key toast}
+      <Undo text={toast.text} action={toast.action} onUndo={toast.undo ? () => undo(toast) : null} onEnd={() => toaster.hide()} />
+    {/key}
+  {/if}
+</div>

@@ -1,0 +1,63 @@
+<script lang="ts">
+  import type { Collection } from '../../api/library/collections';
+  import { isAhead } from '../../api/video';
+  import CardAudience from '../../video/cards/CardAudience.svelte';
+  import { formatDate, formatMoment } from '../../lib/format';
+  import { collectionPath } from '../../lib/routing/route';
+  import { m } from '../../paraglide/messages';
+  import Cover from './Cover.svelte';
+  import { describeDeletion, isDeletionNear } from './ends/deletion';
+
+  interface Props {
+    collection: Collection;
+    /** The level of the title among the headings of the page. */
+    level: 2 | 3;
+  }
+  const { collection, level }: Props = $props();
+</script>
+
+<li class="card">
+  <a class="card-link" href={collectionPath(collection.id)}>
+    <Cover {collection} />
+    <svelte:element this={`h${level}`} class="card-title" title={collection.title}>{collection.title}</svelte:element>
+  </a>
+  {#if isDeletionNear(collection)}<p class="note deletion">{describeDeletion(collection)}</p>{/if}
+  {#if collection.archived}<p class="note muted">{m.ends_archived()}</p>{/if}
+  {#if isAhead(collection.available_until)}
+    <p class="note muted">{m.ends_until({ time: formatDate(collection.available_until ?? '') })}</p>
+  {/if}
+  {#if collection.due_at}<p class="note">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
+  <p class="card-meta">
+    <CardAudience shared={collection} />
+    <span class="count">{m.collections_count({ count: collection.video_count })}</span>
+  </p>
+</li>
+
+<style>
+  .card-link {
+    padding-top: 6px;
+  }
+
+  /* The edge of a second picture tells a collection from a video. */
+  .card-link::before {
+    position: absolute;
+    inset: 0 0.75rem auto;
+    height: 4px;
+    border-radius: 4px 4px 0 0;
+    background: var(--line-strong);
+    content: '';
+    opacity: 0.5;
+  }
+
+  .note {
+    font-size: var(--text-s);
+  }
+
+  .deletion {
+    color: var(--warning);
+  }
+
+  .count {
+    flex: none;
+  }
+</style>

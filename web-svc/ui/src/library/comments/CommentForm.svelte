@@ -1,0 +1,89 @@
+<!-- The field for a new comment, a reply or a changed text. -->
+<script lang="ts">
+  import { onMount, type Snippet } from 'svelte';
+  import { COMMENT_CHARS_MAX } from '../../api/library/comments';
+  import Notice from '../../components/feedback/Notice.svelte';
+  import { Attempt } from '../../api/attempt.svelte';
+  import { usesKeyboard } from '../../lib/keyboard/focus';
+  import { m } from '../../paraglide/messages';
+
+  interface Props {
+    label: string;
+    action: string;
+    text?: string;
+    onSend(text: string): Promise<void>;
+    /** A form that can be cancelled takes the focus. */
+    onCancel?(): void;
+    /** Further choices. */
+    children?: Snippet;
+  }
+  let { label, action, text = $bindable(''), onSend, onCancel, children }: Props = $props();
+
+  const attempt = new Attempt();
+  let field: HTMLTextAreaElement | undefined = $state();
+
+  onMount(() => {
+    if (onCancel) field?.focus();
+  });
+
+  /** Returns true if the text was sent. */
+  export async function send(event?: Event): Promise<boolean> {
+    event?.preventDefault();
+    const sent = text;
+    if (attempt.busy || !sent.trim()) return false;
+    // The button stays disabled until the field has text again.
+    if (usesKeyboard()) field?.focus();
+    const isSent = await attempt.run(() => onSend(sent));
+    if (isSent && text === sent) text = '';
+    return isSent;
+  }
+
+  function sendWithKeys(event: KeyboardEvent): void {
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) void send(event);
+  }
+</script>
+
+<form onsubmit={send}>
+  <textarea
+    class="input"
+    rows="2"
+    aria-label={label}
+    placeholder={label}
+    maxlength={COMMENT_CHARS_MAX}
+    bind:value={text}
+    bind:this={field}
+    onkeydown={sendWithKeys}></textarea>
+  <div class="row">
+    {@render children?.()}
+    <div class="form-buttons">
+      {#if onCancel}<button class="button quiet" type="button" onclick={onCancel}>{m.shell_cancel()}</button>{/if}
+      <button class="button primary" type="submit" disabled={attempt.busy || !text.trim()}>{action}</button>
+    </div>
+  </div>
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
+</form>
+
+<style>
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--space-2);
+  }
+
+  textarea.input {
+    min-height: 4rem;
+    max-height: 16rem;
+    field-sizing: content;
+  }
+
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0 var(--space-4);
+  }
+
+  .form-buttons {
+    margin-left: auto;
+  }
+</style>

@@ -1,0 +1,122 @@
+<script lang="ts">
+  import { Search, SearchX } from 'lucide';
+  import { untrack } from 'svelte';
+  import { isTooLong, type FoundVideo } from '../../api/library/watching';
+  import { EntryList } from '../../video/lists/entry-list';
+  import LoadMore from '../../video/lists/LoadMore.svelte';
+  import EmptyState from '../../components/feedback/EmptyState.svelte';
+  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { searchPath, type SearchFilters } from '../../lib/routing/route';
+  import { session } from '../../api/session.svelte';
+  import { m } from '../../paraglide/messages';
+  import { pageTitle } from '../../components/branding/site.svelte';
+  import { rememberSearch } from './recent-searches';
+  import Result from './Result.svelte';
+  import { loadResults } from './search-pages';
+  import SearchFilterBar from './SearchFilterBar.svelte';
+  import TooLong from './TooLong.svelte';
+
+  interface Props extends SearchFilters {
+    q: string;
+  }
+  const { q, place, length, age, from, to, collection }: Props = $props();
+
+  const MATCHES_MAX = 100;
+  const filters = $derived({ place, length, age, from, to, collection });
+  const isFiltered = $derived(Boolean(place || length || age || collection));
+  const isSignedIn = $derived(session.user !== null);
+  const list = $derived(q && !isTooLong(q) && session.settled ? navigation.keep(`${searchPath(q, filters)} ${isSignedIn}`, createList) : null);
+  // Without all pages, nobody knows the numbers.
+  const isComplete = $derived(list !== null && !list.loading && !list.error && list.nextCursor === null);
+
+  $effect(() => {
+    const opened = list;
+    return untrack(() => opened?.open());
+  });
+  $effect(() => {
+    if (list) rememberSearch(q);
+  });
+
+  function createList(): EntryList<FoundVideo> {
+    const search = { q, filters };
+    return new EntryList((cursor, signal) => loadResults(search, cursor, signal));
+  }
+
+  function describe(items: FoundVideo[]): string {
+    const count = items.reduce((sum, found) => sum + found.matches, 0);
+    if (count === 0) return m.search_no_moments();
+    return isComplete && items.every((found) => found.matches < MATCHES_MAX) ? m.search_moments({ count }) : m.search_many_moments();
+  }
+</script>
+
+<svelte:head><title>{pageTitle(q || m.shell_search())}</title></svelte:head>
+
+{#if !q}
+  <EmptyState title={m.search_start()} icon={Search}><p>{m.search_start_hint()}</p></EmptyState>
+{:else if isTooLong(q)}
+  <TooLong />
+{:else}
+  {#if !list?.empty}
+    <h1>{isComplete && list ? m.search_found({ count: list.items.length, q }) : m.search_results({ q })}</h1>
+    <!-- One line is reserved while it loads. -->
+    <p class="muted">{list && list.items.length > 0 ? describe(list.items) : '\u00a0'}</p>
+  {/if}
+  {#if !list?.empty || isFiltered}<SearchFilterBar {q} {filters} />{/if}
+  {#if list?.empty}
+    <EmptyState title={m.search_nothing({ q })} icon={SearchX}>
+      {#if isFiltered}
+        <p>{m.search_nothing_filtered()}</p>
+        <a class="button" href={searchPath(q)}>{m.search_remove_filters()}</a>
+      {:else}
+        <p>{m.search_nothing_hint()}</p>
+        <a class="button" href="/videos">{m.search_all_videos()}</a>
+      {/if}
+    </EmptyState>
+  {:else}
+    <ol aria-busy={!list || list.loading}>
+      <!-- The back button can restore another search that found other sentences of the same video. -->
+      {#if list}{#each list.items as found (`${found.video.id} ${q}`)}<Result {found} {q} {collection} cardList={list} />{/each}{/if}
+      {#if !list || list.loading}
+        {#each { length: 4 }, i (i)}
+          <li class="waiting" aria-hidden="true"><div class="skeleton thumb"></div><div><div class="skeleton"></div><div class="skeleton"></div></div></li>
+        {/each}
+      {/if}
+    </ol>
+    {#if list}<LoadMore {list} />{/if}
+  {/if}
+{/if}
+
+<style>
+  h1 {
+    overflow-wrap: anywhere;
+  }
+
+  .waiting {
+    display: grid;
+    grid-template-columns: 10.5rem minmax(0, 1fr);
+    gap: 0.875rem;
+    padding: var(--space-4) 0;
+    border-top: 1px solid var(--line);
+  }
+
+  .waiting div > .skeleton {
+    width: 60%;
+    height: 1rem;
+    margin: 0.25rem 0 0.625rem;
+  }
+
+  @container sheet (min-width: 56rem) {
+    .waiting {
+      grid-template-columns: 16.5rem minmax(0, 1fr);
+      gap: 1.25rem;
+    }
+  }
+
+  @container sheet (min-width: 96rem) {
+    ol {
+      display: grid;
+      grid-template-columns: 1fr 1fr;
+      gap: 0 2.5rem;
+    }
+  }
+</style>

@@ -1,0 +1,113 @@
+<script lang="ts">
+  import { Clock, Layers } from 'lucide';
+  import { announce, changeVideo, getVideo } from '../../api/client';
+  import type { Video } from '../../api/video';
+  import { embedCode, isOpenToAll, linkRequests } from '../../api/library/share-urls';
+  import VideoLoans from './VideoLoans.svelte';
+  import Dialog from '../../components/Dialog.svelte';
+  import Icon from '../../components/Icon.svelte';
+  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { collectionPath, watchPath } from '../../lib/routing/route';
+  import { m } from '../../paraglide/messages';
+  import { AudienceChanges } from './audience-changes.svelte';
+  import DownloadSwitch from './DownloadSwitch.svelte';
+  import EmbedCode from './EmbedCode.svelte';
+  import GuestLinks from './GuestLinks.svelte';
+  import { hasEnded, isWithheld, widestVisibility } from '../../video/audience/reach';
+  import ShareFoot from './ShareFoot.svelte';
+  import { ShareLinks } from './share-links.svelte';
+  import { whoCanOpen, type ShareOptions } from './share-video';
+  import ShareWays from './ShareWays.svelte';
+  import { whoCanWatch } from '../../video/audience/who-can-watch';
+
+  interface Props extends ShareOptions {
+    video: Video;
+    onClose(): void;
+  }
+  const { video, position_s, collection, onChange, onClose }: Props = $props();
+
+  // The dialog is made anew for every video.
+  // svelte-ignore state_referenced_locally
+  let current = $state.raw(video);
+  // svelte-ignore state_referenced_locally
+  const changes = new AudienceChanges(video, async (choice) => show((await changeVideo(video.id, choice, null)).video));
+  // svelte-ignore state_referenced_locally
+  const links = new ShareLinks(linkRequests('videos', video.id), refresh);
+  // svelte-ignore state_referenced_locally
+  let allowsDownload = $state(video.allow_download);
+  const { path } = navigation;
+  let open = $state(true);
+  let tab = $state('people');
+
+  const isOpen = $derived(isOpenToAll(widestVisibility(current)));
+  const isLentToAll = $derived(current.audience?.lent?.some(({ kind }) => kind === 'public' || kind === 'unlisted') ?? false);
+  const isHomeOpen = $derived(isLentToAll || (video.home ? isOpenToAll(video.home.visibility) : false));
+
+  $effect(() => {
+    // The back button leads to another page.
+    if (navigation.path !== path) open = false;
+    if (!open) onClose();
+  });
+
+  async function refresh(): Promise<void> {
+    const fresh = (await getVideo(video.id, undefined, collection)).video;
+    announce(fresh);
+    show(fresh);
+  }
+
+  function show(saved: Video): void {
+    current = saved;
+    onChange?.(saved);
+  }
+</script>
+
+<Dialog title={m.sharing_title({ title: video.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>
+  {#if video.can_manage}
+    <ShareWays {changes} owner={video.owner} {reasons} {more} {guests} {embed} bind:tab />
+  {:else if isOpen}
+    {@render embed()}
+  {/if}
+</Dialog>
+
+{#snippet reasons()}
+  {#if video.home || current.loans?.length || isWithheld(video)}
+    <div class="notice">
+      <Icon icon={isWithheld(video) ? Clock : Layers} />
+      <div>
+        {#if isWithheld(video)}
+          <strong>{hasEnded(video) ? m.ends_withheld() : m.sharing_withheld()}</strong>
+        {:else}
+          <strong>{video.home?.title ? m.sharing_in_named({ title: video.home.title }) : m.sharing_in_collection()}</strong>
+        {/if}
+        <p>{m.collections_audience({ who: whoCanWatch(current) })}. {#if video.home}{m.sharing_home_adds()}{/if}</p>
+        {#if video.collection && video.home?.shared_with}
+          <a href="{collectionPath(video.collection)}?share">{m.sharing_share_collection()}</a>
+        {/if}
+      </div>
+    </div>
+  {/if}
+{/snippet}
+
+{#snippet more()}<VideoLoans video={current} onChange={refresh} />{/snippet}
+
+{#snippet guests()}<GuestLinks {links} {changes} {allowsDownload} {isHomeOpen} openText={m.sharing_links_open()} />{/snippet}
+
+{#snippet embed()}
+  <EmbedCode {isOpen} {links} hint={m.sharing_embed_hint()} closedHint={m.sharing_embed_closed()} codeFor={(token) => embedCode(location.origin, video, token)} />
+{/snippet}
+
+{#snippet foot()}
+  <!-- In the body, a long list of people would push it out of sight. -->
+  {#if video.can_manage}<DownloadSwitch {video} bind:isAllowed={allowsDownload} onChange={(saved) => onChange?.(saved)} />{/if}
+  <ShareFoot
+    title={video.title}
+    duration_ms={video.duration_ms}
+    pathAt={(start_s) => watchPath(video.id, start_s)}
+    {position_s}
+    note={whoCanOpen(current)}
+    onDone={() => (open = false)}
+  />
+{/snippet}
+
+<!-- The other ways have links of their own, and that of the foot does not work for everybody. -->
+{#snippet done()}<button class="button primary" type="button" onclick={() => (open = false)}>{m.shell_done()}</button>{/snippet}

@@ -1,0 +1,90 @@
+<script lang="ts">
+  import PasswordField from '../../components/fields/PasswordField.svelte';
+  import UserNameField from '../../components/fields/UserNameField.svelte';
+  import { setupToken } from '../../api/accounts/accounts';
+  import Notice from '../../components/feedback/Notice.svelte';
+  import { Attempt } from '../../api/attempt.svelte';
+  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { loginPath } from '../../lib/routing/route';
+  import { session } from '../../api/session.svelte';
+  import { m } from '../../paraglide/messages';
+  import { pageTitle } from '../../components/branding/site.svelte';
+  import Entrance from './Entrance.svelte';
+  import { focusFirstEmpty } from '../../components/fields/focus-first-empty';
+  import { closeOpenVideos, countOpenVideos } from './open-videos';
+  import picture from './pictures/dawn.webp';
+
+  const attempt = new Attempt();
+  let token = $state(setupToken(location.hash));
+  let name = $state('');
+  let password = $state('');
+  /** Undefined while the page counts, and null if the number is unknown. */
+  let openCount = $state<number | null>();
+  let closesVideos = $state(true);
+  let isClosing = $state(false);
+
+  const { needsSetup, open } = $derived(session);
+
+  $effect(() => {
+    if (!needsSetup) return;
+    // With a setup token, the visitor cannot list unlisted videos.
+    if (open) void countOpenVideos().catch(() => null).then((count) => (openCount = count));
+    else openCount = null;
+  });
+
+  async function submit(event: Event): Promise<void> {
+    event.preventDefault();
+    // Replaces the address, so that the token does not stay in the history.
+    if (await attempt.run(protect)) navigation.replace('/');
+  }
+
+  async function protect(): Promise<void> {
+    if (!isClosing) await session.setUp(name.trim(), password, token);
+    isClosing = closesVideos && openCount !== 0;
+    if (isClosing) await closeOpenVideos();
+  }
+</script>
+
+<svelte:head><title>{pageTitle(session.open ? m.shell_protect() : m.account_welcome())}</title></svelte:head>
+<svelte:window onhashchange={() => (token = setupToken(location.hash))} />
+
+{#if isClosing}
+  <Entrance title={m.shell_protect()} hint={attempt.error ? m.account_closing_failed() : m.account_closing()} {picture}>
+    {#if attempt.error}
+      <Notice error={attempt.error} />
+      <button class="button primary" type="button" onclick={submit}>{m.shell_try_again()}</button>
+    {/if}
+  </Entrance>
+{:else if session.known && !session.needsSetup}
+  <Entrance title={m.account_protected()} hint={m.account_protected_hint()} {picture}>
+    <a class="button primary" href={session.user ? '/' : loginPath()}>{session.user ? m.shell_go_home() : m.shell_sign_in()}</a>
+  </Entrance>
+{:else if session.known && !session.open && !token}
+  <Entrance title={m.account_first_admin()} hint={m.account_first_admin_hint()} {picture} />
+{:else if session.known}
+  <Entrance
+    title={session.open ? m.shell_protect() : m.account_running()}
+    hint={session.open ? m.account_protect_hint() : m.account_running_hint()}
+    {picture}
+  >
+    <form onsubmit={submit} {@attach focusFirstEmpty}>
+      {#if attempt.error}<Notice error={attempt.error} />{/if}
+      <UserNameField bind:value={name} />
+      <PasswordField label={m.account_password()} isNew bind:value={password} />
+      {#if openCount !== undefined && openCount !== 0}
+        <div>
+          {#if openCount}<p>{m.account_open_videos({ count: openCount })}</p>{/if}
+          <label class="check-row"><input class="check" type="checkbox" bind:checked={closesVideos} />{m.account_close_videos()}</label>
+          <p class="muted">{m.account_close_videos_hint()}</p>
+        </div>
+      {/if}
+      <button class="button primary" type="submit" disabled={attempt.busy || openCount === undefined}>{m.people_create_account()}</button>
+    </form>
+  </Entrance>
+{/if}
+
+<style>
+  .check-row {
+    margin-block: var(--space-2);
+  }
+</style>

@@ -1,0 +1,16 @@
+/** The pages of the manual. `manual.ts` converts them during the build, and each loads when somebody opens it. */
+
+export interface ManualPage {
+  title: string;
+  html: string;
+}
+
+/** Help begins with the guides for users. */
+export const FIRST_PAGE = 'use/README';
+
+const PAGES = import.meta.glob<ManualPage>(['./README.md', './*/*.md'], { base: '../../../../../docs' });
+
+/** Returns null if the manual has no such page. */
+export async function loadPage(name: string): Promise<ManualPage | null> {
+  return (await PAGES[`./${name}.md`]?.()) ?? null;
+}

@@ -1,0 +1,77 @@
+<script lang="ts">
+  import { api, bodyOf } from '../../../api/operations';
+  import Notice from '../../../components/feedback/Notice.svelte';
+  import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
+  import { Attempt } from '../../../api/attempt.svelte';
+  import { formatPercent } from '../../../lib/format';
+  import { watchPath } from '../../../lib/routing/route';
+  import { toaster } from '../../../lib/toast.svelte';
+  import { m } from '../../../paraglide/messages';
+  import type { Health } from '../health.svelte';
+
+  const { queue }: { queue: Health['queue'] } = $props();
+
+  const attempt = new Attempt();
+  const headingId = $props.id();
+
+  async function retry(): Promise<void> {
+    const { videos } = await bodyOf(api.POST('/api/v1/admin/jobs/retry'));
+    toaster.show(m.machines_retried({ count: videos }));
+  }
+</script>
+
+<section aria-labelledby={headingId}>
+  <div class="section-head">
+    <h2 id={headingId}>{m.machines_queue()}</h2>
+    {#if queue.failed > 0}
+      <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(retry)}>{m.machines_retry()}</button>
+    {/if}
+  </div>
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
+  <ul>
+    <!-- Without a key, because a video that changes its state during the request can be listed twice. -->
+    {#each queue.videos as video, i (i)}
+      <li>
+        <a href={watchPath(video.id)}>{video.title}</a>
+        {#if video.state === 'failed'}
+          <span class="failed">{m.machines_queue_failed()}</span>
+        {:else if video.state === 'processing'}
+          <span class="muted number">{formatPercent(video.progress)}</span>
+          <ProgressBar label={video.title} share={video.progress} />
+        {:else}
+          <span class="muted">{m.machines_queue_waiting()}</span>
+        {/if}
+      </li>
+    {/each}
+  </ul>
+  <p class="muted number">{queue.videos.length > 0 ? m.machines_queue_counts(queue) : m.machines_queue_empty()}</p>
+</section>
+
+<style>
+  li,
+  p {
+    display: grid;
+    gap: var(--space-1);
+    padding: var(--space-3) 0;
+    border-top: 1px solid var(--line);
+  }
+
+  a {
+    color: var(--text);
+    font-weight: 600;
+    text-decoration: none;
+    overflow-wrap: anywhere;
+  }
+
+  a:hover {
+    text-decoration: underline;
+  }
+
+  span {
+    font-size: var(--text-s);
+  }
+
+  .failed {
+    color: var(--warning);
+  }
+</style>

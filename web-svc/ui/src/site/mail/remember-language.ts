@@ -1,0 +1,17 @@
+/** Tells the server the language of the page, because the person's mails use it. */
+
+import { changeUser, type User } from '../../api/accounts/accounts';
+import { language } from '../../lib/language.svelte';
+
+let told = '';
+
+export function rememberLanguage(user: User, shown: string): void {
+  // English only stands in for a catalogue that has not arrived.
+  if (shown !== language.wanted) return;
+  const news = `${user.id} ${shown}`;
+  // Each tab tells its language once, so that two tabs do not take turns.
+  if (news === told || (!told && user.language === shown)) return;
+  told = news;
+  // The next visit tries again.
+  changeUser(user.id, { language: shown }).catch(() => undefined);
+}

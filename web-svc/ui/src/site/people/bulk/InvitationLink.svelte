@@ -1,0 +1,24 @@
+<script lang="ts">
+  import type { Invitation } from '../../../api/accounts/invitations';
+  import CopyField from '../../../components/fields/CopyField.svelte';
+  import QrCode from '../../../components/QrCode.svelte';
+  import { formatDate } from '../../../lib/format';
+  import { m } from '../../../paraglide/messages';
+
+  interface Props {
+    invitation: Invitation;
+    isCopied?: boolean;
+  }
+  const { invitation, isCopied = false }: Props = $props();
+
+  const date = $derived(formatDate(invitation.expires_at));
+  const count = $derived(invitation.uses_max - invitation.uses);
+</script>
+
+<p role="status">
+  {#if isCopied}<strong>{m.people_invitation_copied()}.</strong>{/if}
+  {#if invitation.email}{m.mail_invitation_sent({ address: invitation.email })}{/if}
+  {count > 1 ? m.people_invited_many({ count, date }) : m.people_invited({ date })}
+</p>
+<QrCode text={invitation.url} --qr-code-width="min(22rem, 40dvh)" />
+<CopyField label={m.people_invitation()} action={m.people_copy_invitation()} value={invitation.url} />

@@ -1,0 +1,13 @@
+<script lang="ts">
+  import { session } from '../../../api/session.svelte';
+  import { m } from '../../../paraglide/messages';
+  import Gate from '../../../components/feedback/Gate.svelte';
+  import { pageTitle } from '../../../components/branding/site.svelte';
+  import YearSteps from './YearSteps.svelte';
+</script>
+
+<svelte:head><title>{pageTitle(m.year_title())}</title></svelte:head>
+
+<Gate allowed={session.isAdmin} needsAccounts>
+  <YearSteps />
+</Gate>

@@ -1,0 +1,16 @@
+<script lang="ts">
+  import { session } from '../../api/session.svelte';
+  import MailTest from '../mail/MailTest.svelte';
+  import { m } from '../../paraglide/messages';
+  import Gate from '../../components/feedback/Gate.svelte';
+  import SettingsForm from './SettingsForm.svelte';
+  import { pageTitle } from '../../components/branding/site.svelte';
+</script>
+
+<svelte:head><title>{pageTitle(m.site_title())}</title></svelte:head>
+
+<Gate allowed={session.isAdmin}>
+  <div class="section-head"><h1>{m.site_title()}</h1></div>
+  <SettingsForm />
+  <MailTest />
+</Gate>

@@ -1,0 +1,97 @@
+/** Finds the position at which a video continues, and saves the one at which somebody stops watching. */
+
+import { listLocalPositions, localPosition, saveLocalPosition } from '../../api/library/local-positions';
+import type { Video } from '../../api/video';
+import { listContinue, savePosition, type SeenVideo } from '../../api/library/watching';
+
+/** Videos that somebody has hardly begun or almost finished start at the beginning. The server counts in the same way. */
+const BEGUN = 0.05;
+const BEGUN_MS = 30_000;
+const FINISHED = 0.95;
+
+/** The video that somebody has watched last in this tab. */
+let lastWatched: SeenVideo | null = null;
+
+export function isBegun(position_ms: number, duration_ms: number): boolean {
+  return position_ms >= Math.min(duration_ms * BEGUN, BEGUN_MS) && position_ms <= duration_ms * FINISHED;
+}
+
+export function isFinished({ position_ms, duration_ms }: Pick<Video, 'position_ms' | 'duration_ms'>): boolean {
+  return (position_ms ?? 0) > (duration_ms ?? 0) * FINISHED;
+}
+
+/** Returns 0 if the video starts at the beginning. The browser's own positions belong to people without an account. */
+export function resumeAt_s(video: Video, isSignedOut: boolean): number {
+  const position_ms = video.position_ms ?? (isSignedOut ? localPosition(video.id) : null);
+  return position_ms && video.duration_ms && isBegun(position_ms, video.duration_ms) ? position_ms / 1000 : 0;
+}
+
+/** More of them are hardly on one page. */
+const BEGUN_VIDEOS = 100;
+
+/** Returns the positions of the videos that somebody has begun, by the id of the video. */
+export async function begunPositions(isSignedIn: boolean): Promise<Map<string, number>> {
+  if (isSignedIn) return new Map((await listContinue({ limit: BEGUN_VIDEOS })).items.map(({ video, position_ms }) => [video.id, position_ms]));
+  const begun = listLocalPositions().filter(({ position_ms, duration_ms }) => isBegun(position_ms, duration_ms));
+  return new Map(begun.map(({ id, position_ms }) => [id, position_ms]));
+}
+
+const SAVE_EVERY_MS = 60_000;
+/** People often seek several times until they have found the place. */
+const AFTER_SEEK_MS = 3_000;
+
+/**
+ * Saves the position on pause, after seeking, when somebody leaves, and once a minute. Each time is a commit on the server.
+ * Call the answer when the page goes.
+ */
+export function keepPosition(media: HTMLVideoElement, save: (position_s: number) => void): () => void {
+  const stop = new AbortController();
+  const { signal } = stop;
+  let position_s: number | null = null;
+  let saved_s: number | null = null;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+
+  const saveLater = (delay_ms: number): void => {
+    clearTimeout(timer);
+    timer = setTimeout(saveNow, delay_ms);
+  };
+  const saveNow = (): void => {
+    clearTimeout(timer);
+    if (position_s !== null && position_s !== saved_s) save(position_s);
+    saved_s = position_s;
+    if (!media.paused && !signal.aborted) saveLater(SAVE_EVERY_MS);
+  };
+  const read = (): void => {
+    // An element without a video says 0. Before the first picture plays, nobody has watched anything.
+    if (media.readyState > 0 && media.played.length > 0) position_s = media.currentTime;
+  };
+
+  media.addEventListener('timeupdate', read, { signal });
+  media.addEventListener('playing', () => saveLater(SAVE_EVERY_MS), { signal });
+  media.addEventListener('seeked', () => saveLater(AFTER_SEEK_MS), { signal });
+  media.addEventListener('pause', () => (read(), saveNow()), { signal });
+  document.addEventListener('visibilitychange', () => document.hidden && saveNow(), { signal });
+  addEventListener('pagehide', saveNow, { signal });
+  return () => {
+    stop.abort();
+    saveNow();
+    clearTimeout(timer);
+  };
+}
+
+/** Returns the video from which somebody comes to a list, once. Its position may not have reached the server yet. */
+export function takeLastWatched(): SeenVideo | null {
+  const taken = lastWatched;
+  lastWatched = null;
+  return taken;
+}
+
+/** People without an account continue in this browser only. */
+export function storePosition(video: Video, isSignedIn: boolean, position_s: number): void {
+  // A broadcast starts at its edge, and each of its many viewers would add commits.
+  if (video.live) return;
+  lastWatched = { video, position_ms: position_s * 1000, watched_at: new Date().toISOString() };
+  // A lost position is no reason to disturb somebody who watches.
+  if (isSignedIn) void savePosition(video.id, position_s * 1000).catch(() => undefined);
+  else if (video.duration_ms) saveLocalPosition(video.id, position_s * 1000, video.duration_ms);
+}

@@ -1,0 +1,145 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { explain } from '../../api/problem';
+  import { thumbnailUrl, type Playback, type Video } from '../../api/video';
+  import Notice from '../../components/feedback/Notice.svelte';
+  import type { PreparedPlayer } from './engine';
+  import { untilFirstFilesRequested } from './network/first-files';
+  import { PlayerState } from './player-state.svelte';
+
+  interface Props {
+    video: Video;
+    playback: Playback;
+    /** Without it, a video starts at its beginning, and a broadcast at its edge. */
+    start_s?: number;
+    /** Plays at once: without sound where browsers allow nothing else. */
+    autoplay?: boolean;
+    /** On other websites: the player fills the frame and links to the video's own page. */
+    embeddedFrom?: string | null;
+    /** For pages that follow or move the player. */
+    player?: PlayerState;
+    /** The beginning, if the page loaded it in advance. */
+    prepared?: Promise<PreparedPlayer | null> | null;
+    /** Null where the page has no theatre mode. */
+    inTheatre?: boolean | null;
+    onTheatre?(): void;
+    /** Shows the list of chapters. */
+    onChapters?: (() => void) | null;
+    /** Asks for new media addresses after the server stopped knowing the old ones. Returns false if there are none. */
+    onMissing(): Promise<boolean>;
+    /** Runs when the video has played to its end. */
+    onEnded?(): void;
+  }
+  const {
+    video,
+    playback,
+    start_s,
+    autoplay = false,
+    embeddedFrom = null,
+    player = new PlayerState(),
+    prepared = null,
+    inTheatre = null,
+    onTheatre = () => undefined,
+    onChapters = null,
+    onMissing,
+    onEnded,
+  }: Props = $props();
+
+  // Most of the page's weight is the player, so it loads while people see the poster.
+  const playerModule = untilFirstFilesRequested().then(() => import('./Player.svelte'));
+  let stage: HTMLElement | undefined = $state();
+
+  const WIDE = 16 / 9;
+  const ratio = $derived(video.width && video.height ? video.width / video.height : WIDE);
+  // The player shows the same picture, so the browser loads only one.
+  const posterUrl = () => (autoplay ? thumbnailUrl(playback) : playback.poster);
+  // Addresses change when they expire. The old picture stays.
+  const poster = untrack(posterUrl);
+  const picture = $derived(poster ?? posterUrl());
+
+  $effect(() => {
+    if (player.ended) untrack(() => onEnded?.());
+  });
+</script>
+
+<div class="stage" class:embedded={embeddedFrom} data-theme="dark" bind:this={stage}>
+  {#if picture}
+    <!-- Its colours continue beside a video that does not fill the player. -->
+    {#if Math.abs(ratio - WIDE) > 0.05}<img class="surround" src={picture} alt="" />{/if}
+    {#if !player.hasPicture}<img class="poster" src={picture} alt="" />{/if}
+  {/if}
+  {#await playerModule then { default: Player }}
+    {#if stage}
+      <Player {video} {playback} {stage} {start_s} {autoplay} {embeddedFrom} {player} {prepared} {inTheatre} {onTheatre} {onChapters} {onMissing} />
+    {/if}
+  {:catch error}
+    <div class="failed"><Notice error={explain(error)} /></div>
+  {/await}
+</div>
+
+<style>
+  /* Pages change the size with these properties. */
+  .stage {
+    position: relative;
+    width: 100%;
+    height: var(--player-height, auto);
+    max-height: var(--player-max-height, calc(100dvh - 11rem));
+    overflow: hidden;
+    border-radius: var(--player-radius, var(--radius-l));
+    background: #000;
+    color: var(--media-text);
+    aspect-ratio: var(--player-shape, 16 / 9);
+  }
+
+  .embedded {
+    height: 100%;
+    max-height: none;
+    border-radius: 0;
+    aspect-ratio: auto;
+  }
+
+  /* Full screen shows the whole page, so that it continues with the next video. `.room` is the placeholder until that has loaded. */
+  :global(:root:fullscreen) {
+    overflow: hidden;
+  }
+
+  :global(:root:fullscreen :is(.stage, .room)) {
+    position: fixed;
+    z-index: var(--layer-menu);
+    inset: 0;
+    width: 100% !important;
+    height: 100%;
+    max-height: none;
+    margin: 0 !important;
+    border-radius: 0;
+    background: #000;
+    animation: none !important;
+    aspect-ratio: auto;
+  }
+
+  /* In many browsers, `fixed` means fixed to the next container. */
+  :global(:root:fullscreen .sheet) {
+    container: none;
+  }
+
+  img {
+    position: absolute;
+    inset: 0;
+    width: 100%;
+    height: 100%;
+    object-fit: contain;
+  }
+
+  .surround {
+    filter: blur(40px) saturate(1.2) brightness(0.62);
+    object-fit: fill;
+    transform: scale(1.15);
+  }
+
+  .failed {
+    display: grid;
+    place-content: center;
+    height: 100%;
+    padding: var(--space-4);
+  }
+</style>

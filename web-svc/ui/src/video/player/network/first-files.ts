@@ -1,0 +1,110 @@
+/** Requests the manifest and the first segments while the player's code still loads. The browser's cache keeps the segments for it. */
+
+import type { Playback, Video } from '../../../api/video';
+import { chooseRung } from '../adaptation/choice';
+import { guessedRate_bps, usefulHere } from '../adaptation/clues';
+import { throughCache } from './media-cache';
+
+/** After this time, the player asks by itself. */
+const MANIFEST_MS = 10_000;
+/** After this time, the video may have changed. */
+const KEPT_MS = 30_000;
+
+let quality = '';
+const unwanted = new AbortController();
+const manifests = new Map<string, Promise<string | null>>();
+
+let requested: Promise<void> = Promise.resolve();
+
+/** The page and the player repeat or explain all requests that fail. */
+export function requestFirstFiles(loading: Promise<{ video: Video }>, startOf: (video: Video) => number): void {
+  if (!('MediaSource' in window || 'ManagedMediaSource' in window)) return;
+  // The beginning of a growing video would be out of date soon.
+  requested = loading
+    .then(({ video }) => (video.playback && video.state === 'ready' ? request(video.playback, startOf(video)) : undefined))
+    .catch(() => undefined);
+}
+
+/** Wait for it before the player's code runs. That keeps the page busy for so long that the segments can arrive meanwhile. */
+export function untilFirstFilesRequested(): Promise<void> {
+  return requested;
+}
+
+async function request({ dash, media_url }: Playback, start_s: number): Promise<void> {
+  const loading = loadManifest(dash).catch(() => null);
+  manifests.set(dash, loading);
+  setTimeout(() => manifests.delete(dash), KEPT_MS);
+  const text = await loading;
+  if (!text) return;
+  for (const file of firstFilesIn(new DOMParser().parseFromString(text, 'text/xml'), start_s)) {
+    fetch(throughCache(new URL(file, new URL(dash, location.href)).href, media_url), { signal: unwanted.signal })
+      .then((response) => response.arrayBuffer())
+      .catch(() => undefined);
+  }
+}
+
+async function loadManifest(dash: string): Promise<string | null> {
+  const early = window.earlyAnswers;
+  if (early && (await early.video)?.playback?.dash === dash) return early.manifest;
+  const response = await fetch(dash, { signal: AbortSignal.timeout(MANIFEST_MS) });
+  return response.ok ? response.text() : null;
+}
+
+/** The player has to begin with this rendition, unless it is empty. */
+export function firstQuality(): string {
+  return quality;
+}
+
+/** Call it when the player has the first segment, or does not want it any more. */
+export function forgetFirstFiles(): void {
+  quality = '';
+  unwanted.abort();
+}
+
+/** Returns the text of a requested manifest once. It is null if the request has failed. */
+export function takeManifest(address: string): Promise<string | null> | undefined {
+  const [dash = '', manifest] = [...manifests].find(([path]) => address.endsWith(path)) ?? [];
+  manifests.delete(dash);
+  return manifest;
+}
+
+function firstFilesIn(mpd: Document, start_s: number): string[] {
+  const [audio] = tracksOf(mpd, 'audio');
+  const rungs = tracksOf(mpd, 'video').map((track) => ({
+    track,
+    video_bps: numberOf(track, 'bandwidth'),
+    audio_bps: numberOf(audio, 'bandwidth'),
+    width: numberOf(track, 'width'),
+    height: numberOf(track, 'height'),
+  }));
+  rungs.sort((a, b) => a.video_bps - b.video_bps);
+  const video = chooseRung(usefulHere(rungs), undefined, { line_bps: guessedRate_bps(), speed: 1, buffered_s: 0, segment_s: 1 })?.track;
+  quality = video?.id ?? '';
+  const folder = mpd.querySelector('Period > BaseURL')?.textContent ?? '';
+  return [video, audio].flatMap((track) =>
+    track ? [segmentAt(track, start_s), 'init.mp4'].map((file) => `${folder}${track.id}/${file}`) : [],
+  );
+}
+
+/** Returns none if there are several codecs or languages, because the player chooses among them. */
+function tracksOf(mpd: Document, type: string): Element[] {
+  const [set, other] = mpd.querySelectorAll(`AdaptationSet[contentType=${type}]`);
+  return set && !other ? [...set.querySelectorAll('Representation')] : [];
+}
+
+function segmentAt(track: Element, time_s: number): string {
+  let ticks = time_s * numberOf(track.querySelector('SegmentTemplate'), 'timescale');
+  let number = 1;
+  for (const run of track.querySelectorAll('S')) {
+    const count = numberOf(run, 'r') + 1;
+    const passed = Math.min(count, Math.floor(ticks / numberOf(run, 'd')));
+    number += passed;
+    if (passed < count) break;
+    ticks -= count * numberOf(run, 'd');
+  }
+  return `seg-${String(number).padStart(5, '0')}.m4s`;
+}
+
+function numberOf(element: Element | null | undefined, attribute: string): number {
+  return Number(element?.getAttribute(attribute) ?? 0);
+}

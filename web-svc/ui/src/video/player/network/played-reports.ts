@@ -1,0 +1,122 @@
+/** Follows what a player really plays, and reports it to the server. Seeking and loading do not count. */
+
+import { request } from '../../../api/client';
+import { RequestFailed } from '../../../api/problem';
+import type { components } from '../../../api/schema';
+
+type PlayReport = components['schemas']['PlayReport'];
+export type OnAnswer = (answer: Response) => void;
+type Range = PlayReport['played'][number];
+
+interface Options {
+  onAnswer?: OnAnswer;
+  /** The server counts live viewers by their reports, also beyond the limit of its statistics. */
+  isLive?: boolean;
+}
+
+/** A view begins after this much playback, or after half of a shorter video. */
+const VIEW_MS = 3_000;
+/** The playback between two reports. */
+const REPORT_EVERY_MS = 20_000;
+/** The server's limit for one report. */
+const RANGES_MAX = 100;
+/** The position may be this much further than the clock explains. A larger step is a jump. */
+const STEP_SLACK_MS = 1_000;
+/** The server takes no further reports of this view. */
+const FINAL_STATUSES = [403, 422, 429];
+
+/** True after somebody has left the page. A hidden tab has not been left. */
+let hasLeft = false;
+const followLeaving = ({ type }: Event): void => void (hasLeft = type === 'pagehide');
+
+/** Reports to the address that `address` returns at that time. Call the answer when the player goes. */
+export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined, options: Options = {}): () => void {
+  const stop = new AbortController();
+  const { signal } = stop;
+  const reports = new Reports(address, options);
+  let last: { position_ms: number; at_ms: number } | null = null;
+
+  // During a seek, the position is already its target, from which the next range begins.
+  const mark = (): void => {
+    last = media.readyState > 0 ? { position_ms: Math.round(media.currentTime * 1000), at_ms: performance.now() } : null;
+  };
+  const step = (): void => {
+    const before = last;
+    mark();
+    if (!before || !last || media.seeking) return;
+    const step_ms = last.position_ms - before.position_ms;
+    const step_ms_max = (last.at_ms - before.at_ms) * Math.max(1, media.playbackRate) + STEP_SLACK_MS;
+    if (step_ms <= 0 || step_ms > step_ms_max) return;
+    reports.add({ start_ms: before.position_ms, end_ms: last.position_ms }, media.duration * 1000);
+  };
+  const send = (): void => {
+    step();
+    void reports.send();
+  };
+
+  mark();
+  media.addEventListener('timeupdate', step, { signal });
+  for (const name of ['loadedmetadata', 'seeking', 'emptied']) media.addEventListener(name, mark, { signal });
+  media.addEventListener('pause', send, { signal });
+  document.addEventListener('visibilitychange', () => document.hidden && send(), { signal });
+  addEventListener('pagehide', send, { signal });
+  // This listener exists once, and outlives the player, like the last report.
+  for (const name of ['pagehide', 'pageshow']) addEventListener(name, followLeaving);
+  return () => {
+    stop.abort();
+    send();
+  };
+}
+
+/** The reports of one view. */
+class Reports {
+  readonly #address: () => string | null | undefined;
+  readonly #options: Options;
+  #ranges: Range[] = [];
+  #state: 'too-short' | 'new' | 'begun' | 'refused' = 'too-short';
+  /** The playback since the last attempt to send. */
+  #played_ms = 0;
+
+  constructor(address: () => string | null | undefined, options: Options) {
+    this.#address = address;
+    this.#options = options;
+  }
+
+  add(range: Range, duration_ms: number): void {
+    const previous = this.#ranges.at(-1);
+    if (previous?.end_ms === range.start_ms) previous.end_ms = range.end_ms;
+    else if (this.#ranges.length < RANGES_MAX) this.#ranges.push(range);
+    this.#played_ms += range.end_ms - range.start_ms;
+    const beginsView = this.#state === 'too-short' && this.#played_ms >= Math.min(VIEW_MS, duration_ms / 2 || VIEW_MS);
+    if (beginsView) this.#state = 'new';
+    if (beginsView || this.#played_ms >= REPORT_EVERY_MS) void this.send();
+  }
+
+  async send(): Promise<void> {
+    const address = this.#address();
+    if (!address || this.#ranges.length === 0 || this.#state === 'too-short' || this.#state === 'refused') return;
+    const report: PlayReport = { begins_view: this.#state === 'new', played: this.#ranges };
+    [this.#ranges, this.#state, this.#played_ms] = [[], 'begun', 0];
+    try {
+      // The browser finishes the request when somebody leaves the page.
+      const answer = await request(address, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(report),
+        keepalive: true,
+      });
+      this.#options.onAnswer?.(answer);
+    } catch (error) {
+      this.#retryLater(report, error instanceof RequestFailed ? error.problem.status : 0);
+    }
+  }
+
+  #retryLater({ begins_view, played }: PlayReport, status: number): void {
+    if (status === 429 && this.#options.isLive) return;
+    if (FINAL_STATUSES.includes(status)) this.#state = 'refused';
+    // The page gets no answer after somebody has left it, although the report arrives.
+    if (this.#state === 'refused' || (status === 0 && hasLeft)) return;
+    this.#ranges = [...played, ...this.#ranges].slice(0, RANGES_MAX);
+    if (begins_view) this.#state = 'new';
+  }
+}

@@ -1,0 +1,112 @@
+<script lang="ts">
+  import { Info, MapPin } from 'lucide';
+  import { changeVideo } from '../../api/client';
+  import { chooseSound } from '../../api/library/editing';
+  import { isMendedSound, noticesOf, pendingEdit, type Video } from '../../api/video';
+  import StopReason from './StopReason.svelte';
+  import Icon from '../../components/Icon.svelte';
+  import Notice from '../../components/feedback/Notice.svelte';
+  import { Attempt } from '../../api/attempt.svelte';
+  import { tell } from '../../lib/tell';
+  import { m } from '../../paraglide/messages';
+
+  interface Props {
+    video: Video;
+    onChange?: (video: Video) => void;
+  }
+  const { video, onChange }: Props = $props();
+
+  const TEXTS: Record<string, (() => string) | undefined> = {
+    location: m.watch_notice_location,
+    'picture-subtitles': m.watch_notice_picture_subtitles,
+    'unreadable-subtitles': m.watch_notice_unreadable_subtitles,
+    'broadcast-captions': m.watch_notice_broadcast_captions,
+    spherical: m.watch_notice_spherical,
+    'video-track-left-out': m.watch_notice_video_track_left_out,
+    'audio-track-left-out': m.watch_notice_audio_track_left_out,
+    'high-frame-rate': m.watch_notice_high_frame_rate,
+    'sound-raised': m.watch_notice_sound_raised,
+    'sound-centred': m.watch_notice_sound_centred,
+    'sound-track-changed': m.watch_notice_sound_track_changed,
+    'sound-as-recorded': m.watch_notice_sound_as_recorded,
+    'sound-pending': m.watch_notice_sound_pending,
+    recovered: m.watch_notice_recovered,
+    waiting: m.watch_notice_waiting,
+    'failed-edit': m.watch_notice_failed_edit,
+  };
+
+  const attempt = new Attempt();
+  let allowsDownload = $derived(video.allow_download);
+  let latest = $derived(video);
+  // Only the original has the location. The page has one text for all notices of a kind.
+  const notices = $derived(
+    new Map(
+      noticesOf(latest)
+        .filter(({ kind }) => kind !== 'location' || allowsDownload)
+        .map(({ kind, message }) => [kind, message]),
+    ),
+  );
+
+  /** One button undoes all mending. */
+  const lastMended = $derived([...notices.keys()].findLast(isMendedSound));
+
+  async function changeSound(): Promise<void> {
+    latest = await chooseSound(video.id, lastMended === undefined);
+    onChange?.(latest);
+  }
+
+  async function turnDownloadsOff(): Promise<void> {
+    const changed = await changeVideo(video.id, { allow_download: false }, null);
+    allowsDownload = false;
+    tell(m.watch_told_downloads_off());
+    onChange?.(changed.video);
+  }
+
+  async function release(): Promise<void> {
+    const changed = await changeVideo(video.id, { released: true }, null);
+    tell(m.watch_told_shown());
+    onChange?.(changed.video);
+  }
+</script>
+
+{#if notices.size > 0}
+  <ul aria-label={m.watch_notices()}>
+    {#each notices as [kind, message] (kind)}
+      <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'stopped'].includes(kind) }]}>
+        <Icon icon={kind === 'location' ? MapPin : Info} />
+        <div>
+          {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.() ?? message}{/if}
+        </div>
+        {#if kind === 'location'}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
+            {m.watch_downloads_off()}
+          </button>
+        {:else if (kind === lastMended || kind === 'sound-as-recorded') && pendingEdit(video) !== 'file'}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(changeSound)}>
+            {kind === lastMended ? m.watch_sound_undo() : m.watch_sound_mend()}
+          </button>
+        {:else if kind === 'recovered' && pendingEdit(video)}
+          <div>{m.collections_release_later()}</div>
+        {:else if kind === 'recovered'}
+          <button class="button primary" type="button" disabled={attempt.busy} onclick={() => void attempt.run(release)}>
+            {m.collections_release()}
+          </button>
+        {/if}
+      </li>
+    {/each}
+  </ul>
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: var(--space-2);
+    margin: var(--space-3) 0;
+    padding: 0;
+  }
+
+  li {
+    align-items: center;
+  }
+</style>
