@@ -10,3 +10,6 @@ scripts/lint.sh
 scripts/one-build.sh
 say "Types of the page"
 npm --prefix web-svc/ui run check
+# The type check has generated the messages and the API's types, so every import can be resolved.
+say "Layers of the page"
+scripts/lint.sh layers

@@ -2,6 +2,7 @@
 # Checks all shell, Python, JavaScript, TypeScript, Svelte, CSS and HTML files that scripts/linters/ignored.txt does not list:
 #   lint.sh         runs the linters and mypy, and checks the format
 #   lint.sh format  formats the files
+#   lint.sh layers  checks the direction of the imports in all files of the page, including the listed ones
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 readonly LINTERS=scripts/linters
@@ -63,6 +64,11 @@ check() {
   run typed_python mypy --strict --scripts-are-modules --cache-dir .run/mypy --no-error-summary
 }
 
+layers() {
+  eslint --config "$LINTERS/page-layers.config.js" --no-inline-config --max-warnings 0 \
+    --ignore-pattern web-svc/ui/src/paraglide --ignore-pattern '**/.*' web-svc/ui/src
+}
+
 scripts/install.sh check
 if [ "$LINTERS/package-lock.json" -nt "$LINTERS/node_modules/.package-lock.json" ]; then
   npm --prefix "$LINTERS" ci
@@ -73,6 +79,7 @@ find_files
 case "${1:-check}" in
   check) check ;;
   format) format ;;
-  *) fail "usage: lint.sh [format]" ;;
+  layers) layers ;;
+  *) fail "usage: lint.sh [format|layers]" ;;
 esac
 [ ${#failed[@]} -eq 0 ] || fail "these checks failed: ${failed[*]}. 'make fmt' corrects the format; the rest needs your changes"
