@@ -12,9 +12,9 @@ use triton_media::{Pipeline, slides::Tesseract};
 use triton_metadata::{
     journal::{Fenced, Journal, Term},
     membership::Membership,
-    records::VideoRecord,
     store::{Store, StoreError, caption_index::CaptionIndex},
 };
+use triton_records::VideoRecord;
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{

@@ -7,10 +7,10 @@ use serde_json::json;
 use triton_api::{Generation, UserId, VideoId, clock};
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{Event, JobRecord, Line, VideoRecord},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{Event, JobRecord, Line, RecordKey, VideoRecord};
 
 use crate::{
     case_outcome::{Finding, Outcome},

@@ -19,10 +19,7 @@ use triton_api::{
     client::{Caller, WebClient},
     metadata::{ImportQuery, MetadataHeader, Writer},
 };
-use triton_metadata::{
-    journal::RecordKey,
-    records::{CaptionRecord, VideoRecord},
-};
+use triton_records::{CaptionRecord, RecordKey, VideoRecord};
 use triton_ring::{Ring, RingLimits};
 
 /// The number of videos that are written at the same time.

@@ -26,10 +26,11 @@ use triton_http::{
     signature::SignatureCheck,
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey},
+    journal::{Change, Expect, Journal, JournalError},
     membership::Membership,
     store::{Store, StoreError},
 };
+use triton_records::RecordKey;
 
 use crate::{
     Identity,

@@ -14,7 +14,8 @@ use triton_api::{
         site,
     },
 };
-use triton_metadata::journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey};
+use triton_metadata::journal::{CHANGE_OPS_MAX, Change, Expect, JournalError};
+use triton_records::RecordKey;
 use uuid::Uuid;
 
 use crate::{Accounts, Identity};

@@ -64,10 +64,8 @@ mod tests {
     use jiff::SignedDuration;
     use serde_json::json;
     use triton_api::{TokenId, UserId};
-    use triton_metadata::{
-        journal::{RecordKey, SqliteJournal},
-        store::Durability,
-    };
+    use triton_metadata::{journal::SqliteJournal, store::Durability};
+    use triton_records::RecordKey;
 
     use super::*;
 

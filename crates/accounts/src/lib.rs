@@ -43,4 +43,4 @@ pub use permission::{
 };
 pub use routes::{document_security, routes};
 pub use second_factor::demanded_roles;
-pub use triton_metadata::audience::Action;
+pub use triton_records::audience::Action;

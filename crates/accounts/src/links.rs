@@ -10,10 +10,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, LinkRecord, VideoRecord},
+    journal::{Change, Expect, decide},
     store::{LoanScope, StoreError, Stored},
 };
+use triton_records::{CollectionRecord, LinkRecord, RecordKey, VideoRecord};
 
 use crate::{
     Accounts, Action, Identity, Person, may, may_collection, may_manage_stream,

@@ -8,10 +8,10 @@
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, NoticeEntry, VideoRecord},
+    journal::{Change, Expect, decide},
     store::{AlikeLoans, LoanScope, StoreError, Stored},
 };
+use triton_records::{CollectionRecord, NoticeEntry, RecordKey, VideoRecord};
 
 use crate::{Accounts, Identity, may_lend};
 

@@ -1,6 +1,6 @@
 //! Decides what an identity may do with a video or a collection.
 //!
-//! [`triton_metadata::audience`] lists who is admitted, and `callers` tells if an admission means the caller. Link previews,
+//! [`triton_records::audience`] lists who is admitted, and `callers` tells if an admission means the caller. Link previews,
 //! `oEmbed` and feeds ask about a visitor without an account. The property tests in `same_rule` compare the decisions with the SQL
 //! of lists, the media and the names of an audience. `model` tries sequences of changes.
 
@@ -23,10 +23,10 @@ use triton_api::{
         video::Visibility,
     },
 };
-use triton_metadata::{
+use triton_metadata::store::{Learning, ListViewer};
+use triton_records::{
+    CollectionRecord, People, StreamRecord, VideoRecord, Within,
     audience::{self, Action, Admission, Memberships, Principal, Via},
-    records::{CollectionRecord, People, StreamRecord, VideoRecord, Within},
-    store::{Learning, ListViewer},
 };
 
 use self::callers::permits;
@@ -198,7 +198,7 @@ mod tests {
     use std::sync::Arc;
 
     use serde_json::json;
-    use triton_metadata::journal::RecordKey;
+    use triton_records::RecordKey;
 
     use super::*;
     use crate::Person;

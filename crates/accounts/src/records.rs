@@ -13,7 +13,7 @@ use triton_api::{
         mail::MailNotices,
     },
 };
-use triton_metadata::records::Enrolment;
+use triton_records::Enrolment;
 
 pub(crate) use self::credentials::SessionKind;
 pub use self::credentials::{InvitationRecord, SessionRecord, TokenRecord};

@@ -9,10 +9,10 @@ use triton_api::{
     rest::{cluster::BucketUsage, layout::LayoutRecord},
 };
 use triton_metadata::{
-    journal::{self, Change, Expect, Journal, JournalError, RecordKey},
-    records::{TrackSummary, VideoRecord},
+    journal::{self, Change, Expect, Journal, JournalError},
     store::{Changed, Snapshot, Store, StoreError, Stored, wait_for_change},
 };
+use triton_records::{RecordKey, TrackSummary, VideoRecord};
 
 use super::{
     error::ClusterError,

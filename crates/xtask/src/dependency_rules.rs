@@ -5,7 +5,7 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate, without the prefix `triton-`, and the crates that it may use outside of its tests.
-const ALLOWED: [(&str, &[&str]); 22] = [
+const ALLOWED: [(&str, &[&str]); 23] = [
     ("api", &[]),
     ("version", &[]),
     ("shared-features", &[]),
@@ -20,16 +20,30 @@ const ALLOWED: [(&str, &[&str]); 22] = [
     ("admin-cli", &["api", "s3", "version"]),
     ("ring", &["api", "http", "placement", "s3"]),
     ("storage-svc", &["api", "http", "placement", "version"]),
-    ("metadata", &["api", "http", "media"]),
-    ("accounts", &["api", "http", "metadata"]),
-    ("cluster", &["api", "http", "placement", "ring", "s3", "metadata"]),
+    ("records", &["api", "media"]),
+    ("metadata", &["api", "http", "media", "records"]),
+    ("accounts", &["api", "http", "records", "metadata"]),
+    ("cluster", &["api", "http", "placement", "ring", "s3", "records", "metadata"]),
     (
         "web-svc",
-        &["api", "http", "media", "ring", "rtmp", "s3", "storage-svc", "metadata", "accounts", "cluster", "version"],
+        &[
+            "api",
+            "http",
+            "media",
+            "ring",
+            "rtmp",
+            "s3",
+            "storage-svc",
+            "records",
+            "metadata",
+            "accounts",
+            "cluster",
+            "version",
+        ],
     ),
     ("testkit", &["api", "placement"]),
     ("faults", &["api", "http", "placement", "ring", "testkit"]),
-    ("bench", &["api", "placement", "media", "ring", "s3", "storage-svc", "metadata", "testkit"]),
+    ("bench", &["api", "placement", "media", "ring", "s3", "storage-svc", "records", "metadata", "testkit"]),
     ("xtask", &["admin-cli", "http", "storage-svc", "web-svc"]),
 ];
 

@@ -10,10 +10,8 @@ use triton_cluster::{
     in_s3::{StorageRecord, ownership},
 };
 use triton_http::monitoring::telemetry;
-use triton_metadata::{
-    journal::RecordKey,
-    store::{Store, Stored, wait_for_change},
-};
+use triton_metadata::store::{Store, Stored, wait_for_change};
+use triton_records::RecordKey;
 use triton_ring::{Ring, RingLimits, bucket::Bucket};
 use triton_s3::S3Address;
 use uuid::Uuid;

@@ -4,10 +4,10 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 use triton_api::{Generation, VideoId, rest::video::VideoState};
 use triton_metadata::{
-    journal::{Change, Expect, Journal, RecordKey, SqliteJournal},
-    records::{TrashRecord, VideoRecord},
+    journal::{Change, Expect, Journal, SqliteJournal},
     store::{Durability, Store, VideoListing},
 };
+use triton_records::{RecordKey, TrashRecord, VideoRecord};
 
 const FIRST: Generation = Generation::new(1);
 

@@ -29,7 +29,7 @@ async fn addresses_are_checked_at_the_creation_and_at_each_delivery() {
     }
 
     let strict = TestApp::start(&[]).await;
-    let key = triton_metadata::journal::RecordKey::webhooks();
+    let key = triton_records::RecordKey::webhooks();
     strict.put_record(key.clone(), web.running().store().get(&key).await.unwrap().unwrap().value).await;
     let admin = Caller::anonymous(&strict.origin);
     for (new, webhook) in all.into_iter().zip(&webhooks) {

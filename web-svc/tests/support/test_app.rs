@@ -14,7 +14,8 @@ use triton_http::{
     monitoring::{metrics, telemetry},
     test_clock,
 };
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 use triton_testkit::Site;
 use web_svc::{
     config::Config,

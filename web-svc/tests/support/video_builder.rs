@@ -10,7 +10,8 @@ use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use triton_api::{BlobHash, Epoch, VideoId, clock};
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 use triton_testkit::clips;
 
 use super::{callers::Caller, test_app::TestApp};

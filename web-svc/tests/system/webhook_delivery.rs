@@ -5,7 +5,8 @@ use std::{collections::BTreeSet, fs, path::Path, time::Duration};
 use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::{clock, rest::webhook::EVENT_TYPES};
-use triton_metadata::{records::OutboxRecord, store::catalog_copies::CatalogCopies};
+use triton_metadata::store::catalog_copies::CatalogCopies;
+use triton_records::OutboxRecord;
 use triton_testkit::{Program, WebService, clips, eventually, rtmp_argument};
 
 use super::{pipeline::retried_captions::failing_ffmpeg, several_services::installation::Installation};

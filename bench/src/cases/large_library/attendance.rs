@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use reqwest::{Client, Response};
 use serde_json::{Value, json};
 use triton_api::{CollectionId, UserId, VideoId, rest::statistics::AttendancePage};
-use triton_metadata::{journal::RecordKey, records::CollectionRecord};
+use triton_records::{CollectionRecord, RecordKey};
 use triton_testkit::WebService;
 
 use super::{NO_ENCODING, sign_up, video, write_records};

@@ -6,10 +6,7 @@ use anyhow::{Context as _, ensure};
 use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, CommentId, UserId, VideoId, rest::comment::CommentPage};
-use triton_metadata::{
-    journal::RecordKey,
-    records::{CommentRecord, DiscussionId},
-};
+use triton_records::{CommentRecord, DiscussionId, RecordKey};
 use triton_testkit::WebService;
 
 use super::{NO_ENCODING, sign_up, stored_bytes, video, write_records};

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, rest::video::Visibility};
-use triton_metadata::{journal::RecordKey, records::CollectionRecord};
+use triton_records::{CollectionRecord, RecordKey};
 use triton_testkit::WebService;
 
 use super::{

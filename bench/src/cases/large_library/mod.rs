@@ -18,10 +18,10 @@ use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_metadata::{
-    journal::{Change, Etcd as EtcdMember, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::CollectionRecord,
+    journal::{Change, Etcd as EtcdMember, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{CollectionRecord, RecordKey};
 use triton_testkit::{Etcd, WebService, clips};
 
 use super::{search_speed::percentiles, transcode::run};
@@ -29,8 +29,7 @@ use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
     library::speech,
-    process_usage::cpu_time,
-    process_usage::{peak_resident_bytes, resident_bytes},
+    process_usage::{cpu_time, peak_resident_bytes, resident_bytes},
     spread::Spread,
 };
 

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use reqwest::{Client, Method};
 use serde_json::{Value, json};
 use triton_api::{BlobHash, CollectionId, PlatformId, UserId, VideoId};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::WebService;
 
 use super::{NO_ENCODING, PASSWORD, post, sign_up, stored_bytes, write_records};

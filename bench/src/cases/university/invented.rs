@@ -5,10 +5,8 @@ use rand::{Rng as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::{Value, json};
 use triton_api::{BlobHash, Generation, UserId, VideoId};
 use triton_media::{Grid, Plan};
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{Deflated, HistoryRecord, PositionRecord, RenditionsRecord, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{Deflated, HistoryRecord, PositionRecord, RecordKey, RenditionsRecord, VideoRecord};
 
 use crate::library::speech;
 

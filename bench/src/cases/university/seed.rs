@@ -9,9 +9,10 @@ use rand::{SeedableRng as _, rngs::StdRng};
 use serde_json::json;
 use triton_api::{UserId, VideoId};
 use triton_metadata::{
-    journal::{Change, Etcd, Expect, Journal as _, RecordKey},
+    journal::{Change, Etcd, Expect, Journal as _},
     store::{Durability, Store},
 };
+use triton_records::RecordKey;
 
 use super::invented::{self, Recording};
 

@@ -9,10 +9,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, StreamRecord, VideoRecord},
+    journal::{Change, Expect, decide},
     store::{PeopleSet, Stored},
 };
+use triton_records::{CollectionRecord, RecordKey, StreamRecord, VideoRecord};
 
 use crate::{
     Accounts,

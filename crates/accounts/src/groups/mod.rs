@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use triton_api::{ProblemType, clock, rest::account::Group};
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 
 use crate::{
     Accounts, AuditDetail, Identity, NotedChange,

@@ -16,10 +16,8 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, signature::checked_body, site::is_from_other_site};
-use triton_metadata::{
-    journal::RecordKey,
-    store::{StoreError, Stored, wait_for_change},
-};
+use triton_metadata::store::{StoreError, Stored, wait_for_change};
+use triton_records::RecordKey;
 
 use super::open_mode::is_loopback;
 use crate::{

@@ -18,7 +18,8 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Path};
-use triton_metadata::{audience::Memberships, journal::RecordKey, store::Learning};
+use triton_metadata::store::Learning;
+use triton_records::{RecordKey, audience::Memberships};
 
 use crate::records::UserRecord;
 

@@ -6,9 +6,10 @@ use http::{HeaderMap, HeaderValue, header};
 use triton_api::{ProblemType, UnknownFields, UserId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use super::credentials::COOKIE;
 use crate::{

@@ -15,7 +15,8 @@ use triton_http::{
     ApiError,
     signature::{SignatureCheck, is_without_body},
 };
-use triton_metadata::journal::{Change, Expect, JournalError, RecordKey};
+use triton_metadata::journal::{Change, Expect, JournalError};
+use triton_records::RecordKey;
 
 use crate::Accounts;
 

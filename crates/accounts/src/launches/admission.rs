@@ -10,10 +10,8 @@ use triton_api::{
     CollectionId, UserId,
     rest::{account::Role, lti::LAUNCH_TOKEN_PREFIX, video::TITLE_CHARS_MAX},
 };
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, CourseRecord, Enrolment, Title},
-};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::{CollectionRecord, CourseRecord, Enrolment, RecordKey, Title};
 
 use super::{Launch, LaunchMessage, LaunchState, PlatformIdentity, Refusal, message::is_name, sessions};
 use crate::{

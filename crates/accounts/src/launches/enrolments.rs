@@ -13,10 +13,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, Enrolment, VideoRecord},
+    journal::{Change, Expect, decide},
     store::{LoanScope, Stored},
 };
+use triton_records::{CollectionRecord, Enrolment, RecordKey, VideoRecord};
 
 use super::{PlatformIdentity, message::is_instructor};
 use crate::{

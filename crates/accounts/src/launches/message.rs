@@ -2,7 +2,7 @@
 
 use openidconnect::ClaimsVerificationError as Invalid;
 use serde_json::Value;
-use triton_metadata::records::CourseId;
+use triton_records::CourseId;
 
 use super::{EditorRequest, Grading, Launch, PlatformRecord, Refusal, platform::is_foreign_id, quoted};
 use crate::single_sign_on::id_token;

@@ -10,10 +10,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    store::{StoreError, Stored},
-};
+use triton_metadata::store::{StoreError, Stored};
+use triton_records::RecordKey;
 
 use super::quoted;
 use crate::{Accounts, identity::open_mode::is_loopback, people::names::checked_name};

@@ -6,7 +6,8 @@ use triton_api::{
     rest::account::{Role, Scope},
 };
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::RecordKey;
 
 use crate::{
     Accounts, Identity, Person,

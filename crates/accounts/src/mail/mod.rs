@@ -15,7 +15,8 @@ use triton_api::{
     rest::{feature::Feature, mail::is_address},
 };
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, records::OutboxRecord, store::NoticeWindow};
+use triton_metadata::store::NoticeWindow;
+use triton_records::{OutboxRecord, RecordKey};
 
 pub use self::signed_links::Purpose;
 use crate::{

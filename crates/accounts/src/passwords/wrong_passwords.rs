@@ -5,9 +5,10 @@ use serde::{Deserialize, Serialize};
 use triton_api::{clock, rest::account::folded_name};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use super::login_limits::{Guesser, MEMORY, WRONG_MAX, too_many};
 use crate::Accounts;

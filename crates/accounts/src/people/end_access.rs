@@ -4,9 +4,10 @@ use serde::de::IgnoredAny;
 use triton_api::UserId;
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use crate::Accounts;
 

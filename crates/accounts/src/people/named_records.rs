@@ -4,9 +4,10 @@ use serde_json::Value;
 use triton_api::{RecordKind, UserId, personal_data::Extract};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use crate::Accounts;
 

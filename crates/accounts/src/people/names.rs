@@ -8,7 +8,7 @@ use triton_api::{
     rest::account::{GROUP_CHARS_MAX, GROUPS_MAX, NAME_CHARS_MAX, folded_name},
 };
 use triton_http::ApiError;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 
 /// The audit log has these names for callers without an account.
 const RESERVED: [&str; 2] = ["local", "cluster secret"];

@@ -10,9 +10,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use crate::{Accounts, AuditDetail, Identity, people::users, records::UserRecord};
 

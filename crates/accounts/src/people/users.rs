@@ -11,10 +11,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::PositionRecord,
+    journal::{Change, Expect, JournalError, decide},
     store::{PeopleListing, StoreError, Stored},
 };
+use triton_records::{PositionRecord, RecordKey};
 
 use super::{
     end_access::{end_sessions, with_end_of_sessions},

@@ -2,9 +2,9 @@
 
 use jiff::Timestamp;
 use triton_api::{UserId, rest::video::Visibility};
-use triton_metadata::{
+use triton_records::{
+    CollectionRecord, People, VideoRecord, Within,
     audience::{self, Admission, Principal, Via},
-    records::{CollectionRecord, People, VideoRecord, Within},
 };
 
 use super::reaches_further;

@@ -5,7 +5,7 @@
 
 use jiff::Timestamp;
 use triton_api::rest::account::{Role, Scope};
-use triton_metadata::audience::{Action, Admission, Principal, Via};
+use triton_records::audience::{Action, Admission, Principal, Via};
 
 use crate::{Identity, Person};
 

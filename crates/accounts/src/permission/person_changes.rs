@@ -1,8 +1,8 @@
-//! Compares a person before and after a change, as [`triton_metadata::audience`] does for videos and collections.
+//! Compares a person before and after a change, as [`triton_records::audience`] does for videos and collections.
 
 use jiff::Timestamp;
 use triton_api::clock;
-use triton_metadata::audience::{Memberships, Principal};
+use triton_records::audience::{Memberships, Principal};
 
 use crate::records::UserRecord;
 

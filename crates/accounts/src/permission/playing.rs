@@ -2,11 +2,8 @@
 
 use jiff::Timestamp;
 use triton_api::{CollectionId, rest::feature::Feature};
-use triton_metadata::{
-    audience::Action,
-    records::{VideoCollections, VideoRecord, Within},
-    store::{MediaState, Publication},
-};
+use triton_metadata::store::{MediaState, Publication};
+use triton_records::{VideoCollections, VideoRecord, Within, audience::Action};
 
 use super::{may, may_borrowed, watching_ends_at};
 use crate::{

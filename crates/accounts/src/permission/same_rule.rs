@@ -12,10 +12,12 @@ use triton_api::{
     },
 };
 use triton_metadata::{
-    audience::{FormerAudience, Principal},
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CollectionRecord, CourseId, Enrolment, EntriesRecord, HandIn, LoanRecord, People, VideoRecord, Within},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{CollectionListing, Durability, EntryListing, Learning, ListViewer, MediaAudience, Store, VideoListing},
+};
+use triton_records::{
+    CollectionRecord, CourseId, Enrolment, EntriesRecord, HandIn, LoanRecord, People, RecordKey, VideoRecord, Within,
+    audience::{FormerAudience, Principal},
 };
 
 use super::{Action, is_in_charge_of, is_visible, list_viewer, may, may_collection, may_download, watching_ends_at};

@@ -7,7 +7,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Query},
 };
-use triton_metadata::{journal::RecordKey, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::RecordKey;
 
 use crate::{
     Accounts,

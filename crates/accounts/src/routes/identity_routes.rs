@@ -9,7 +9,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path},
 };
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 
 use crate::{
     Accounts, AuditDetail,

@@ -24,9 +24,10 @@ use triton_http::{
     request::extract::{Json, Path, Query},
 };
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
+    journal::{Change, Expect, JournalError},
     store::Stored,
 };
+use triton_records::RecordKey;
 use utoipa::IntoParams;
 
 use super::session_routes::signed_in;

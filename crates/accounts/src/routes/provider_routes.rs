@@ -2,33 +2,18 @@
 
 use std::time::Duration;
 
-use axum::{
-    extract::State,
-    response::{IntoResponse, Redirect, Response},
-};
+use axum::{extract::State, response::{IntoResponse, Redirect, Response}};
 use http::{HeaderMap, HeaderValue, header};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use tokio::time::timeout;
-use triton_api::{
-    ProblemType,
-    rest::account::{NewUser, Role, UserPatch, route},
-};
+use triton_api::{ProblemType, rest::account::{NewUser, Role, UserPatch, route}};
 use triton_http::{ApiError, error_chain, request::extract::Query};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use utoipa::IntoParams;
 
+use crate::{Accounts, identity::credentials::COOKIE, people::{names::{usable_groups, usable_name}, users::{self, NewIdentity}}, records::{InvitationRecord, NameRecord, SessionKind, UserRecord}, single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path}};
 use super::invitation_routes;
-use crate::{
-    Accounts,
-    identity::credentials::COOKIE,
-    people::{
-        names::{usable_groups, usable_name},
-        users::{self, NewIdentity},
-    },
-    records::{InvitationRecord, NameRecord, SessionKind, UserRecord},
-    single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path},
-};
 
 /// The time that people have at the identity provider, in seconds.
 const COOKIE_SECONDS: i64 = 10 * 60;
@@ -169,7 +154,7 @@ pub(super) async fn sign_out_address(accounts: &Accounts) -> Option<HeaderValue>
 /// The address of the sign-in page, which shows the problem. Another attempt uses the same invitation and continues at
 /// `next`.
 ///
-/// The page has a text for each problem (`PROVIDER_PROBLEMS` in `web-svc/ui/src/lib/route.ts`). It shows no text from
+/// The page has a text for each problem (`PROVIDER_PROBLEMS` in `web-svc/ui/src/lib/routing/route.ts`). It shows no text from
 /// its address, because everybody can send people a link to it.
 fn login_page(problem: &str, next: &str, invitation: Option<&str>) -> String {
     let parameter = |name: &str, value: Option<&str>| match value {

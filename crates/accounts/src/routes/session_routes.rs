@@ -17,9 +17,10 @@ use triton_http::{
     request::extract::{Json, Path},
 };
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use super::provider_routes;
 use crate::{

@@ -10,7 +10,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path},
 };
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use crate::{Accounts, identity::SignedIn, people::names::checked_name, records::TokenRecord, secrets};
 

@@ -16,9 +16,10 @@ use serde_json::Value;
 use triton_api::{ProblemType, RecordKind, UserId, clock, rest::account::Role};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::{StoreError, Stored},
 };
+use triton_records::RecordKey;
 
 use self::record::Attempt;
 pub use self::record::SecondFactorRecord;

@@ -7,7 +7,8 @@ use std::{collections::HashSet, pin::Pin, sync::Arc};
 
 use triton_api::ProblemType;
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, Journal, JournalError, RecordKey, Revision};
+use triton_metadata::journal::{Change, Expect, Journal, JournalError, Revision};
+use triton_records::RecordKey;
 
 use super::Step;
 use crate::{Accounts, people::names::group_look};

@@ -20,9 +20,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::{StoreError, Stored},
 };
+use triton_records::RecordKey;
 
 use crate::{
     Accounts, Identity, NotedChange,

@@ -11,7 +11,7 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 
 use super::{
     Step, YearRecord,

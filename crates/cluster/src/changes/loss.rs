@@ -12,8 +12,8 @@ use triton_api::{
         rebalance::{LossQuery, LostBlob},
     },
 };
-use triton_metadata::records::VideoRecord;
 use triton_placement::partition_of;
+use triton_records::VideoRecord;
 
 use super::staged::{StagedLayout, StagedNode};
 use crate::{

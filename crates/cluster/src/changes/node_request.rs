@@ -8,8 +8,9 @@ use triton_api::{
         rebalance::RebalancePlan,
     },
 };
-use triton_metadata::journal::{Change, RecordKey};
+use triton_metadata::journal::Change;
 use triton_placement::PlacementError;
+use triton_records::RecordKey;
 
 use super::staged::{StagedLayout, StagedNode, WEIGHT_DEFAULT, ZONE_DEFAULT, check_weight, check_zone};
 use crate::{

@@ -15,9 +15,10 @@ use thiserror::Error;
 use tokio::time::{Instant, sleep};
 use triton_api::NodeId;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
+    journal::{Change, Expect, Journal, JournalError, Revision},
     store::{Store, StoreError, Stored},
 };
+use triton_records::RecordKey;
 use triton_ring::bucket::{Bucket, BucketError, Folder};
 use triton_s3::STORAGE_MARKER;
 use uuid::Uuid;

@@ -5,10 +5,8 @@ use triton_api::{
     Epoch, UnknownFields,
     rest::layout::{Layout, LayoutRecord},
 };
-use triton_metadata::{
-    journal::RecordKey,
-    store::{Store, StoreError, Stored},
-};
+use triton_metadata::store::{Store, StoreError, Stored};
+use triton_records::RecordKey;
 use uuid::Uuid;
 
 /// The record `cluster/layout`. With one key for both kinds of storage, one commit changes the kind. And a release

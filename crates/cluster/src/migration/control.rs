@@ -9,7 +9,8 @@ use triton_api::{
     },
 };
 use triton_http::MigrationStep;
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use super::{MigrationPhase, MigrationRecord, transitions};
 use crate::{

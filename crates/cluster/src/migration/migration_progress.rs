@@ -9,9 +9,10 @@ use std::{
 use triton_api::{NodeId, PartitionId};
 use triton_http::MigrationStep;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use super::{
     ERRORS_MAX, MigrationRecord,

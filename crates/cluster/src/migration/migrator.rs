@@ -8,7 +8,8 @@ use jiff::Timestamp;
 use tokio_util::sync::CancellationToken;
 use triton_api::{NodeId, rest::layout::LayoutRecord};
 use triton_http::{MigrationStep, background::BackgroundWork};
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use super::{
     FinishedMigration, MigrationPhase, MigrationRecord,

@@ -10,7 +10,8 @@ use triton_api::{
         storage::NodeInfo,
     },
 };
-use triton_metadata::journal::{Change, RecordKey};
+use triton_metadata::journal::Change;
+use triton_records::RecordKey;
 
 use super::reachability::check_reachable;
 use crate::{Cluster, cluster_records::State, error::ClusterError, migration::transitions};

@@ -10,9 +10,10 @@ use triton_api::{
     rest::layout::{LayoutNode, LayoutRecord},
 };
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
+    journal::{Change, Expect, JournalError},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use super::{
     machines,

@@ -7,7 +7,8 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use triton_api::{NodeId, clock};
 use triton_http::background::BackgroundWork;
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use super::replacement::{Decision, Obstacle, ReplacementDelays, decide};
 use crate::{

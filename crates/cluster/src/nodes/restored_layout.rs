@@ -16,7 +16,8 @@ use triton_api::{
     },
 };
 use triton_http::background::BackgroundWork;
-use triton_metadata::journal::{Change, RecordKey};
+use triton_metadata::journal::Change;
+use triton_records::RecordKey;
 
 use super::node_health::NodeStatus;
 use crate::{Cluster, error::ClusterError, migration::transitions};

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use triton_api::VideoId;
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use super::OrphanError;
 use crate::{Cluster, changes::change_plan::count};

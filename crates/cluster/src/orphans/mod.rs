@@ -25,7 +25,9 @@ use std::{
     time::Duration,
 };
 
+use inventories::Inventories;
 use jiff::Timestamp;
+use references::References;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use tokio::time::{Instant, sleep, timeout};
@@ -40,14 +42,12 @@ use triton_api::{
 };
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{WorkKind, WorkMark},
+    journal::{Change, Expect, JournalError},
     store::StoreError,
 };
+use triton_records::{RecordKey, WorkKind, WorkMark};
 
 use super::Cluster;
-use inventories::Inventories;
-use references::References;
 
 /// A run moves at most the number of all blobs divided by this: one percent, but at least one blob.
 const MOVE_DIVISOR: usize = 100;

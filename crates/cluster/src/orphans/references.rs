@@ -4,10 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use futures_util::TryStreamExt;
 use triton_api::{BlobKey, Generation, RecordKind, VideoId};
-use triton_metadata::{
-    records::{BlobSet, Media, VideoRecord},
-    store::{Snapshot, StoreError},
-};
+use triton_metadata::store::{Snapshot, StoreError};
+use triton_records::{BlobSet, Media, VideoRecord};
 
 /// The referenced blobs of one video.
 #[derive(Debug, Default, PartialEq, Eq)]

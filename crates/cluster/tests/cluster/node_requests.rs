@@ -13,11 +13,9 @@ use triton_api::{
     },
 };
 use triton_cluster::{ClusterError, changes::node_request::PendingChange};
-use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CaptionRecord, PART_BYTES, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect, Journal as _, SqliteJournal};
 use triton_placement::partition_of;
+use triton_records::{CaptionRecord, PART_BYTES, RecordKey, VideoRecord};
 use triton_testkit::{eventually, patched};
 
 use crate::test_cluster::{

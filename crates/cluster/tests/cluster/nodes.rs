@@ -15,9 +15,10 @@ use triton_api::{
 };
 use triton_cluster::{Cluster, ClusterError, StartError, changes::node_request::Removal};
 use triton_metadata::{
-    journal::{Change, Expect, Journal, RecordKey, SqliteJournal},
+    journal::{Change, Expect, Journal, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::RecordKey;
 use triton_testkit::{caller, eventually};
 
 use crate::test_cluster::{

@@ -20,11 +20,11 @@ use tokio::{net::TcpListener, sync::watch};
 use triton_api::{BlobKey, Generation, NodeUrl, VideoId, rest::storage::route};
 use triton_cluster::ClusterSettings;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, Revision, SqliteJournal},
-    records::VideoRecord,
+    journal::{Change, Expect, Journal, JournalError, Revision, SqliteJournal},
     store::{Changed, Durability, Store},
 };
 use triton_placement::partition_of;
+use triton_records::{RecordKey, VideoRecord};
 use triton_testkit::{content, eventually, patched};
 
 use crate::test_cluster::{DEADLINE, Node, Role, WebService, quick_settings, start_nodes, urls};

@@ -3,12 +3,10 @@
 use std::{collections::HashSet, fmt};
 
 use serde::Serialize;
+use triton_records::{NoticeEntry, NoticeRecord, OutboxRecord, RecordKey};
 
-use super::{JournalError, RecordKey, Term};
-use crate::{
-    records::{NoticeEntry, NoticeRecord, OutboxRecord},
-    store::Stored,
-};
+use super::{JournalError, Term};
+use crate::store::Stored;
 
 /// The maximum number of operations in one change. etcd allows 128 per transaction by default; the receipt and the term
 /// need some of them.

@@ -8,12 +8,12 @@ mod change;
 mod decide;
 mod disk_reserve;
 mod etcd;
-mod record_key;
 mod sqlite_journal;
 mod term;
 
 use futures_util::future::BoxFuture;
 use thiserror::Error;
+use triton_records::RecordKey;
 
 pub use change::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Effect, Expect, Operation, Revision};
 pub use decide::decide;
@@ -22,7 +22,6 @@ pub use etcd::{
     Etcd, EtcdAddress, EtcdAddressError, EtcdCondition, EtcdError, EtcdJournal, EtcdSettings, EtcdSpace, EtcdTls,
     EtcdUser,
 };
-pub use record_key::RecordKey;
 pub use sqlite_journal::SqliteJournal;
 pub use term::{Fenced, Term};
 

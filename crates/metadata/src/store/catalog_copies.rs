@@ -230,10 +230,11 @@ async fn connect(path: &Path) -> Result<SqliteConnection, StoreError> {
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
+    use triton_records::RecordKey;
 
     use super::*;
     use crate::{
-        journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+        journal::{Change, Expect, Journal as _, SqliteJournal},
         store::{Durability, Store},
     };
 

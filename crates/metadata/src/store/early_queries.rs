@@ -6,12 +6,9 @@ use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, VideoId};
 use triton_media::{EarlyPiece, EarlyTrack};
+use triton_records::{JobKind, JobRecord, JobRules, RecordKey};
 
 use super::{During, Store, StoreError};
-use crate::{
-    journal::RecordKey,
-    records::{JobKind, JobRecord, JobRules},
-};
 
 impl Store {
     /// The jobs for pieces of a track that begin with one of these segments, and perhaps some later ones.

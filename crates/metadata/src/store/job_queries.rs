@@ -5,14 +5,11 @@ use std::{ops::Range, sync::LazyLock};
 use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, VideoId, rest::video::VideoState};
+use triton_records::{Ability, After, JobRecord, JobRules, RecordKey};
 
 use super::{
     During, Store, StoreError, Stored, decode_row,
     projection::{UNKNOWN_FORMAT, enum_name},
-};
-use crate::{
-    journal::RecordKey,
-    records::{Ability, After, JobRecord, JobRules},
 };
 
 /// A job with its record's key and revision.

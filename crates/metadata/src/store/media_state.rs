@@ -3,10 +3,9 @@
 use std::{collections::HashSet, sync::Arc};
 
 use triton_api::{CollectionId, Generation, LinkId, clock};
-
-use crate::{
+use triton_records::{
+    Availability, BroadcastRecord, VideoCollections, VideoRecord,
     audience::{self, Principal},
-    records::{Availability, BroadcastRecord, VideoCollections, VideoRecord},
 };
 
 /// The answer of the store to a request for the media of a video.

@@ -5,15 +5,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, SqliteConnection};
 use triton_api::{CollectionId, UserId};
+use triton_records::{Enrolment, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient, RecordKey};
 
 use super::{
     During, ListViewer, Store, StoreError, Stored,
     library::{audience_rows::course_principals, json_list},
     projection::enum_name,
-};
-use crate::{
-    journal::RecordKey,
-    records::{Enrolment, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient},
 };
 
 /// A point in the stream of notices. A notice has arrived by then if it was committed, and its time had come. So neither a slow

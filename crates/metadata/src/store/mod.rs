@@ -58,7 +58,9 @@ pub use upload_queries::UnfinishedUploads;
 pub use video_queries::{VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
-use crate::journal::{RecordKey, Revision};
+use triton_records::RecordKey;
+
+use crate::journal::Revision;
 
 /// The number of connections for queries. One more connection is used for changes.
 const READERS: u32 = 4;

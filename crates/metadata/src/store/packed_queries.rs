@@ -7,12 +7,11 @@ use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, UserId, VideoId};
 use triton_media::Plan;
+use triton_records::{
+    Deflated, JobRules, PositionRecord, RENDITIONS_MAX, RecordKey, RenditionsRecord, TrackRecord, TrackSummary,
+};
 
 use super::{During, Snapshot, Store, StoreError, Stored};
-use crate::{
-    journal::RecordKey,
-    records::{Deflated, JobRules, PositionRecord, RENDITIONS_MAX, RenditionsRecord, TrackRecord, TrackSummary},
-};
 
 type PackedRenditions = Deflated<RenditionsRecord>;
 

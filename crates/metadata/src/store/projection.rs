@@ -7,14 +7,11 @@ use triton_api::{
     RecordKind,
     rest::{job::JobState, video::VideoState},
 };
+use triton_records::{CollectionRecord, JobRecord, RecordKey, VideoRecord};
 
 use super::{
     During, StoreError, caption_index::sources::shown_texts, comments, library::audience_rows, message_queries, people,
     search_words, title_order,
-};
-use crate::{
-    journal::RecordKey,
-    records::{CollectionRecord, JobRecord, VideoRecord},
 };
 
 type WriteTx = Transaction<'static, Sqlite>;

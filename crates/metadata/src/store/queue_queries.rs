@@ -4,9 +4,9 @@ use std::{collections::HashMap, time::Duration};
 
 use sqlx::Row;
 use triton_api::{VideoId, clock};
+use triton_records::{JobRecord, Line, QueuePlace, VideoRecord};
 
 use super::{During, Store, StoreError};
-use crate::records::{JobRecord, Line, QueuePlace, VideoRecord};
 
 /// The number of finished chunks that tell the speed of the workers.
 const TIMED_CHUNKS_MAX: u32 = 64;

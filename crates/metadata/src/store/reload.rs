@@ -8,9 +8,10 @@ use std::{
 
 use sqlx::{QueryBuilder, Row, Sqlite};
 use triton_api::clock;
+use triton_records::RecordKey;
 
 use super::{During, Store, StoreError, WriteTransaction, revision_from, write_transaction::revision_stored};
-use crate::journal::{RecordKey, Revision};
+use crate::journal::Revision;
 
 /// The number of records that are compared and applied per query.
 const BATCH: i64 = 500;

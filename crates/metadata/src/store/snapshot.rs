@@ -3,9 +3,10 @@
 use futures_util::{StreamExt, TryStreamExt, stream::BoxStream};
 use serde::de::DeserializeOwned;
 use sqlx::{ConnectOptions, Row, SqliteConnection, sqlite::SqliteRow};
+use triton_records::RecordKey;
 
 use super::{During, Store, StoreError, Stored, decode, revision_from};
-use crate::journal::{RecordKey, Revision};
+use crate::journal::Revision;
 
 /// The records at the time of the snapshot, unaffected by later writes.
 ///

@@ -65,10 +65,11 @@ pub(super) fn collator(language: Option<&Language>) -> CollatorBorrowed<'static>
 mod tests {
     use serde_json::json;
     use triton_api::{VideoId, rest::video::VideoSort};
+    use triton_records::RecordKey;
 
     use super::*;
     use crate::{
-        journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+        journal::{Change, Expect, Journal as _, SqliteJournal},
         store::{Durability, Store, VideoListing},
     };
 

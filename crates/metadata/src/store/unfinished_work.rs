@@ -1,12 +1,9 @@
 //! Finds work of many commits that has begun, and has not ended.
 
 use triton_api::{UserId, clock};
+use triton_records::{RecordKey, WorkKind, WorkMark};
 
 use super::{Store, StoreError};
-use crate::{
-    journal::RecordKey,
-    records::{WorkKind, WorkMark},
-};
 
 impl Store {
     /// The mark of such work, if it is unfinished.

@@ -2,9 +2,9 @@
 
 use sqlx::Row as _;
 use triton_api::{UserId, VideoId};
+use triton_records::RecordKey;
 
 use super::{During as _, Store, StoreError};
-use crate::journal::RecordKey;
 
 /// Resumable uploads that have not become videos.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,6 +16,7 @@ use triton_api::{
     },
 };
 use triton_media::SourceInfo;
+use triton_records::{CaptionRecord, Media, RecordKey, VideoRecord, folded_tag};
 
 use super::{
     During, ListViewer, Store, StoreError, Stored, decode_row,
@@ -23,10 +24,6 @@ use super::{
     projection::{DELETED, enum_name},
     search_words::match_expression,
     title_order,
-};
-use crate::{
-    journal::RecordKey,
-    records::{CaptionRecord, Media, VideoRecord, folded_tag},
 };
 
 /// Sorting this many videos takes about as long as finding a page of them among 100,000.

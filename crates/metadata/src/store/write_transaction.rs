@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use sqlx::{Row, Sqlite, SqliteConnection, SqlitePool, Transaction};
+use triton_records::RecordKey;
 
 use super::{Changed, During, Feed, StoreError, projection, revision_from};
-use crate::journal::{Effect, Operation, RecordKey, Revision};
+use crate::journal::{Effect, Operation, Revision};
 
 /// An open write transaction on the local database; there is at most one at a time.
 #[derive(Debug)]
@@ -128,8 +129,10 @@ pub(super) fn revision_stored(revision: Revision) -> i64 {
 
 #[cfg(test)]
 mod tests {
+    use triton_records::RecordKey;
+
     use crate::{
-        journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+        journal::{Change, Expect, Journal as _, SqliteJournal},
         store::{Durability, Store},
     };
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use triton_api::{Generation, VideoId};
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, JournalError, RecordKey, Revision, Term},
+    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, JournalError, Revision, Term},
     store::{Store, Stored},
 };
+use triton_records::RecordKey;
 
 /// A journal, its store, and everything that must live as long as they do.
 pub(crate) struct Fixture {

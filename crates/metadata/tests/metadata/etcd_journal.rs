@@ -8,7 +8,8 @@ use std::{
 use serde_json::{Value, json};
 use sqlx::Connection as _;
 use tokio::time::sleep;
-use triton_metadata::journal::{Change, Expect, Fenced, JournalError, RecordKey, SqliteJournal};
+use triton_metadata::journal::{Change, Expect, Fenced, JournalError, SqliteJournal};
+use triton_records::RecordKey;
 use triton_testkit::{Etcd, EtcdOptions, Fault, Proxy, eventually};
 
 use crate::{

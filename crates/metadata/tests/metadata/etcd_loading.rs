@@ -7,7 +7,8 @@ use serde_json::json;
 use sqlx::Connection as _;
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 use triton_testkit::{Etcd, Fault, Proxy, eventually};
 
 use crate::{

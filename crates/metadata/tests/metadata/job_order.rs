@@ -8,10 +8,10 @@ use triton_api::{
 };
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, RecordKey, SqliteJournal},
-    records::{Ability, JobKind, JobRecord, Line, VideoRecord},
+    journal::{Change, Expect, Journal, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{Ability, JobKind, JobRecord, Line, RecordKey, VideoRecord};
 use triton_testkit::patched;
 
 const FIRST: Generation = Generation::new(1);

@@ -16,9 +16,10 @@ use tokio::{
     time::{sleep, timeout},
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey},
+    journal::{Change, Expect, Journal, JournalError},
     store::Store,
 };
+use triton_records::RecordKey;
 use triton_testkit::{Etcd, EtcdOptions, Fault, Proxy};
 
 use crate::{

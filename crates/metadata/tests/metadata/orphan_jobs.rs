@@ -6,10 +6,10 @@ use triton_api::{
     rest::{job::JobState, video::VideoState},
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{JobKind, JobRecord, VideoRecord},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{JobKind, JobRecord, RecordKey, VideoRecord};
 use triton_testkit::patched;
 
 fn video(state: VideoState, generation: u32) -> VideoRecord {

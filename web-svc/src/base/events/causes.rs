@@ -5,9 +5,9 @@ use triton_api::{
     UserId, clock,
     rest::video::{VideoState, Visibility},
 };
-use triton_metadata::{
+use triton_records::{
+    CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within,
     audience::{self, Admission, Principal},
-    records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within},
 };
 
 /// The time before a due date at which the audience is told.

@@ -10,10 +10,8 @@ use triton_api::{
     WebhookId, clock,
     rest::{transcription::TranscriptionState, video::VideoState},
 };
-use triton_metadata::{
-    journal::{Change, JournalError},
-    records::{CaptionRecord, OutboxRecord, VideoRecord},
-};
+use triton_metadata::journal::{Change, JournalError};
+use triton_records::{CaptionRecord, OutboxRecord, VideoRecord};
 
 use crate::app::App;
 

@@ -5,10 +5,8 @@ use std::fmt;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, WebhookId, rest::webhook::WEBHOOKS_MAX};
-use triton_metadata::{
-    journal::RecordKey,
-    store::{Store, StoreError},
-};
+use triton_metadata::store::{Store, StoreError};
+use triton_records::RecordKey;
 use url::Url;
 
 use crate::app::App;

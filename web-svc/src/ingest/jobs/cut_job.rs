@@ -7,7 +7,7 @@ use triton_media::{
     download::{HEAD_FILE, PARTS_FILE},
     poster_size, segment_file,
 };
-use triton_metadata::records::{Published, VideoRecord};
+use triton_records::{Published, VideoRecord};
 
 use super::{
     WorkError,

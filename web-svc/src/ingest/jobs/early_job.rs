@@ -8,10 +8,8 @@ use tokio::{
     time::sleep,
 };
 use triton_media::{EarlyPiece, EarlyTrack, Plan, RenditionOutput, Source};
-use triton_metadata::{
-    journal::Change,
-    records::{Encoding, JobKind, JobResult},
-};
+use triton_metadata::journal::Change;
+use triton_records::{Encoding, JobKind, JobResult};
 
 use super::{WorkError, encode_job::store_output, lease::Leased, publish::publish_beginning};
 use crate::app::App;

@@ -6,7 +6,7 @@ use triton_api::{
     timeline::Timeline,
 };
 use triton_media::{Notice, Plan, Source, TextTrack, captions::cut_captions};
-use triton_metadata::records::CaptionRecord;
+use triton_records::CaptionRecord;
 
 use super::{WorkError, lease::Leased, stills_job::should_skip};
 use crate::app::App;

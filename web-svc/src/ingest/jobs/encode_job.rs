@@ -11,10 +11,8 @@ use triton_api::{
     rest::{job::JobState, storage::BLOB_BYTES_MAX},
 };
 use triton_media::{Encoded, INIT_FILE, Plan, RenditionOutput, Segment, Source, Track, segment_file};
-use triton_metadata::{
-    journal::Change,
-    records::{Encoding, JobKind, JobRecord, JobResult, VideoRecord},
-};
+use triton_metadata::journal::Change;
+use triton_records::{Encoding, JobKind, JobRecord, JobResult, VideoRecord};
 use triton_ring::RingError;
 
 use super::{WorkError, cut_job, lease::Leased, publish};

@@ -15,10 +15,8 @@ use triton_api::{
 };
 use triton_http::{background::jittered, error_chain};
 use triton_media::{PipelineError, Plan};
-use triton_metadata::{
-    journal::{Change, JournalError},
-    records::{Event, JobKind, JobRecord},
-};
+use triton_metadata::journal::{Change, JournalError};
+use triton_records::{Event, JobKind, JobRecord};
 
 use super::{WorkError, lease::Leased, slides_job, speech_job};
 use crate::{

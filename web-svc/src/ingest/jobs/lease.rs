@@ -16,10 +16,8 @@ use triton_api::{
     UnknownFields, clock,
     rest::{job::JobState, video::VideoState},
 };
-use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{Ability, Event, JobRecord, JobResult, Lease},
-};
+use triton_metadata::journal::{Change, Expect, JournalError, Revision};
+use triton_records::{Ability, Event, JobRecord, JobResult, Lease, RecordKey};
 
 use super::WorkError;
 use crate::app::App;

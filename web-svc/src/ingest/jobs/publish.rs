@@ -8,10 +8,10 @@
 use triton_api::clock;
 use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{Event, Occasion, Published, SourceNote, TrackRecord},
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::{Event, Occasion, Published, RecordKey, SourceNote, TrackRecord};
 
 use super::{WorkError, cut_job, lease::Leased, stills_job};
 use crate::{

@@ -10,11 +10,11 @@ use tokio_util::sync::CancellationToken;
 use triton_api::rest::job::JobState;
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
+    journal::{Change, Expect, Journal, JournalError, Revision},
     membership::Membership,
-    records::JobRecord,
     store::{JobRow, Store},
 };
+use triton_records::{JobRecord, RecordKey};
 
 use super::{WorkError, lease::LEASE};
 use crate::app::App;

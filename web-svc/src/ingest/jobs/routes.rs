@@ -13,7 +13,7 @@ use triton_http::{
     request::extract::{Json, Query},
     routes,
 };
-use triton_metadata::records::{JobRecord, api_view};
+use triton_records::{JobRecord, api_view};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 

@@ -4,10 +4,8 @@ use std::sync::Arc;
 
 use tracing::Instrument as _;
 use triton_media::PipelineError;
-use triton_metadata::{
-    journal::Change,
-    records::{JobKind, JobRecord},
-};
+use triton_metadata::journal::Change;
+use triton_records::{JobKind, JobRecord};
 
 use super::{
     WorkError, early_job, encode_job,

@@ -10,10 +10,8 @@ use triton_media::{
     slides::{Candidate, DECK_BYTES_MAX, Deck, Footage, PIECE_MS, next_piece_ms, stored_slides},
     speech::segments_of,
 };
-use triton_metadata::{
-    journal::{Change, Expect},
-    records::{DeckRecord, Event, JobKind, JobRecord, Piece, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{DeckRecord, Event, JobKind, JobRecord, Piece, VideoRecord};
 
 use super::{WorkError, lease::Leased};
 use crate::{

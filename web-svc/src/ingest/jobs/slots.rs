@@ -13,7 +13,7 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use triton_media::{EarlyPiece, EarlyTrack, Grid};
-use triton_metadata::records::{JobKind, JobRecord};
+use triton_records::{JobKind, JobRecord};
 
 use super::lease::Leased;
 
@@ -196,7 +196,7 @@ impl Running {
 
 #[cfg(test)]
 mod tests {
-    use triton_metadata::records::Piece;
+    use triton_records::Piece;
 
     use super::*;
 

@@ -24,10 +24,10 @@ use triton_media::{
     speech::{AUDIO_MS_MAX, Audio, Recognizer},
 };
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{CaptionRecord, Event, JobKind, JobRecord, Piece, TranscriptionRecord, VideoRecord},
+    journal::{Change, Expect, JournalError},
     store::Stored,
 };
+use triton_records::{CaptionRecord, Event, JobKind, JobRecord, Piece, RecordKey, TranscriptionRecord, VideoRecord};
 
 use super::{WorkError, lease::Leased};
 use crate::{

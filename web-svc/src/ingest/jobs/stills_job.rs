@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use triton_media::{INIT_FILE, PipelineError, Plan, Source, Storyboard, VideoRendition, segment_file};
-use triton_metadata::records::{JobRecord, JobResult, Stills, VideoRecord};
+use triton_records::{JobRecord, JobResult, Stills, VideoRecord};
 use triton_ring::RingError;
 
 use super::{WorkError, embedded_captions, lease::Leased};

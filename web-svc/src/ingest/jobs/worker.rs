@@ -20,11 +20,8 @@ use tokio::{
     time::sleep,
 };
 use triton_api::RecordKind;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{Ability, JobRecord, Line},
-    store::wait_for_change,
-};
+use triton_metadata::store::wait_for_change;
+use triton_records::{Ability, JobRecord, Line, RecordKey};
 
 use super::{
     lease::lease_next,

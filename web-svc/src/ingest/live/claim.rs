@@ -8,10 +8,10 @@ use triton_api::{BlobKey, CollectionId, ProblemType, UserId, VideoId, rest::feat
 use triton_http::ApiError;
 use triton_media::live::LiveFormat;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, StreamRecord, VideoRecord},
+    journal::{Change, Expect},
     store::{StoreError, Stored},
 };
+use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, RecordKey, StreamRecord, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 use super::{Slot, commit, ending, report};

@@ -8,10 +8,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{ProblemType, VideoId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{BroadcastEvent, BroadcastRecord, EndReason, StreamRecord, VideoRecord},
+    journal::{Change, Expect},
     store::{Stored, wait_for_change},
 };
+use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, RecordKey, StreamRecord, VideoRecord};
 
 use super::{claim, commit, refusal::Refused, report};
 use crate::{

@@ -17,10 +17,8 @@ use triton_media::{
     live::{Joiner, Picture},
     sniff,
 };
-use triton_metadata::{
-    records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRecord},
-    store::{Changed, Stored, wait_for_change},
-};
+use triton_metadata::store::{Changed, Stored, wait_for_change};
+use triton_records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRecord};
 
 use super::{commit, read_slice};
 use crate::{

@@ -13,7 +13,7 @@ use triton_api::{
     rest::{live::NewBroadcast, video::Visibility},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{BroadcastRecord, Title, VideoRecord};
+use triton_records::{BroadcastRecord, Title, VideoRecord};
 use triton_ring::RingError;
 
 use super::{

@@ -36,7 +36,7 @@ use triton_media::{
     RenditionName,
     live::{LiveFormat, Place},
 };
-use triton_metadata::records::{BroadcastEvent, BroadcastRecord, Event, VideoRecord};
+use triton_records::{BroadcastEvent, BroadcastRecord, Event, VideoRecord};
 use triton_ring::RingError;
 
 use self::{

@@ -13,10 +13,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::BroadcastRecord,
+    journal::{Change, Expect},
     store::StoreError,
 };
+use triton_records::{BroadcastRecord, RecordKey};
 
 use crate::app::App;
 

@@ -7,10 +7,8 @@ use tokio::time::{Instant, sleep_until, timeout};
 use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_media::live::{FlvWriter, Sound, Tag, end_ms};
-use triton_metadata::{
-    records::{BroadcastRecord, EndReason, StreamRecord, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{BroadcastRecord, EndReason, StreamRecord, VideoRecord};
 use triton_rtmp::{Kind, Message, Publisher, RtmpError};
 
 use super::{

@@ -11,11 +11,8 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_media::live::Place;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{BroadcastEvent, BroadcastRecord, EndReason, Mark, VideoRecord},
-    store::wait_for_change,
-};
+use triton_metadata::store::wait_for_change;
+use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Mark, RecordKey, VideoRecord};
 
 use super::{
     Slot, captioner, claim, commit,

@@ -1,10 +1,8 @@
 //! Starts an upload: creates the video's record first, so that the janitor can clean up after a crash.
 
 use triton_api::{UserId, VideoId, rest::video::Visibility};
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::VideoRecord,
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{RecordKey, VideoRecord};
 
 use super::UploadError;
 use crate::{app::App, library::site};

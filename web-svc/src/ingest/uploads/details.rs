@@ -9,7 +9,7 @@ use triton_api::{
         video::{UploadQuery, Visibility},
     },
 };
-use triton_metadata::records::{Event, Title, TitleError, VideoRecord, checked_tags};
+use triton_records::{Event, Title, TitleError, VideoRecord, checked_tags};
 
 use super::{UploadError, replacement};
 use crate::{

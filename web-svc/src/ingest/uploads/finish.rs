@@ -3,10 +3,8 @@
 use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_media::recording_time;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{Event, TrashRecord, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{Event, RecordKey, TrashRecord, VideoRecord};
 
 use super::{UploadError, details::Details, replacement};
 use crate::{

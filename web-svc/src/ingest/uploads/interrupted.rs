@@ -9,10 +9,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::VideoRecord,
+    journal::{Change, Expect},
     store::StoreError,
 };
+use triton_records::{RecordKey, VideoRecord};
 use triton_ring::RingError;
 
 use super::finish::discard;

@@ -30,12 +30,8 @@ use tokio::sync::{Notify, OwnedMutexGuard, Semaphore};
 use triton_api::{ProblemType, Refusal, UserId, VideoId};
 use triton_http::{ApiError, process_memory};
 use triton_media::PipelineError;
-use triton_metadata::{
-    journal::JournalError,
-    membership::OlderServiceError,
-    records::{TagError, TitleError},
-    store::StoreError,
-};
+use triton_metadata::{journal::JournalError, membership::OlderServiceError, store::StoreError};
+use triton_records::{TagError, TitleError};
 use triton_ring::RingError;
 
 use crate::library::videos::over_quota;

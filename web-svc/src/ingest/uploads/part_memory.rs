@@ -11,7 +11,7 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 use triton_http::{ClientAddress, server::layers::BODY_IDLE_TIMEOUT};
-use triton_metadata::records::PART_BYTES;
+use triton_records::PART_BYTES;
 
 use super::{UploadError, receive_body::SENDER_IDLE_MAX};
 

@@ -7,7 +7,7 @@ use tokio::{task::JoinHandle, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::VideoId;
 pub(crate) use triton_media::{SNIFF_BYTES, sniff};
-use triton_metadata::records::{PART_BYTES, VideoRecord};
+use triton_records::{PART_BYTES, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 use super::{

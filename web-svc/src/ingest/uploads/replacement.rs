@@ -13,10 +13,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Expect, JournalError, RecordKey, decide},
-    records::{Event, Original, UploadRecord, UploadState, VideoRecord},
+    journal::{Expect, JournalError, decide},
     store::{StoreError, Stored},
 };
+use triton_records::{Event, Original, RecordKey, UploadRecord, UploadState, VideoRecord};
 
 use super::{
     UploadError, delete_cancelled_form,

@@ -3,7 +3,7 @@
 use tracing::Instrument as _;
 use triton_api::{ProblemType, VideoId, rest::video::VideoState};
 use triton_http::ApiError;
-use triton_metadata::records::{Event, VideoRecord};
+use triton_records::{Event, VideoRecord};
 
 use crate::{
     app::App,

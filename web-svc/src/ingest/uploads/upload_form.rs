@@ -6,7 +6,7 @@ use triton_api::{
     VideoId,
     rest::video::{DESCRIPTION_CHARS_MAX, UploadQuery},
 };
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use super::{
     ActiveUpload, SizeLimit, UploadError, Uploader,

@@ -4,7 +4,8 @@ use futures_util::future::OptionFuture;
 use triton_accounts::Identity;
 use triton_api::{ProblemType, UserId, VideoId};
 use triton_http::{ApiError, ClientAddress};
-use triton_metadata::{records::PART_BYTES, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::PART_BYTES;
 
 use super::UploadError;
 use crate::{app::App, ingest::live, library::links::hand_ins::OpenLink};

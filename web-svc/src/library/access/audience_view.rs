@@ -8,7 +8,8 @@ use triton_api::{
         video::{Audience, Viewers},
     },
 };
-use triton_metadata::{audience::Principal, records::Within, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::{Within, audience::Principal};
 
 use crate::app::App;
 

@@ -7,11 +7,8 @@ use http::request::Parts;
 use triton_accounts::{Action, Identity, may_collection};
 use triton_api::CollectionId;
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::CollectionRecord,
-    store::{StoreError, Stored},
-};
+use triton_metadata::store::{StoreError, Stored};
+use triton_records::{CollectionRecord, RecordKey};
 
 use super::{Permission, path_id, wait_for_record};
 use crate::app::App;

@@ -9,10 +9,7 @@ use triton_accounts::{
 };
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
-use triton_metadata::{
-    audience,
-    records::{CollectionRecord, LinkRecord, VideoRecord, api_view, title_of_file},
-};
+use triton_records::{CollectionRecord, LinkRecord, VideoRecord, api_view, audience, title_of_file};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
 use crate::{app::App, library::playback::download_file::DownloadFile};

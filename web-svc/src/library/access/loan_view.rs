@@ -9,10 +9,8 @@ use triton_api::{
         video::Video,
     },
 };
-use triton_metadata::{
-    records::{CollectionRecord, VideoCollections, VideoRecord},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{CollectionRecord, VideoCollections, VideoRecord};
 
 use crate::{app::App, library::collections::people};
 

@@ -19,11 +19,8 @@ use tokio::time::timeout;
 use triton_accounts::{Action, Identity, is_visible, may};
 use triton_api::{ProblemType, UserId, VideoId, id::ParseIdError};
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{VideoCollections, VideoRecord},
-    store::{StoreError, Stored, wait_for_change},
-};
+use triton_metadata::store::{StoreError, Stored, wait_for_change};
+use triton_records::{RecordKey, VideoCollections, VideoRecord};
 
 use self::playable::GrantInPath;
 pub(crate) use self::{

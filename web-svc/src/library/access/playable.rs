@@ -9,11 +9,8 @@ use tower::{Layer as _, util::MapRequestLayer};
 use triton_accounts::grant::{self, Grant, Reason};
 use triton_api::{BlobKey, Generation, VideoId, clock};
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{BlobSet, BroadcastRecord},
-    store::{MediaAudience, MediaState, Publication},
-};
+use triton_metadata::store::{MediaAudience, MediaState, Publication};
+use triton_records::{BlobSet, BroadcastRecord, RecordKey};
 
 use super::{path_id, wait_for_record};
 use crate::{app::App, library::videos::not_found};

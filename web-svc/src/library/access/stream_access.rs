@@ -11,11 +11,8 @@ use triton_http::{
     ApiError,
     public_url::{own_origin, page_address},
 };
-use triton_metadata::{
-    journal::RecordKey,
-    records::{People, StreamRecord},
-    store::{StoreError, Stored},
-};
+use triton_metadata::store::{StoreError, Stored};
+use triton_records::{People, RecordKey, StreamRecord};
 
 use super::{path_id, visible_video, wait_for_record};
 use crate::{app::App, library::collections::people};

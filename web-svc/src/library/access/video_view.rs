@@ -15,11 +15,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    audience::of_video,
-    records::{LinkRecord, People, VideoCollections, VideoRecord, api_view},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{LinkRecord, People, VideoCollections, VideoRecord, api_view, audience::of_video};
 
 use super::{audience, download, loan_view};
 use crate::{

@@ -4,7 +4,7 @@ use axum::extract::FromRequestParts;
 use http::request::Parts;
 use triton_accounts::grant;
 use triton_http::ApiError;
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use super::{Authorized, Playable, Watch, media_prefix, playable::GrantInPath};
 use crate::{app::App, library::videos::find};

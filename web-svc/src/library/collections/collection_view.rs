@@ -10,10 +10,10 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
+use triton_metadata::store::ListedVideo;
+use triton_records::{
+    CollectionRecord, CourseRecord, LinkRecord, People, VideoCollections, VideoRecord, Within,
     audience::{Principal, admits_guests, of_video},
-    records::{CollectionRecord, CourseRecord, LinkRecord, People, VideoCollections, VideoRecord, Within},
-    store::ListedVideo,
 };
 
 use super::{entries, loans::Borrowed, people};

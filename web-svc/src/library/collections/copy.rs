@@ -6,7 +6,8 @@ use triton_api::{
     rest::{collection::CollectionPatch, feature::Feature, loan::NamedVideo},
 };
 use triton_http::ApiError;
-use triton_metadata::{audience, records::CollectionRecord, store::EntryListing};
+use triton_metadata::store::EntryListing;
+use triton_records::{CollectionRecord, audience};
 
 use super::{collection_view::reaches_audience, create, delete, entries, loans, noted};
 use crate::app::App;

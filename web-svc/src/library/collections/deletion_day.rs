@@ -8,10 +8,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, decide},
-    records::CollectionRecord,
+    journal::{Change, Expect, Journal, JournalError, decide},
     store::{Store, StoreError, Stored},
 };
+use triton_records::{CollectionRecord, RecordKey};
 
 use super::noted;
 use crate::{app::App, library::access::require_on_collection};

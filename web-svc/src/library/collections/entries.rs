@@ -13,10 +13,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, EntriesRecord},
+    journal::{Change, Expect, decide},
     store::{EntryListing, ListedVideo, StoreError},
 };
+use triton_records::{CollectionRecord, EntriesRecord, RecordKey};
 
 use crate::app::App;
 

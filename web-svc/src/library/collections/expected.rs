@@ -10,7 +10,8 @@ use triton_api::{
     UserId,
     rest::{account::Role, statistics::MissingPerson, video::Visibility},
 };
-use triton_metadata::{records::CollectionRecord, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::CollectionRecord;
 
 use crate::app::App;
 

@@ -11,10 +11,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord},
-    store::{AlikeLoans, LoanScope, StoreError},
-};
+use triton_metadata::store::{AlikeLoans, LoanScope, StoreError};
+use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord};
 
 use super::{entries, noted};
 use crate::{

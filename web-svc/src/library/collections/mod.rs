@@ -21,10 +21,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, People, Title},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{CollectionRecord, People, RecordKey, Title};
 
 use crate::{
     app::App,

@@ -6,10 +6,8 @@ use triton_api::{
     rest::{account::Role, video::SharedWith},
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{People, VideoAccess},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{People, VideoAccess};
 
 use crate::app::App;
 

@@ -15,9 +15,9 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord},
     store::StoreError,
 };
+use triton_records::{CollectionLinkTarget, CollectionRecord, LinkRecord};
 
 use super::{Links, check_end, checked_name, collection_link_key, new_link, open_collection};
 use crate::{

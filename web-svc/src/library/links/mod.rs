@@ -22,10 +22,12 @@ use triton_api::{
 };
 use triton_http::{ApiError, ClientAddress};
 use triton_metadata::{
-    audience,
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, StreamLinkTarget, VideoRecord, Within},
+    journal::{Change, Expect, decide},
     store::{StoreError, Stored},
+};
+use triton_records::{
+    CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, RecordKey, StreamLinkTarget, VideoRecord, Within,
+    audience,
 };
 
 use crate::{

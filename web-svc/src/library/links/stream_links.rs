@@ -13,10 +13,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{LinkRecord, LinkTarget, StreamLinkTarget, StreamRecord, VideoRecord},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{LinkRecord, LinkTarget, RecordKey, StreamLinkTarget, StreamRecord, VideoRecord};
 
 use super::{Links, check_maker, find_live, link_key, new_link, no_link, plays, remove_ended};
 use crate::{

@@ -12,7 +12,7 @@ use triton_media::{
     download::{HEAD_FILE, PARTS_FILE, Part},
     segment_file,
 };
-use triton_metadata::records::{Download, VideoRecord};
+use triton_records::{Download, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 use super::{mp4_index::Mp4Index, original};

@@ -10,10 +10,10 @@ use triton_api::{Generation, ProblemType, RecordKind, VideoId, rest::job::JobSta
 use triton_http::ApiError;
 use triton_media::{EarlyPiece, EarlyTrack, RenditionName};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{JobKind, JobRecord, VideoRecord},
+    journal::{Change, Expect, JournalError, Revision},
     store::wait_for_change,
 };
+use triton_records::{JobKind, JobRecord, RecordKey, VideoRecord};
 
 use crate::{app::App, library::videos::find};
 

@@ -2,7 +2,7 @@
 
 use triton_api::Generation;
 use triton_http::ApiError;
-use triton_metadata::records::{Download, Published, VideoRecord};
+use triton_records::{Download, Published, VideoRecord};
 
 use super::download_file::DownloadFile;
 use crate::app::App;

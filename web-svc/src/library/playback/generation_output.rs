@@ -3,10 +3,8 @@
 use jiff::Timestamp;
 use triton_api::{Generation, UnknownFields, VideoId, rest::job::JobState, timeline::Timeline};
 use triton_media::{AudioRendition, AudioTrack, EarlyTrack, Growth, Plan, Presentation, RenditionName, VideoRendition};
-use triton_metadata::{
-    records::{Encoding, JobKind, JobRecord, Published, cut_chapters},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{Encoding, JobKind, JobRecord, Published, cut_chapters};
 
 use crate::app::App;
 

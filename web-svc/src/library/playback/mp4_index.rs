@@ -15,7 +15,8 @@ use triton_media::{
     download::{Index, Part, SEGMENT_HEAD_BYTES_MAX},
     segment_file,
 };
-use triton_metadata::{records::VideoRecord, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::VideoRecord;
 use triton_ring::{Ring, RingError};
 
 use super::presentation;

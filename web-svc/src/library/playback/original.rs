@@ -5,8 +5,7 @@ use std::ops::Range;
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt, TryStreamExt, stream};
 use triton_api::VideoId;
-
-use triton_metadata::records::{PART_BYTES, VideoRecord};
+use triton_records::{PART_BYTES, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 /// The size of the first request to a storage node. ffmpeg asks for the rest of the file after each seek, but often

@@ -7,10 +7,8 @@ use tokio::time::{Instant, sleep};
 use triton_api::{Generation, VideoId};
 use triton_http::ApiError;
 use triton_media::{Growth, INIT_FILE, Presentation, segment_file, speech::segments_of};
-use triton_metadata::{
-    records::{Published, StoredRendition, VideoRecord},
-    store::{Store, StoreError},
-};
+use triton_metadata::store::{Store, StoreError};
+use triton_records::{Published, StoredRendition, VideoRecord};
 use triton_ring::RingError;
 
 use super::early_segments::WAIT_MAX;

@@ -16,14 +16,12 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{BlobKey, RecordKind};
 use triton_http::background::BackgroundWork;
 use triton_media::{captions::sentences, slides};
-use triton_metadata::{
-    journal::RecordKey,
-    store::{
-        Changed, StoreError,
-        caption_index::{CaptionText, MissingCaption},
-        wait_for_change,
-    },
+use triton_metadata::store::{
+    Changed, StoreError,
+    caption_index::{CaptionText, MissingCaption},
+    wait_for_change,
 };
+use triton_records::RecordKey;
 
 use crate::{app::App, library::videos::captions::STORED_BYTES_MAX};
 

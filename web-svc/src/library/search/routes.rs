@@ -13,13 +13,11 @@ use triton_http::{
     request::extract::{Json, Query},
     routes,
 };
-use triton_metadata::{
-    records::VideoRecord,
-    store::{
-        EntryListing, ListViewer,
-        caption_index::{FoundPlace, RankedRequest, RankedVideo, SearchRequest},
-    },
+use triton_metadata::store::{
+    EntryListing, ListViewer,
+    caption_index::{FoundPlace, RankedRequest, RankedVideo, SearchRequest},
 };
+use triton_records::VideoRecord;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{

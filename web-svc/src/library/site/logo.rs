@@ -9,9 +9,10 @@ use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_media::{Logo, PipelineError};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
+    journal::{Change, Expect},
     store::{Store, StoreError},
 };
+use triton_records::RecordKey;
 
 use super::{Changed, settings_record::SettingsRecord, update};
 use crate::app::App;

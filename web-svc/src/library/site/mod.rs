@@ -17,9 +17,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::{Store, StoreError},
 };
+use triton_records::RecordKey;
 
 use self::settings_record::{InvalidSetting, SettingsRecord};
 use crate::app::App;

@@ -2,10 +2,8 @@
 
 use triton_accounts::links::new_secret;
 use triton_api::{StreamId, rest::stream::StreamKey};
-use triton_metadata::{
-    records::StreamRecord,
-    store::{StoreError, Stored},
-};
+use triton_metadata::store::{StoreError, Stored};
+use triton_records::StreamRecord;
 
 use crate::{app::App, library::access::stream_access::find_stream};
 

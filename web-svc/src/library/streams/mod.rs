@@ -16,10 +16,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{People, StreamRecord, Title, VideoRecord},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{People, RecordKey, StreamRecord, Title, VideoRecord};
 
 pub(crate) use self::keys::of_key;
 pub(crate) use crate::library::access::stream_access::find_managed;

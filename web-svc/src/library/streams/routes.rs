@@ -14,7 +14,7 @@ use triton_http::{
     request::extract::{Json, Path, Query},
     routes,
 };
-use triton_metadata::{journal::RecordKey, records::StreamRecord};
+use triton_records::{RecordKey, StreamRecord};
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{

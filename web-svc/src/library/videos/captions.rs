@@ -11,10 +11,8 @@ use triton_api::{
     rest::{caption::CaptionKind, feature::Feature},
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{BlobSet, CaptionRecord, Event, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{BlobSet, CaptionRecord, Event, VideoRecord};
 
 use super::{lifecycle, store_blob};
 use crate::{

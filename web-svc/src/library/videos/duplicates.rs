@@ -3,7 +3,7 @@
 use triton_accounts::{Identity, list_viewer};
 use triton_api::{BlobHash, VideoId};
 use triton_http::ApiError;
-use triton_metadata::records::{PART_BYTES, VideoRecord};
+use triton_records::{PART_BYTES, VideoRecord};
 
 use crate::app::App;
 

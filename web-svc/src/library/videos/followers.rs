@@ -8,7 +8,8 @@ use tokio::sync::{
 };
 use triton_accounts::Identity;
 use triton_api::{CollectionId, RecordKind, VideoId};
-use triton_metadata::{journal::RecordKey, store::Changed};
+use triton_metadata::store::Changed;
+use triton_records::RecordKey;
 
 /// Cloning is cheap.
 #[derive(Clone, Default)]

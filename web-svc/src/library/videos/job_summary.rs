@@ -8,10 +8,8 @@ use std::{
 
 use moka::{Expiry, future::Cache};
 use triton_api::{Generation, VideoId, rest::video::VideoState};
-use triton_metadata::{
-    records::{VideoRecord, api_view},
-    store::{Store, StoreError},
-};
+use triton_metadata::store::{Store, StoreError};
+use triton_records::{VideoRecord, api_view};
 
 /// The time for which a summary is used, for each of its jobs. So short videos are always up to date.
 const AGE_MAX_PER_JOB: Duration = Duration::from_millis(2);

@@ -15,10 +15,8 @@ pub(crate) mod watch_positions;
 use bytes::Bytes;
 use triton_api::{ProblemType, Refusal, VideoId};
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{BlobSet, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{BlobSet, VideoRecord};
 use triton_ring::RingError;
 
 use crate::app::App;

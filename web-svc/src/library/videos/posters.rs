@@ -10,10 +10,8 @@ use tokio::time::timeout;
 use triton_api::{BlobKey, ProblemType, VideoId};
 use triton_http::ApiError;
 use triton_media::{INIT_FILE, PipelineError, poster_size, segment_file};
-use triton_metadata::{
-    records::{BlobSet, Event, Published, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{BlobSet, Event, Published, VideoRecord};
 
 use super::{find, lifecycle, store_blob};
 use crate::{

@@ -14,10 +14,8 @@ use triton_media::{
     Plan,
     slides::{DECK_BYTES_MAX, StoredSlide, stored_slides},
 };
-use triton_metadata::{
-    records::{BlobSet, Event, JobKind, SlidesRecord, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{BlobSet, Event, JobKind, SlidesRecord, VideoRecord};
 
 use super::{find, lifecycle};
 use crate::{

@@ -9,10 +9,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{CaptionRecord, Event, Occasion, TranscriptionRecord, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{CaptionRecord, Event, Occasion, TranscriptionRecord, VideoRecord};
 
 use super::lifecycle;
 use crate::{

@@ -19,7 +19,8 @@ use serde::Deserialize as _;
 use triton_accounts::mail::{Letter, WAITING_MAILS_MAX};
 use triton_api::{UserId, clock, rest::feature::Feature};
 use triton_http::ApiError;
-use triton_metadata::{journal::Change, records::OutboxRecord, store::NoticeWindow};
+use triton_metadata::{journal::Change, store::NoticeWindow};
+use triton_records::OutboxRecord;
 
 use self::{
     failure::{Failure, FailureKind, Step},

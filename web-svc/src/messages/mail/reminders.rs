@@ -10,11 +10,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    audience,
-    journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient},
+    journal::{Change, Expect, JournalError, decide},
     store::{StoreError, Stored},
 };
+use triton_records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, RecordKey, audience};
 
 use crate::{
     app::App,

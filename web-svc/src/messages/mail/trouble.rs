@@ -6,10 +6,10 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::clock;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::OutboxRecord,
+    journal::{Change, Expect, JournalError},
     store::{Store, StoreError},
 };
+use triton_records::{OutboxRecord, RecordKey};
 
 use super::failure::{
     Failure,

@@ -12,10 +12,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{UserId, clock, rest::mail::MailNotices};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{NoticeKind, OutboxRecord, Recipient},
+    journal::{Change, Expect},
     store::{NoticeMark, NoticeWindow},
 };
+use triton_records::{NoticeKind, OutboxRecord, Recipient, RecordKey};
 
 use super::reading;
 use crate::{

@@ -12,11 +12,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    audience,
-    records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord},
-    store::{NoticeMark, NoticeReader, NoticeWindow},
-};
+use triton_metadata::store::{NoticeMark, NoticeReader, NoticeWindow};
+use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, audience};
 
 use super::{texts, warnings};
 use crate::{app::App, base::catalogue::Catalogue, library::collections::entries, teaching::comments};

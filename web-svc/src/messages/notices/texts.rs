@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use triton_api::{clock, rest::notice::Notice};
-use triton_metadata::records::{CollectionRecord, NoticeEntry, NoticeKind};
+use triton_records::{CollectionRecord, NoticeEntry, NoticeKind};
 
 use crate::base::catalogue::Catalogue;
 

@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 use triton_api::{clock, rest::health::Finding};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{NoticeEntry, NoticeKind, Recipient},
+    journal::{Change, Expect},
     store::StoreError,
 };
+use triton_records::{NoticeEntry, NoticeKind, Recipient, RecordKey};
 
 use crate::app::App;
 

@@ -2,7 +2,8 @@
 
 use serde::Deserialize as _;
 use triton_http::ApiError;
-use triton_metadata::{journal::Change, records::OutboxRecord};
+use triton_metadata::journal::Change;
+use triton_records::OutboxRecord;
 
 use super::{WAITING_MAX, count};
 use crate::{

@@ -16,9 +16,9 @@ use triton_api::{RecordKind, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
-    records::OutboxRecord,
     store::{Changed, Stored, wait_for_change},
 };
+use triton_records::OutboxRecord;
 
 use crate::{
     app::App,

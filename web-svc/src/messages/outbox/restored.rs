@@ -2,9 +2,10 @@
 
 use serde::de::IgnoredAny;
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, JournalError, RecordKey},
+    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, JournalError},
     store::Store,
 };
+use triton_records::RecordKey;
 
 use crate::messages::webhooks;
 

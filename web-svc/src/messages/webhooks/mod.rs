@@ -17,10 +17,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, decide},
-    records::OutboxRecord,
+    journal::{Change, Expect, Journal, JournalError, decide},
     store::{Store, StoreError},
 };
+use triton_records::{OutboxRecord, RecordKey};
 use url::Url;
 
 use crate::{

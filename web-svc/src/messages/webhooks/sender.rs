@@ -14,7 +14,7 @@ use reqwest::{
 use tokio::{net::lookup_host, sync::OnceCell, time::timeout};
 use triton_api::{clock, rest::webhook::Delivery};
 use triton_http::ApiError;
-use triton_metadata::records::OutboxRecord;
+use triton_records::OutboxRecord;
 use url::Url;
 
 use super::address_rule::{AddressRule, NotAllowed};

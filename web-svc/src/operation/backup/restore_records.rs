@@ -16,10 +16,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{BlobSet, Event, RestoreRecord, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{BlobSet, Event, RecordKey, RestoreRecord, VideoRecord};
 
 use crate::{
     app::App,

@@ -18,9 +18,10 @@ use time::OffsetDateTime;
 use triton_api::clock;
 use triton_http::server::tls::ServerCertificate;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, RecordKey, decide},
+    journal::{Change, Expect, Journal, decide},
     store::Store,
 };
+use triton_records::RecordKey;
 
 use super::{Https, HttpsError, name_constraints};
 

@@ -10,7 +10,8 @@ use triton_api::{
 };
 use triton_cluster::Cluster;
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, records::WorkKind, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::{RecordKey, WorkKind};
 
 use super::{
     health_recorder::SpaceHistory,

@@ -15,7 +15,8 @@ use triton_api::{
 };
 use triton_cluster::Cluster;
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 
 use super::{facts, verdicts};
 use crate::{app::App, messages::notices::warnings};

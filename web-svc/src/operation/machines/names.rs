@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use triton_api::{NodeId, ProblemType, UnknownFields, rest::health::MACHINE_NAME_CHARS_MAX};
 use triton_cluster::{Cluster, ClusterError};
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 
 use super::hosts;
 use crate::app::App;

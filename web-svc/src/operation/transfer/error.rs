@@ -2,14 +2,10 @@
 
 use thiserror::Error;
 use triton_api::{ProblemType, metadata::MetadataFileError};
-use triton_http::ApiError;
-use triton_metadata::membership::OlderServiceError;
-
 use triton_cluster::ClusterError;
-use triton_metadata::{
-    journal::{JournalError, RecordKey},
-    store::StoreError,
-};
+use triton_http::ApiError;
+use triton_metadata::{journal::JournalError, membership::OlderServiceError, store::StoreError};
+use triton_records::RecordKey;
 
 /// The reasons why an export is refused or fails.
 #[derive(Debug, Error)]

@@ -18,11 +18,8 @@ use triton_api::{
     rest::{backup::BackupQuery, certificate::AUTHORITY_RECORDS},
 };
 use triton_cluster::in_s3::StorageRecord;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{CommentRecord, DiscussionId, JobRules, VideoRecord},
-    store::{Snapshot, StoreError},
-};
+use triton_metadata::store::{Snapshot, StoreError};
+use triton_records::{CommentRecord, DiscussionId, JobRules, RecordKey, VideoRecord};
 
 use super::error::ExportError;
 use crate::app::App;

@@ -17,10 +17,10 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{CollectionRecord, Deflated, HistoryRecord, JobRecord, VideoRecord},
+    journal::{Change, Expect, JournalError, decide},
     store::{Store, StoreError, check_record},
 };
+use triton_records::{CollectionRecord, Deflated, HistoryRecord, JobRecord, RecordKey, VideoRecord};
 
 use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
 use crate::{

@@ -5,9 +5,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, clock};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, Revision},
+    journal::{Change, Expect, JournalError, Revision},
     store::{Store, StoreError},
 };
+use triton_records::RecordKey;
 
 /// The mark of a running import.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -19,13 +19,10 @@ use triton_api::{
     },
 };
 use triton_media::{EarlyPiece, Plan};
-use triton_metadata::{
-    journal::RecordKey,
-    records::{
-        BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX,
-        RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
-    },
-    store::{Store, StoreError},
+use triton_metadata::store::{Store, StoreError};
+use triton_records::{
+    BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RecordKey,
+    RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
 };
 
 use crate::{

@@ -11,10 +11,10 @@ use triton_accounts::Identity;
 use triton_api::{CollectionId, VideoId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Expect, RecordKey, decide},
-    records::{CollectionRecord, Event, VideoRecord, WorkKind},
+    journal::{Expect, decide},
     store::{Store, StoreError},
 };
+use triton_records::{CollectionRecord, Event, RecordKey, VideoRecord, WorkKind};
 
 use crate::{
     app::App,

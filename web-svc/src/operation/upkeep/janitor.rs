@@ -12,10 +12,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{Generation, RecordKind, VideoId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{RENDITIONS_MAX, TrashRecord},
+    journal::{Change, Expect, JournalError},
     store::{Changed, LoanScope, Store, StoreError, Stored, wait_for_change},
 };
+use triton_records::{RENDITIONS_MAX, RecordKey, TrashRecord};
 
 use crate::{
     app::App,

@@ -11,10 +11,10 @@ use triton_api::{ProblemType, clock, rest::video::VideoState};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_media::recording_time;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::VideoRecord,
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::{RecordKey, VideoRecord};
 
 use crate::{app::App, library::videos::lifecycle};
 

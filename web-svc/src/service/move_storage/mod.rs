@@ -17,9 +17,10 @@ use tokio::time::{Instant, sleep};
 use triton_api::client::Caller;
 use triton_cluster::in_s3::{BucketRecord, StorageRecord, ownership};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::RecordKey;
 use triton_ring::bucket::Bucket;
 use uuid::Uuid;
 

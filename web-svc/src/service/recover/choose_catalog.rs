@@ -9,13 +9,11 @@ use futures_util::TryFutureExt as _;
 use serde::de::IgnoredAny;
 use triton_api::clock;
 use triton_http::error_chain;
-use triton_metadata::{
-    journal::RecordKey,
-    store::{
-        Durability, Store, StoreError,
-        catalog_copies::{self, CatalogCopies},
-    },
+use triton_metadata::store::{
+    Durability, Store, StoreError,
+    catalog_copies::{self, CatalogCopies},
 };
+use triton_records::RecordKey;
 
 use super::{RecoverError, file_error, report::Origin};
 

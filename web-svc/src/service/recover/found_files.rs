@@ -12,7 +12,7 @@ use triton_api::{
         storage::InventoryEntry,
     },
 };
-use triton_metadata::records::{BlobSet, FoundFiles, FoundVideos};
+use triton_records::{BlobSet, FoundFiles, FoundVideos};
 use triton_ring::{
     Ring, RingError,
     bucket::{Bucket, Folder},

@@ -16,10 +16,10 @@ use triton_cluster::in_s3::{
     ownership::{self, OwnershipError},
 };
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, RecordKey},
-    records::{BlobSet, Event, FoundVideos, TrashRecord, VideoRecord, WorkKind},
+    journal::{CHANGE_OPS_MAX, Change, Expect, Journal},
     store::Store,
 };
+use triton_records::{BlobSet, Event, FoundVideos, RecordKey, TrashRecord, VideoRecord, WorkKind};
 use uuid::Uuid;
 
 use super::{

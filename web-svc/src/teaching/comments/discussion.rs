@@ -7,10 +7,9 @@ use triton_api::{
     rest::{account::Scope, comment::Discussion as DiscussionView, video::Visibility},
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::{CollectionRecord, CommentRecord, DiscussionId, EntriesRecord, VideoCollections, VideoRecord},
-    store::{ListedComment, StoreError, Stored, ThreadAccess, ThreadReader},
+use triton_metadata::store::{ListedComment, StoreError, Stored, ThreadAccess, ThreadReader};
+use triton_records::{
+    CollectionRecord, CommentRecord, DiscussionId, EntriesRecord, RecordKey, VideoCollections, VideoRecord,
 };
 
 use crate::app::App;

@@ -16,10 +16,8 @@ mod writing;
 use triton_accounts::{Identity, is_visible};
 use triton_api::{CollectionId, CommentId, VideoId};
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{CommentRecord, VideoRecord},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{CommentRecord, VideoRecord};
 
 use self::{
     discussion::{Found, Visit},

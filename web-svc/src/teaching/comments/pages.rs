@@ -10,9 +10,9 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::Revision,
-    records::{DiscussionId, VideoRecord},
     store::{ListedComment, StoreError},
 };
+use triton_records::{DiscussionId, VideoRecord};
 
 use super::{
     discussion::{Visit, reader_id},

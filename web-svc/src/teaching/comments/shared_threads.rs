@@ -9,9 +9,9 @@ use moka::{future::Cache, policy::EvictionPolicy};
 use triton_api::UserId;
 use triton_metadata::{
     journal::Revision,
-    records::DiscussionId,
     store::{StoreError, ThreadAccess},
 };
+use triton_records::DiscussionId;
 
 use super::{
     discussion::{Discussion, Visit},

@@ -11,9 +11,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{CollectionId, RecordKind, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, RecordKey},
+    journal::{CHANGE_OPS_MAX, Change, Expect},
     store::Changed,
 };
+use triton_records::RecordKey;
 
 use crate::app::App;
 

@@ -4,10 +4,8 @@ use triton_api::{
     CommentId, UserId,
     rest::comment::{Comment, CommentMark},
 };
-use triton_metadata::{
-    records::{CommentRecord, VideoRecord},
-    store::{ListedComment, StoreError},
-};
+use triton_metadata::store::{ListedComment, StoreError};
+use triton_records::{CommentRecord, VideoRecord};
 
 use super::discussion::{Discussion, Visit};
 

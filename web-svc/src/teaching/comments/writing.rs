@@ -14,9 +14,9 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    records::{CommentRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient},
     store::{ListedComment, Stored},
 };
+use triton_records::{CommentRecord, NoticeEntry, NoticeKind, NoticeRecord, Recipient};
 
 use super::{
     discussion::{Discussion, Found, Visit},

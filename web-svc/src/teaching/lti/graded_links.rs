@@ -12,11 +12,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    audience,
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, CourseRecord, VideoRecord},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{CollectionRecord, CourseRecord, RecordKey, VideoRecord, audience};
 
 use super::{platforms, scores};
 use crate::{

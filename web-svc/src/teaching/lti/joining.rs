@@ -8,7 +8,8 @@ use triton_api::{
     rest::{account::Role, activity::ActivityKind, people::Handover},
 };
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 
 use super::scores;
 use crate::{

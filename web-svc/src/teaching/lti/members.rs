@@ -18,10 +18,10 @@ use triton_accounts::{
 use triton_api::{ProblemType, clock, rest::lti::MemberCheck};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{CollectionRecord, CourseRecord},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{CollectionRecord, CourseRecord, RecordKey};
 use url::Url;
 
 use super::{

@@ -6,7 +6,8 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 use triton_api::PlatformId;
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, JournalError, RecordKey};
+use triton_metadata::journal::{Change, Expect, JournalError};
+use triton_records::RecordKey;
 
 use super::scores;
 use crate::{app::App, teaching::statistics::grades::GradeRecord};

@@ -12,11 +12,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    audience,
-    records::{CollectionRecord, VideoRecord},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{CollectionRecord, VideoRecord, audience};
 
 use super::{graded_links, platforms, tool_key::ToolKey};
 use crate::{

@@ -10,10 +10,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::CourseRecord,
+    journal::{Change, Expect, JournalError, decide},
     store::Stored,
 };
+use triton_records::{CourseRecord, RecordKey};
 
 use super::tool_key::ToolKey;
 use crate::app::App;

@@ -14,9 +14,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::StoreError,
 };
+use triton_records::RecordKey;
 
 use crate::app::App;
 

@@ -18,7 +18,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, RecordKey};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::RecordKey;
 use url::Url;
 
 use super::{

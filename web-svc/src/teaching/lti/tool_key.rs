@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use triton_api::clock;
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 
 use crate::app::App;
 

@@ -13,11 +13,8 @@ use triton_api::{
     rest::account::Scope,
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::CollectionRecord,
-    store::{StoreError, Stored},
-};
+use triton_metadata::store::{StoreError, Stored};
+use triton_records::{CollectionRecord, RecordKey};
 
 use crate::{
     app::App,

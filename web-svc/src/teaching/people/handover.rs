@@ -14,10 +14,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{LinkRecord, Task, VideoRecord},
+    journal::{Change, Expect, decide},
     store::{LoanScope, StoreError, Stored},
 };
+use triton_records::{LinkRecord, RecordKey, Task, VideoRecord};
 
 use super::{removal, tasks};
 use crate::{

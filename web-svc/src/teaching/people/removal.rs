@@ -8,10 +8,8 @@ use triton_api::{
     rest::{activity::ActivityKind, people::Removal},
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    records::{Task, VideoRecord},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{Task, VideoRecord};
 
 use super::tasks;
 use crate::{

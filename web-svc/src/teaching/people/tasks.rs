@@ -9,10 +9,10 @@ use triton_accounts::Identity;
 use triton_api::{ProblemType, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{Task, TaskRecord},
+    journal::{Change, Expect},
     store::{LoanScope, Stored},
 };
+use triton_records::{RecordKey, Task, TaskRecord};
 use uuid::Uuid;
 
 use super::{handover::Leaver, removal, year_end};

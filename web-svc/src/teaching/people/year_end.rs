@@ -14,7 +14,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{records::Task, store::Stored};
+use triton_metadata::store::Stored;
+use triton_records::Task;
 
 use super::{handover::Leaver, removal, tasks};
 use crate::{app::App, library::collections};

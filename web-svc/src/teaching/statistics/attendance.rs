@@ -16,11 +16,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    audience,
-    journal::{Change, Expect, RecordKey},
-    records::{CollectionRecord, VideoRecord},
+    journal::{Change, Expect},
     store::{Changed, StoreError, Stored},
 };
+use triton_records::{CollectionRecord, RecordKey, VideoRecord, audience};
 
 use super::{Played, middle_ms, today};
 use crate::{app::App, library::collections::expected};

@@ -13,10 +13,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{CollectionId, UserId, VideoId, clock};
 use triton_http::background::{self, BackgroundWork, jittered};
 use triton_metadata::{
-    journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
-    records::{Deflated, OutboxRecord},
+    journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError},
     store::{Store, StoreError},
 };
+use triton_records::{Deflated, OutboxRecord, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
 use crate::{app::App, teaching::lti::scores};

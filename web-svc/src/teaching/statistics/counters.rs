@@ -3,7 +3,7 @@
 use jiff::civil::Date;
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, VideoId, keeps_unknown_fields};
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use super::{
     Played,
@@ -74,7 +74,7 @@ mod tests {
     use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
     use serde_json::json;
     use triton_api::rest::editing::TimeRange;
-    use triton_metadata::records::{CutsRecord, Deflated};
+    use triton_records::{CutsRecord, Deflated};
     use triton_testkit::patched;
 
     use super::*;

@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 use triton_api::{VideoId, rest::statistics::CURVE_VIEWERS_MIN, timeline::Timeline};
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use super::{Played, middle_ms};
 

@@ -11,7 +11,7 @@ use triton_api::{
     rest::statistics::{FINISHED_PERCENT, PlayReport},
 };
 use triton_http::ApiError;
-use triton_metadata::{journal::RecordKey, records::VideoRecord};
+use triton_records::{RecordKey, VideoRecord};
 
 use super::{Played, attendance};
 use crate::app::App;

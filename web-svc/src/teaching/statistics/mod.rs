@@ -26,7 +26,7 @@ use triton_api::{
     rest::statistics::{PlayReport, REPORT_RANGES_MAX},
 };
 use triton_http::ApiError;
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use self::{allowance::Allowances, pending::Pending};
 pub(crate) use self::{allowance::Reporter, committer::commit_until, counters::Counters, sweeper::Sweeper};

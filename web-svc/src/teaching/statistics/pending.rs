@@ -7,7 +7,7 @@ use std::{
 
 use triton_api::{CollectionId, ProblemType, UserId, VideoId};
 use triton_http::ApiError;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord};
 

@@ -7,11 +7,8 @@ use triton_api::{
         video::Chapter,
     },
 };
-use triton_metadata::{
-    journal::RecordKey,
-    records::{Deflated, VideoRecord},
-    store::{Store, StoreError},
-};
+use triton_metadata::store::{Store, StoreError};
+use triton_records::{Deflated, RecordKey, VideoRecord};
 
 use super::{Counters, periods::Periods, today};
 

@@ -11,10 +11,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::RecordKind;
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::Deflated,
+    journal::{Change, Expect, JournalError},
     store::{StoreError, Stored},
 };
+use triton_records::{Deflated, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, today};
 use crate::app::App;

@@ -2,7 +2,7 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::clips;
 
 use crate::{

@@ -3,7 +3,7 @@
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 use triton_api::UserId;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::clips;
 
 use crate::{

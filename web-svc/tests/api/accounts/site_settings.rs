@@ -5,7 +5,7 @@ use std::{path::Path, process::Command};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use reqwest::{Method, multipart::Form};
 use serde_json::{Value, json};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::{Site, clips, eventually};
 
 use crate::{

@@ -3,7 +3,7 @@
 use reqwest::Method;
 use serde_json::json;
 use triton_api::clock;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::Work;
 
 use super::many_people::user_id;

@@ -4,7 +4,7 @@ use jiff::{SignedDuration, tz::TimeZone};
 use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::{CommentId, UserId, VideoId, clock};
-use triton_metadata::records::{CommentRecord, DiscussionId};
+use triton_records::{CommentRecord, DiscussionId};
 use triton_testkit::{Work, eventually, fast_forward};
 
 use super::{allow, lesson, notices, questions, read, write};

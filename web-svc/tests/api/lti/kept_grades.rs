@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use triton_api::clock;
-use triton_metadata::records::OutboxRecord;
+use triton_records::OutboxRecord;
 use triton_testkit::{Dialect, eventually};
 
 use super::{gradebook::Graded, text};

@@ -1,7 +1,7 @@
 //! The order of videos and moments.
 
 use serde_json::{Value, json};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 
 use super::{Library, ask};
 

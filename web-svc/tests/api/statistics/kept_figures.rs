@@ -3,7 +3,7 @@
 use reqwest::{Method, multipart::Form};
 use serde_json::{Value, json};
 use triton_api::{CollectionId, UserId, VideoId};
-use triton_metadata::{journal::RecordKey, records::Deflated};
+use triton_records::{Deflated, RecordKey};
 use triton_testkit::{Work, eventually};
 
 use super::course::{Course, plays_at};

@@ -3,10 +3,10 @@
 use jiff::SignedDuration;
 use triton_api::clock;
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::UploadRecord,
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::Store,
 };
+use triton_records::{RecordKey, UploadRecord};
 use triton_testkit::{Site, eventually};
 
 use super::assert_nothing_left;

@@ -16,10 +16,10 @@ use triton_api::{
     },
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::TrashRecord,
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{RecordKey, TrashRecord};
 use triton_testkit::{Site, clips};
 
 use crate::{NO_ENCODING, READY_DEADLINE, support::test_app::TestApp};

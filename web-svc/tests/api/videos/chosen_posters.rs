@@ -11,7 +11,7 @@ use triton_api::{
     BlobHash, Generation, VideoId,
     rest::video::{POSTER_BYTES_MAX, PosterTime, Video},
 };
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_testkit::{Site, clips, eventually};
 
 use crate::{

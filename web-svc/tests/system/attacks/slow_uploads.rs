@@ -10,10 +10,8 @@ use tokio::{
 };
 use triton_api::rest::video::VideoState;
 use triton_http::process_memory;
-use triton_metadata::{
-    records::PART_BYTES,
-    store::{Durability, Store},
-};
+use triton_metadata::store::{Durability, Store};
+use triton_records::PART_BYTES;
 use triton_testkit::{WebService, clips, eventually};
 
 use crate::SETTLE_DEADLINE;

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path};
 
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_testkit::{Fault, WebService};
 
 use crate::{

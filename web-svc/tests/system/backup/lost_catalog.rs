@@ -11,10 +11,10 @@ use triton_api::{
     rest::video::{VideoState, Visibility},
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::{CollectionRecord, VideoRecord},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 use triton_testkit::{Etcd, Program, StorageNode, WebService, clips, eventually, patched};
 
 use crate::{

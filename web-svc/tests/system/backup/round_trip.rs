@@ -5,7 +5,7 @@ use std::{fs, os::unix::fs::PermissionsExt as _, path::PathBuf};
 use reqwest::Method;
 use serde_json::{Value, json};
 use triton_api::rest::video::VideoState;
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_testkit::{Dialect, Etcd, Fault, LearningPlatform, Visit, WebService, clips, eventually};
 
 use crate::{

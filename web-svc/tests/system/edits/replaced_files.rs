@@ -7,10 +7,10 @@ use jiff::{SignedDuration, Timestamp};
 use reqwest::{Method, multipart::Form};
 use serde_json::{Value, json};
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::VideoRecord,
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{RecordKey, VideoRecord};
 use triton_testkit::WebService;
 
 use super::edited_video::{EditedVideo, numbered_clip};

@@ -7,9 +7,10 @@ use triton_api::{
     metadata::{FORMAT, MetadataHeader, Order, VERSION, Writer},
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::Store,
 };
+use triton_records::RecordKey;
 use triton_testkit::eventually;
 
 use super::persistent_service::PersistentService;

@@ -2,7 +2,7 @@
 
 use reqwest::Method;
 use serde_json::json;
-use triton_metadata::{journal::RecordKey, records::CommentRecord};
+use triton_records::{CommentRecord, RecordKey};
 use triton_testkit::{eventually, rtmp_argument};
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use reqwest::Method;
 use serde_json::json;
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 
 use super::{MailServer, add_pupil, address, token, until_outbox_is_empty};
 use crate::support::{

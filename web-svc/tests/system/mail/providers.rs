@@ -5,7 +5,7 @@ use std::{collections::HashMap, fs, time::Duration};
 use axum::{Json, Router, body::Bytes, routing::post};
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
-use triton_metadata::journal::RecordKey;
+use triton_records::RecordKey;
 use triton_testkit::{EtcdCertificates, WebService, eventually};
 
 use super::{FROM, MailServer, address, invite, until_outbox_is_empty};

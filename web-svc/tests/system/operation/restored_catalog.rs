@@ -5,10 +5,10 @@ use std::{fs, path::Path, time::Duration};
 use jiff::Timestamp;
 use serde_json::json;
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::VideoRecord,
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::{RecordKey, VideoRecord};
 use triton_testkit::{Program, WebService, clips, eventually, patched};
 
 use crate::{READY_DEADLINE, SETTLE_DEADLINE};

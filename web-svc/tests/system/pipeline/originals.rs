@@ -2,7 +2,7 @@
 
 use tokio_util::sync::CancellationToken;
 use triton_api::VideoId;
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_testkit::Fault;
 use web_svc::library::playback::original_server::{OpenSource, Sources};
 

@@ -1,7 +1,7 @@
 //! Playback of the ladder while it is still being transcoded.
 
 use triton_api::rest::video::{FailureCause, Video, VideoState};
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_testkit::{PausableProgram, WebService, clips, eventually};
 
 use crate::{READY_DEADLINE, support::hls_viewer::Viewer};

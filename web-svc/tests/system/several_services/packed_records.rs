@@ -127,7 +127,7 @@ async fn packed_positions_change_move_and_can_be_forgotten() {
         .await;
     let catalog = there.data_dir().join("catalog.db");
     let store = triton_metadata::store::Store::open(&catalog, triton_metadata::store::Durability::Full).await.unwrap();
-    let owner = |(key, _): &(triton_metadata::journal::RecordKey, _)| key.as_str().split('/').nth(1).map(str::to_owned);
+    let owner = |(key, _): &(triton_records::RecordKey, _)| key.as_str().split('/').nth(1).map(str::to_owned);
     let owners = async |prefix| store.list::<Value>(prefix, 10).await.unwrap().iter().map(owner).collect::<Vec<_>>();
     assert_eq!(owners("history/").await, owners("user/").await, "the first administrator takes the history over");
 }

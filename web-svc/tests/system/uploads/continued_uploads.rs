@@ -133,15 +133,15 @@ async fn token_of(web: &WebService, path: &str) -> u64 {
     record_of(web, path).await.token
 }
 
-async fn record_of(web: &WebService, path: &str) -> triton_metadata::records::UploadRecord {
+async fn record_of(web: &WebService, path: &str) -> triton_records::UploadRecord {
     let store = triton_metadata::store::Store::open(
         &web.data_dir().join("catalog.db"),
         triton_metadata::store::Durability::Full,
     )
     .await
     .unwrap();
-    let key = triton_metadata::journal::RecordKey::upload(id_of(path).parse().unwrap());
-    let record = store.get::<triton_metadata::records::UploadRecord>(&key).await.unwrap().unwrap();
+    let key = triton_records::RecordKey::upload(id_of(path).parse().unwrap());
+    let record = store.get::<triton_records::UploadRecord>(&key).await.unwrap().unwrap();
     store.close().await;
     record.value
 }

@@ -6,10 +6,10 @@ use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 use triton_api::{UserId, rest::video::VideoState};
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-    records::UploadState,
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::Store,
 };
+use triton_records::{RecordKey, UploadState};
 use triton_testkit::{StorageNode, WebService, Work, eventually};
 
 use crate::{

@@ -6,9 +6,10 @@ use futures_util::future::join_all;
 use tokio::time::timeout;
 use triton_api::{VideoId, client::ClientError, rest::video::VideoState};
 use triton_metadata::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
+use triton_records::RecordKey;
 use triton_testkit::{PausableProgram, WebService, eventually};
 
 use crate::{

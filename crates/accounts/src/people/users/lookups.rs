@@ -10,11 +10,8 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::RecordKey,
-    records::People,
-    store::{PeopleListing, PeopleScope, PeopleSet, StoreError, Stored},
-};
+use triton_metadata::store::{PeopleListing, PeopleScope, PeopleSet, StoreError, Stored};
+use triton_records::{People, RecordKey};
 
 use crate::{
     Accounts,

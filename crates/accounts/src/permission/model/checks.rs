@@ -1,10 +1,10 @@
 //! The claims that hold after every step.
 
 use triton_api::rest::video::Visibility;
-use triton_metadata::{
+use triton_metadata::store::{MediaAudience, MediaState};
+use triton_records::{
+    VideoRecord,
     audience::{self, Action},
-    records::VideoRecord,
-    store::{MediaAudience, MediaState},
 };
 
 use super::world::{Caller, Issued, World, has_ended};

@@ -11,9 +11,8 @@ use triton_api::{
         video::{FailureCause, Visibility},
     },
 };
-use triton_metadata::{
-    audience,
-    records::{CollectionRecord, CourseId, Enrolment, Event, LinkRecord, LoanRecord, Original, People, VideoRecord},
+use triton_records::{
+    CollectionRecord, CourseId, Enrolment, Event, LinkRecord, LoanRecord, Original, People, VideoRecord, audience,
 };
 
 use super::{

@@ -12,10 +12,9 @@ use triton_api::{
         video::Visibility,
     },
 };
-use triton_metadata::{
+use triton_records::{
+    CollectionRecord, Event, RecordKey, VideoCollections, VideoRecord,
     audience::{self, Action},
-    journal::RecordKey,
-    records::{CollectionRecord, Event, VideoCollections, VideoRecord},
 };
 
 use crate::{Identity, Person, grant::Grant, may, records::UserRecord};

@@ -21,9 +21,10 @@ use triton_http::{
     request::extract::{Json, Path},
 };
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::RecordKey;
 
 use crate::{
     Accounts, Identity, NotedChange, Unaudited,

@@ -1,9 +1,10 @@
 //! Converts a change to one etcd transaction, and interprets the answer. Pure.
 
 use etcd_client::{Compare, CompareOp, GetOptions, Txn, TxnOp, TxnOpResponse, TxnResponse};
+use triton_records::RecordKey;
 
 use super::{keys, receipt::Receipt};
-use crate::journal::{Effect, Expect, JournalError, Operation, RecordKey, Revision, Term};
+use crate::journal::{Effect, Expect, JournalError, Operation, Revision, Term};
 
 /// The outcome of one attempt to commit a change.
 #[derive(Debug)]

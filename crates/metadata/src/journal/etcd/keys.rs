@@ -7,9 +7,8 @@
 //! tritontube/leader/{lease}              a candidate; the oldest one leads
 //! ```
 
+use triton_records::RecordKey;
 use uuid::Uuid;
-
-use crate::journal::RecordKey;
 
 /// The prefix of all keys.
 pub(super) const ROOT: &str = "tritontube/";

@@ -15,6 +15,7 @@ use tokio::{
     sync::mpsc,
     time::{sleep, timeout},
 };
+use triton_records::RecordKey;
 
 use super::{
     EtcdError, EtcdJournal,
@@ -25,7 +26,7 @@ use super::{
     keys,
 };
 use crate::{
-    journal::{RecordKey, Revision},
+    journal::Revision,
     store::{IncomingBatch, PROGRESS_INTERVAL},
 };
 

@@ -8,13 +8,13 @@ use std::{
 use sqlx::{Row, Sqlite, SqlitePool, Transaction, sqlite::SqliteRow};
 use triton_api::BlobKey;
 use triton_media::captions::Sentence;
+use triton_records::VideoRecord;
 
 use super::{
     super::{During, StoreError, decode_row},
     CaptionIndex, CaptionText, NUMBER_BITS,
     sources::details,
 };
-use crate::records::VideoRecord;
 
 /// The number of videos whose details are indexed at once.
 const DETAILS_AT_ONCE: u32 = 500;

@@ -11,6 +11,7 @@ use triton_api::{
     Language, VideoId,
     rest::viewing::{SENTENCES_MAX, Sentence},
 };
+use triton_records::VideoRecord;
 
 use super::{
     super::{
@@ -21,7 +22,6 @@ use super::{
     },
     CaptionIndex, Connections, NUMBER_BITS, word_seams,
 };
-use crate::records::VideoRecord;
 
 /// Up to this number of caption files, each gets a query of its own. More of them share one.
 const SINGLE_TEXTS_MAX: usize = 4;

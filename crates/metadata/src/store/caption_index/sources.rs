@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobHash, Language};
-
-use crate::records::VideoRecord;
+use triton_records::VideoRecord;
 
 /// The kind of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

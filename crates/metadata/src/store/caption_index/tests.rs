@@ -4,16 +4,14 @@ use serde_json::{Value, json};
 use sqlx::Row as _;
 use triton_api::{BlobHash, UserId, VideoId, rest::video::VideoSort};
 use triton_media::captions::{Sentence, sentences};
+use triton_records::{RecordKey, audience::Memberships};
 
 use super::{
     super::{Durability, During as _, Learning, ListViewer, Store, StoreError, VideoListing},
     CaptionIndex, CaptionText, FoundPlace, SearchRequest,
     search::COUNTED_SENTENCES_MAX,
 };
-use crate::{
-    audience::Memberships,
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
-};
+use crate::journal::{Change, Expect, Journal as _, SqliteJournal};
 
 /// A store with its index of captions.
 pub(super) struct Library {

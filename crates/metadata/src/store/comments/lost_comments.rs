@@ -2,12 +2,9 @@
 
 use sqlx::Row as _;
 use triton_api::{CollectionId, UserId};
+use triton_records::{DiscussionId, RecordKey};
 
-use crate::{
-    journal::RecordKey,
-    records::DiscussionId,
-    store::{During, Store, StoreError},
-};
+use crate::store::{During, Store, StoreError};
 
 impl Store {
     /// The discussions whose video or collection no longer exists.

@@ -5,12 +5,9 @@ pub(super) mod thread_queries;
 
 use sqlx::{Row as _, SqliteConnection};
 use triton_api::CommentId;
+use triton_records::{CommentRecord, DiscussionId, RecordKey};
 
 use super::{During, StoreError};
-use crate::{
-    journal::RecordKey,
-    records::{CommentRecord, DiscussionId},
-};
 
 /// Lists a comment, or closes a discussion. A comment that this version cannot read is not listed.
 pub(super) async fn put(connection: &mut SqliteConnection, key: &RecordKey, json: &str) -> Result<(), StoreError> {

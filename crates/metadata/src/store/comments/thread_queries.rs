@@ -5,12 +5,10 @@ use std::{collections::HashSet, ops::Range};
 use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, sqlite::SqliteRow};
 use triton_api::{CollectionId, CommentId, UserId};
+use triton_records::{CommentRecord, DiscussionId, Media};
 
 use super::{collection_column, position};
-use crate::{
-    records::{CommentRecord, DiscussionId, Media},
-    store::{During, ListViewer, Store, StoreError, library::json_list},
-};
+use crate::store::{During, ListViewer, Store, StoreError, library::json_list};
 
 /// The threads of a discussion that a person may read, from the most to the fewest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -4,14 +4,14 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 use sqlx::SqliteConnection;
 use triton_api::{UserId, rest::video::Visibility};
+use triton_records::{
+    CollectionRecord, Enrolment, LoanRecord, RecordKey, VideoRecord, Within,
+    audience::{self, Admission, Principal},
+    folded_tag,
+};
 
 use super::json_list;
-use crate::{
-    audience::{self, Admission, Principal},
-    journal::RecordKey,
-    records::{CollectionRecord, Enrolment, LoanRecord, VideoRecord, Within, folded_tag},
-    store::{During, StoreError},
-};
+use crate::store::{During, StoreError};
 
 /// The names of people and groups in the tables of shares.
 pub(super) fn principals<'a>(users: &'a [UserId], groups: &'a [String]) -> impl Iterator<Item = String> + 'a {

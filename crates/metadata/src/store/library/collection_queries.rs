@@ -6,17 +6,14 @@ use jiff::Timestamp;
 use serde::{Deserialize, Deserializer};
 use sqlx::{QueryBuilder, Row as _};
 use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::collection::CollectionOrder};
+use triton_records::{CollectionRecord, EntriesRecord, RecordKey, VideoRecord, folded_tag};
 
 use super::{
     ids, json_list,
     list_viewer::{Candidates, ListViewer},
 };
-use crate::{
-    journal::RecordKey,
-    records::{CollectionRecord, EntriesRecord, VideoRecord, folded_tag},
-    store::{
-        During, Store, StoreError, Stored, VideoPosition, projection::DELETED, title_order, video_queries::match_text,
-    },
+use crate::store::{
+    During, Store, StoreError, Stored, VideoPosition, projection::DELETED, title_order, video_queries::match_text,
 };
 
 /// The filter of a list of collections. They are sorted by title.

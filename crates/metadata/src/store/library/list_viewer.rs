@@ -2,14 +2,14 @@
 
 use sqlx::{QueryBuilder, Sqlite};
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock};
+use triton_records::{
+    Enrolment,
+    audience::{Memberships, Principal},
+};
 
 use super::{
     audience_rows::{course_principals, principals},
     json_list,
-};
-use crate::{
-    audience::{Memberships, Principal},
-    records::Enrolment,
 };
 
 /// The person who asks for a list of videos.
@@ -80,7 +80,7 @@ pub(in crate::store) enum Candidates {
 
 impl ListViewer {
     /// Adds the condition to a query over `videos v`, so that SQLite applies it before it counts and sorts. It lists only
-    /// what [`crate::audience`] admits, and less: unlisted videos, and those that are reached
+    /// what [`triton_records::audience`] admits, and less: unlisted videos, and those that are reached
     /// only through an unlisted collection, appear only for the people in charge of them. The editors of a borrower find
     /// its lent videos only there.
     pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {

@@ -3,12 +3,10 @@
 use serde::Deserialize;
 use sqlx::QueryBuilder;
 use triton_api::{CollectionId, UserId, VideoId};
+use triton_records::{VideoCollections, VideoRecord};
 
 use super::ids;
-use crate::{
-    records::{VideoCollections, VideoRecord},
-    store::{During, Store, StoreError, projection::DELETED},
-};
+use crate::store::{During, Store, StoreError, projection::DELETED};
 
 /// A choice of loans.
 #[derive(Debug, Clone, Copy)]

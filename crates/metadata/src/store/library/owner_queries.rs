@@ -5,15 +5,13 @@ use triton_api::{
     CollectionId, RecordKind, UserId, VideoId,
     rest::library::{OwnVideos, TagCount},
 };
+use triton_records::RecordKey;
 
 use super::{
     ids,
     list_viewer::{Candidates, ListViewer},
 };
-use crate::{
-    journal::RecordKey,
-    store::{During, Store, StoreError, projection::DELETED},
-};
+use crate::store::{During, Store, StoreError, projection::DELETED};
 
 /// The number of tags in the figures of a person's videos.
 const SUMMARY_TAGS_MAX: u32 = 200;

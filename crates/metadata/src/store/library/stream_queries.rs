@@ -1,13 +1,10 @@
 //! Queries over streams. An installation has few of them, so they have no derived rows.
 
 use triton_api::{CollectionId, LinkId, StreamId, UserId, VideoId};
+use triton_records::{RecordKey, StreamRecord};
 
 use super::{ids, json_list};
-use crate::{
-    journal::RecordKey,
-    records::StreamRecord,
-    store::{During, Store, StoreError, Stored},
-};
+use crate::store::{During, Store, StoreError, Stored};
 
 /// The query for the ids of the streams that meet a condition.
 macro_rules! streams_where {

@@ -10,11 +10,9 @@ use triton_api::{
         people::RoleCount,
     },
 };
+use triton_records::RecordKey;
 
-use crate::{
-    journal::RecordKey,
-    store::{During, Store, StoreError, Stored, decode_row, library::json_list, projection::enum_name},
-};
+use crate::store::{During, Store, StoreError, Stored, decode_row, library::json_list, projection::enum_name};
 
 /// The people who have something in common.
 #[derive(Debug, Clone, Copy)]

@@ -15,9 +15,9 @@ use triton_api::{
         mail::MailNotices,
     },
 };
+use triton_records::RecordKey;
 
 use super::{During, StoreError, library::json_list, projection::enum_name};
-use crate::journal::RecordKey;
 
 /// The listed fields of a person's record. The crate of accounts has the whole type.
 #[derive(Deserialize)]

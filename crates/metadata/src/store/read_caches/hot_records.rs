@@ -9,11 +9,9 @@ use std::{
 use serde::de::DeserializeOwned;
 use sqlx::Row as _;
 use triton_api::RecordKind;
+use triton_records::RecordKey;
 
-use crate::{
-    journal::RecordKey,
-    store::{During as _, Store, StoreError, Stored, decode},
-};
+use crate::store::{During as _, Store, StoreError, Stored, decode};
 
 /// Enough for the sessions and accounts of about 15,000 people. When it is reached, the whole cache is cleared.
 const BYTES_MAX: usize = 64 << 20;

@@ -5,8 +5,9 @@ mod publications;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use triton_records::RecordKey;
+
 use self::{hot_records::HotRecords, publications::PublicationCache};
-use crate::journal::RecordKey;
 
 /// Cloning is cheap.
 #[derive(Debug, Clone, Default)]

@@ -10,12 +10,9 @@ use std::{
 
 use sqlx::Row;
 use triton_api::{CollectionId, UserId, VideoId};
+use triton_records::{RecordKey, VideoRecord};
 
-use crate::{
-    journal::RecordKey,
-    records::VideoRecord,
-    store::{During, MediaState, Publication, Store, StoreError},
-};
+use crate::store::{During, MediaState, Publication, Store, StoreError};
 
 /// The maximum number of cached videos. When it is reached, the whole cache is cleared.
 const CACHED_VIDEOS_MAX: usize = 16 * 1024;

@@ -3,10 +3,11 @@ use std::path::Path;
 use serde_json::json;
 use sqlx::{Connection as _, SqliteConnection, sqlite::SqliteConnectOptions};
 use triton_api::VideoId;
+use triton_records::RecordKey;
 
 use super::*;
 use crate::{
-    journal::{Change, Expect, Journal as _, RecordKey, SqliteJournal},
+    journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store, VideoListing},
 };
 

@@ -20,7 +20,7 @@ use triton_media::{
     live::{LiveFormat, Place},
     poster_size,
 };
-use triton_metadata::records::BroadcastRecord;
+use triton_records::BroadcastRecord;
 
 use self::{
     edge_follower::{EdgeFollower, Newest},

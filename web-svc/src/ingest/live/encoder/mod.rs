@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_media::live::{Feed, LiveFormat, LiveSegment, LiveTask, Pictures, Tracks};
-use triton_metadata::records::EndReason;
+use triton_records::EndReason;
 
 pub(super) use self::output::Output;
 use self::start::{GLIMPSE_SLICES, Start};

@@ -17,7 +17,7 @@ use triton_media::{
     captions::RollingCaptions,
     live::{LiveFormat, LiveSegment, Place},
 };
-use triton_metadata::records::{BroadcastEvent, BroadcastRecord};
+use triton_records::{BroadcastEvent, BroadcastRecord};
 
 use super::rhythm::Rhythm;
 use crate::{

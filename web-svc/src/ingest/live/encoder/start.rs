@@ -6,7 +6,7 @@ use tokio_util::sync::CancellationToken;
 use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_media::live::{Container, Feed, Glimpse, LiveFormat, Pictures, Tracks};
-use triton_metadata::records::EndReason;
+use triton_records::EndReason;
 
 use crate::ingest::live::{read_slice, run::Run};
 

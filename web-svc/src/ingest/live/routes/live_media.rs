@@ -5,7 +5,7 @@ use http::{HeaderMap, HeaderValue, Uri, header};
 use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_media::{captions::RollingCaptions, live::LiveFormat};
-use triton_metadata::records::BroadcastRecord;
+use triton_records::BroadcastRecord;
 
 use crate::{
     app::App,

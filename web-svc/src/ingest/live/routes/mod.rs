@@ -23,7 +23,7 @@ use triton_http::{
     request::extract::{Json, Path},
     routes,
 };
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{

@@ -19,7 +19,7 @@ use triton_http::{
     ApiError,
     request::{extract::Path, unread_body},
 };
-use triton_metadata::records::UploadRecord;
+use triton_records::UploadRecord;
 
 use super::tus_headers::{bytes, checksum, is_chunk, progress, upload_id, wrong_content_type};
 use crate::{

@@ -22,7 +22,7 @@ use triton_http::{
     ApiError,
     request::{extract::Query, unread_body},
 };
-use triton_metadata::records::{UploadKind, UploadRecord};
+use triton_records::{UploadKind, UploadRecord};
 
 use super::{
     append_chunk::{append, chunk},

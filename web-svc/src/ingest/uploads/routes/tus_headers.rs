@@ -7,9 +7,9 @@ use triton_api::{
     rest::upload::{OFFSET_OCTET_STREAM, header, route},
 };
 use triton_http::ApiError;
+use triton_records::{UploadKind, UploadRecord, UploadState};
 
 use crate::ingest::uploads::tus::{Checksum, TusError};
-use triton_metadata::records::{UploadKind, UploadRecord, UploadState};
 
 /// Parses the id in an upload's path. A malformed id is reported as a missing upload.
 pub(super) fn upload_id(text: &str) -> Result<VideoId, ApiError> {

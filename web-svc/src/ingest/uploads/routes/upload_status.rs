@@ -14,7 +14,7 @@ use triton_api::{
     rest::{upload::route, video::route::VIDEO},
 };
 use triton_http::{ApiError, request::extract::Path};
-use triton_metadata::records::{UploadKind, UploadState};
+use triton_records::{UploadKind, UploadState};
 
 use super::tus_headers::{description, upload_id};
 use crate::{

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use futures_util::{Stream, StreamExt};
 use tokio_util::sync::CancellationToken;
 use triton_http::ClientAddress;
-use triton_metadata::records::{PART_BYTES, UploadKind};
+use triton_records::{PART_BYTES, UploadKind};
 
 use super::{TusError, claim::Claim};
 use crate::ingest::uploads::{

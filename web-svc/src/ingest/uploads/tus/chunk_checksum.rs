@@ -13,7 +13,7 @@ use tokio::{
 };
 use tokio_util::io::ReaderStream;
 use triton_api::rest::upload::{CHECKED_CHUNK_BYTES_MAX, TUS_CHECKSUM_ALGORITHMS};
-use triton_metadata::records::UploadRecord;
+use triton_records::UploadRecord;
 
 use super::TusError;
 use crate::{app::App, base::http::fair_permits::FairPermits, ingest::uploads::receive_body::with_idle_timeout};

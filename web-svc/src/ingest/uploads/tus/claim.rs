@@ -10,10 +10,10 @@ use futures_util::{StreamExt, stream};
 use tokio::time::{Instant, timeout_at};
 use triton_api::{ProblemType, Refusal, VideoId, clock};
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, RecordKey, Revision},
-    records::{PART_BYTES, UploadKind, UploadRecord, UploadState, VideoRecord},
+    journal::{Change, Expect, Journal, JournalError, Revision},
     store::{Store, Stored},
 };
+use triton_records::{PART_BYTES, RecordKey, UploadKind, UploadRecord, UploadState, VideoRecord};
 
 use super::{CONFLICTS_MAX, TusError, touch::TOUCH_EVERY};
 use crate::app::App;

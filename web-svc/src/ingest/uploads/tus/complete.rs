@@ -8,10 +8,10 @@ use triton_api::{VideoId, clock, rest::video::VideoState};
 use triton_http::ClientAddress;
 use triton_media::SourceFault;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{UploadKind, UploadRecord, UploadState, VideoRecord},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{RecordKey, UploadKind, UploadRecord, UploadState, VideoRecord};
 
 use super::{
     CONFLICTS_MAX, TusError,

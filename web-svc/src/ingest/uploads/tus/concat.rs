@@ -5,7 +5,8 @@ use std::ops::Range;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use triton_api::VideoId;
 use triton_http::ClientAddress;
-use triton_metadata::{records::UploadRecord, store::Stored};
+use triton_metadata::store::Stored;
+use triton_records::UploadRecord;
 use triton_ring::RingError;
 
 use super::{
@@ -104,7 +105,7 @@ fn piece_error(piece: VideoId, error: RingError) -> TusError {
 
 #[cfg(test)]
 mod tests {
-    use triton_metadata::records::VideoRecord;
+    use triton_records::VideoRecord;
 
     use super::*;
 

@@ -8,10 +8,8 @@ use triton_api::{
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
 use triton_http::ClientAddress;
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{HandIn, Title, UploadKind, UploadRecord, UploadState, VideoRecord},
-};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::{HandIn, RecordKey, Title, UploadKind, UploadRecord, UploadState, VideoRecord};
 
 use super::{
     TusError,

@@ -3,10 +3,10 @@
 use jiff::SignedDuration;
 use triton_api::{Generation, Refusal, VideoId, clock, rest::video::VideoState};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::{PART_BYTES, TrashRecord, UploadKind, UploadRecord, UploadState},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{PART_BYTES, RecordKey, TrashRecord, UploadKind, UploadRecord, UploadState};
 
 use super::{TusError, sweep::clean_up};
 use crate::{

@@ -8,11 +8,8 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_media::{PipelineError, SourceFault};
-use triton_metadata::{
-    journal::JournalError,
-    records::{TitleError, UploadRecord},
-    store::StoreError,
-};
+use triton_metadata::{journal::JournalError, store::StoreError};
+use triton_records::{TitleError, UploadRecord};
 use triton_ring::RingError;
 
 use crate::ingest::uploads::UploadError;

@@ -20,18 +20,16 @@ mod tus_metadata;
 
 use std::{future::Future, time::Duration};
 
+use claim::Claim;
 use futures_util::{StreamExt, TryStreamExt};
 use tokio::time::timeout;
 use tracing::Instrument as _;
 use triton_api::VideoId;
-use triton_metadata::{
-    records::{UploadKind, UploadRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{UploadKind, UploadRecord};
 
 use super::UploadError;
 use crate::{app::App, base::http::shared_body::SharedBody};
-use claim::Claim;
 
 pub use chunk_checksum::Checksum;
 pub use claim::{find, find_any};

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use triton_api::BlobKey;
-use triton_metadata::records::{PART_BYTES, UploadKind, UploadRecord, VideoRecord};
+use triton_records::{PART_BYTES, UploadKind, UploadRecord, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 /// The name in `Upload-Metadata` that marks a recording.

@@ -8,10 +8,10 @@ use jiff::Timestamp;
 use tokio::time::Instant;
 use triton_api::{VideoId, clock};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, Revision},
-    records::{UploadKind, UploadRecord, UploadState},
+    journal::{Change, Expect, Revision},
     store::{StoreError, Stored},
 };
+use triton_records::{RecordKey, UploadKind, UploadRecord, UploadState};
 
 use super::{
     TusError,

@@ -5,10 +5,10 @@ use std::{future::Future, time::Duration};
 use tokio::time::sleep;
 use triton_api::{VideoId, clock};
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::{UploadRecord, UploadState},
+    journal::{Change, Expect},
     store::Stored,
 };
+use triton_records::{RecordKey, UploadRecord, UploadState};
 
 use super::{TusError, claim::is_conflict};
 use crate::app::App;

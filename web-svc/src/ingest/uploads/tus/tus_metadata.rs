@@ -96,7 +96,7 @@ fn short(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use triton_api::rest::video::Visibility;
-    use triton_metadata::records::Title;
+    use triton_records::Title;
 
     use super::*;
 

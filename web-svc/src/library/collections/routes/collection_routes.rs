@@ -15,10 +15,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
-use triton_metadata::{
-    records::CollectionRecord,
-    store::{CollectionListing, EntryListing, StoreError},
-};
+use triton_metadata::store::{CollectionListing, EntryListing, StoreError};
+use triton_records::CollectionRecord;
 
 use crate::{
     app::App,

@@ -17,10 +17,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
-use triton_metadata::{
-    records::CollectionRecord,
-    store::{EntryListing, ListedVideo},
-};
+use triton_metadata::store::{EntryListing, ListedVideo};
+use triton_records::CollectionRecord;
 
 use crate::{
     app::App,

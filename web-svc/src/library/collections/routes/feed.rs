@@ -13,7 +13,8 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, public_url::page_address};
-use triton_metadata::{records::VideoRecord, store::EntryListing};
+use triton_metadata::store::EntryListing;
+use triton_records::VideoRecord;
 
 use crate::{
     app::App,

@@ -16,7 +16,7 @@ use triton_http::{
     public_url::page_address,
     request::extract::{Json, Path, Query},
 };
-use triton_metadata::records::LinkRecord;
+use triton_records::LinkRecord;
 
 use super::share_links::LinkPath;
 use crate::{

@@ -13,7 +13,7 @@ use triton_http::{
     public_url::page_address,
     request::extract::{Json, Path},
 };
-use triton_metadata::records::LinkRecord;
+use triton_records::LinkRecord;
 
 use crate::{
     app::App,

@@ -14,7 +14,7 @@ use triton_http::{
     ApiError, ClientAddress,
     request::extract::{Json, Path},
 };
-use triton_metadata::records::LinkRecord;
+use triton_records::LinkRecord;
 
 use super::share_links::{self, LinkPath};
 use crate::{

@@ -12,7 +12,8 @@ use tokio::time::timeout;
 use triton_api::Generation;
 use triton_http::ApiError;
 use triton_media::{EarlyTrack, INIT_FILE, Presentation, segment_number};
-use triton_metadata::{records::VideoRecord, store::Publication};
+use triton_metadata::store::Publication;
+use triton_records::VideoRecord;
 
 use super::media::{HLS_TYPE, PLAYLIST_FILE, segment_type, serve_cached, text};
 use crate::{

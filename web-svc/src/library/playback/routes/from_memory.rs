@@ -6,10 +6,8 @@ use http::{HeaderMap, Uri, header};
 use triton_accounts::grant;
 use triton_api::rest::video::route;
 use triton_media::live::LiveFormat;
-use triton_metadata::{
-    records::{BroadcastRecord, VideoRecord},
-    store::Publication,
-};
+use triton_metadata::store::Publication;
+use triton_records::{BroadcastRecord, VideoRecord};
 
 use super::media::segment_meta;
 use crate::{

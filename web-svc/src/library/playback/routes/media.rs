@@ -16,10 +16,8 @@ use triton_http::{
     request::extract::{Path, Query},
 };
 use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
-use triton_metadata::{
-    records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord},
-    store::Publication,
-};
+use triton_metadata::store::Publication;
+use triton_records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord};
 
 use super::early_media;
 use crate::{

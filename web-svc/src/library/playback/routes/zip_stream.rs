@@ -13,7 +13,7 @@ use futures_util::{
 };
 use jiff::{Timestamp, tz::TimeZone};
 use triton_api::{VideoId, clock};
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 use triton_ring::RingError;
 use zip::{
     CompressionMethod, DateTime, ZipWriter,

@@ -6,12 +6,9 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_xml::escape::escape;
 use triton_accounts::{Action, Identity, may, may_collection};
 use triton_api::rest::{collection::route::FEED, site::Site, video::Visibility};
-
 use triton_media::poster_size;
-use triton_metadata::{
-    records::{CollectionRecord, StreamRecord, VideoRecord},
-    store::StoreError,
-};
+use triton_metadata::store::StoreError;
+use triton_records::{CollectionRecord, StreamRecord, VideoRecord};
 
 use crate::{app::App, library::access::visible_video};
 

@@ -13,7 +13,7 @@ use triton_http::{
     request::extract::{Json, Query},
 };
 use triton_media::{poster_size, small_poster};
-use triton_metadata::records::{BlobSet, VideoRecord};
+use triton_records::{BlobSet, VideoRecord};
 use utoipa::{IntoParams, ToSchema};
 
 use super::link_preview::Subject;

@@ -7,7 +7,7 @@ use triton_api::{
     rest::{feature::Feature, video::VideoPatch},
 };
 use triton_http::ApiError;
-use triton_metadata::records::{CollectionRecord, Event, People, Title, VideoRecord, checked_tags, folded_tag};
+use triton_records::{CollectionRecord, Event, People, Title, VideoRecord, checked_tags, folded_tag};
 
 use crate::{
     app::App,

@@ -11,10 +11,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, Revision, decide},
-    records::{People, VideoRecord},
+    journal::{Change, Expect, Revision, decide},
     store::Stored,
 };
+use triton_records::{People, RecordKey, VideoRecord};
 
 use self::checked_patch::CheckedPatch;
 use crate::{

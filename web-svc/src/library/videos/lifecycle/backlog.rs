@@ -17,7 +17,7 @@ use triton_api::{
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork};
-use triton_metadata::records::{Event, Line, VideoRecord};
+use triton_records::{Event, Line, VideoRecord};
 
 use super::{apply_to, generation};
 use crate::app::App;

@@ -7,9 +7,11 @@ use jiff::SignedDuration;
 use tokio::sync::SemaphorePermit;
 use triton_api::{Generation, Refusal, VideoId, clock};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, Revision},
-    records::{BlobSet, BroadcastRecord, EarlyTrash, Event, Media, Original, TrashRecord, VideoRecord},
+    journal::{Change, Expect, JournalError, Revision},
     store::{StoreError, Stored},
+};
+use triton_records::{
+    BlobSet, BroadcastRecord, EarlyTrash, Event, Media, Original, RecordKey, TrashRecord, VideoRecord,
 };
 use triton_ring::RingError;
 

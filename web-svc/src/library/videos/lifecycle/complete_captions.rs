@@ -2,7 +2,7 @@
 
 use futures_util::future::OptionFuture;
 use triton_api::{Generation, VideoId, rest::editing::TimeRange};
-use triton_metadata::records::{BlobSet, CaptionRecord, CaptionSources, Media, MovedCaptions};
+use triton_records::{BlobSet, CaptionRecord, CaptionSources, Media, MovedCaptions};
 use triton_ring::RingError;
 
 use crate::{

@@ -7,10 +7,10 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_media::{CutError, Plan};
 use triton_metadata::{
-    journal::{JournalError, RecordKey},
-    records::{Event, Published, VideoRecord},
+    journal::JournalError,
     store::{StoreError, Stored},
 };
+use triton_records::{Event, Published, RecordKey, VideoRecord};
 
 use super::{complete_captions::move_captions, edit};
 use crate::{

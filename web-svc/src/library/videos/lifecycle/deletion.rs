@@ -6,10 +6,10 @@ use jiff::SignedDuration;
 use triton_api::{ProblemType, clock};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Expect, RecordKey, Revision, decide},
-    records::{Event, Media, VideoRecord},
+    journal::{Expect, Revision, decide},
     store::{StoreError, Stored},
 };
+use triton_records::{Event, Media, RecordKey, VideoRecord};
 
 use super::{apply_to, commit::trash, edit, generation::delete_jobs};
 use crate::{

@@ -8,7 +8,8 @@ use std::{
 
 use tokio::sync::Mutex;
 use triton_api::{VideoId, rest::video::VideoState};
-use triton_metadata::{records::VideoRecord, store::StoreError};
+use triton_metadata::store::StoreError;
+use triton_records::VideoRecord;
 
 use crate::app::App;
 

@@ -7,9 +7,11 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_media::Plan;
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, JournalError, RecordKey},
-    records::{BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, VideoRecord, Work, is_awaited_by_viewer},
+    journal::{CHANGE_OPS_MAX, Change, Expect, JournalError},
     store::{JobRow, Stored},
+};
+use triton_records::{
+    BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, RecordKey, VideoRecord, Work, is_awaited_by_viewer,
 };
 
 use super::{CommitError, cuts, edit};

@@ -15,11 +15,8 @@ use std::future::Future;
 
 use triton_api::{ProblemType, Refusal, VideoId};
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::decide,
-    records::{Event, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::{journal::decide, store::Stored};
+use triton_records::{Event, VideoRecord};
 
 use super::{find, find_changeable};
 use crate::{

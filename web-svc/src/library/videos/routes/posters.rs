@@ -17,7 +17,7 @@ use triton_http::{
     ApiError,
     request::{extract::Json, unread_body},
 };
-use triton_metadata::records::Event;
+use triton_records::Event;
 
 use super::video_routes::tagged;
 use crate::{

@@ -15,7 +15,7 @@ use triton_api::{
     rest::video::{ShowQuery, VideoEvent, route},
 };
 use triton_http::{ApiError, request::extract::Query};
-use triton_metadata::records::VideoRecord;
+use triton_records::VideoRecord;
 
 use crate::{
     app::App,

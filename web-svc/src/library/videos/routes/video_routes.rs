@@ -17,10 +17,8 @@ use triton_http::{
         unread_body,
     },
 };
-use triton_metadata::{
-    records::{Event, VideoRecord},
-    store::Stored,
-};
+use triton_metadata::store::Stored;
+use triton_records::{Event, VideoRecord};
 
 use crate::{
     app::App,

@@ -12,10 +12,10 @@ use triton_accounts::Identity;
 use triton_api::{ProblemType, UserId, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey, decide},
-    records::{HistoryRecord, PositionRecord, VideoRecord},
+    journal::{Change, Expect, JournalError, decide},
     store::{Store, StoreError, Stored},
 };
+use triton_records::{HistoryRecord, PositionRecord, RecordKey, VideoRecord};
 
 use self::position_writer::NewPosition;
 pub(crate) use self::position_writer::PositionWriter;

@@ -16,10 +16,10 @@ use tokio_util::task::TaskTracker;
 use triton_api::{UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect, Journal, RecordKey},
-    records::{HistoryRecord, PositionRecord},
+    journal::{CHANGE_OPS_MAX, Change, Expect, Journal},
     store::Store,
 };
+use triton_records::{HistoryRecord, PositionRecord, RecordKey};
 
 use super::{POSITIONS_MAX, POSITIONS_READ_MAX, merged, surplus};
 

@@ -21,7 +21,8 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Query},
 };
-use triton_metadata::journal::{Change, Expect, RecordKey, decide};
+use triton_metadata::journal::{Change, Expect, decide};
+use triton_records::RecordKey;
 use uuid::Uuid;
 
 use crate::operation::transfer::{

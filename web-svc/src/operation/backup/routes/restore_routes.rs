@@ -25,10 +25,8 @@ use triton_http::{
         unread_body,
     },
 };
-use triton_metadata::{
-    journal::{Change, Expect, RecordKey},
-    records::RestoreRecord,
-};
+use triton_metadata::journal::{Change, Expect};
+use triton_records::{RecordKey, RestoreRecord};
 use triton_ring::RingError;
 
 use crate::{

@@ -17,9 +17,10 @@ use triton_http::{
     server::tls::{CertificateError, ServerCertificate},
 };
 use triton_metadata::{
-    journal::{Change, Expect, Journal, RecordKey, decide},
+    journal::{Change, Expect, Journal, decide},
     store::{Store, StoreError},
 };
+use triton_records::RecordKey;
 use url::Url;
 
 use self::order::OrderError;

@@ -15,7 +15,7 @@ use triton_api::rest::{
     storage::DiskState,
     transcription::{SpeechState, SpeechStatus},
 };
-use triton_metadata::records::WorkKind;
+use triton_records::WorkKind;
 
 use super::{
     Facts,

@@ -29,7 +29,7 @@ use triton_api::{
     },
 };
 use triton_cluster::nodes::survey::Survey;
-use triton_metadata::records::WorkKind;
+use triton_records::WorkKind;
 
 pub(super) use self::placement_findings::SURVIVAL_CODES;
 use self::storage::Storage;

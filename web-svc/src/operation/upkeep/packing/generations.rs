@@ -3,10 +3,10 @@
 use serde_json::Value;
 use triton_api::{Generation, VideoId};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
-    records::{Deflated, RENDITIONS_MAX, RenditionsRecord, TrackRecord},
+    journal::{Change, Expect, JournalError},
     store::Store,
 };
+use triton_records::{Deflated, RENDITIONS_MAX, RecordKey, RenditionsRecord, TrackRecord};
 
 /// The change that packs a generation; `None` if it does not play completely, or a newer version has written it.
 pub(super) async fn packing(

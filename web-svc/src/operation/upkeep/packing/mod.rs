@@ -14,9 +14,10 @@ use tokio_util::sync::CancellationToken;
 use triton_api::{UserId, clock, rest::feature::Feature};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, RecordKey},
+    journal::{Change, Expect, JournalError},
     store::StoreError,
 };
+use triton_records::RecordKey;
 
 use crate::{app::App, library::videos::watch_positions, operation::transfer};
 

@@ -10,10 +10,10 @@ use triton_accounts::{launches::Refusal, records::UserRecord};
 use triton_api::{UserId, clock, rest::statistics::FINISHED_PERCENT};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, RecordKey, decide},
-    records::OutboxRecord,
+    journal::{Change, Expect, decide},
     store::Stored,
 };
+use triton_records::{OutboxRecord, RecordKey};
 
 use self::column::Column;
 use super::{refusals, requests::RequestError};

@@ -10,10 +10,8 @@ use std::collections::HashSet;
 use triton_accounts::Identity;
 use triton_api::VideoId;
 use triton_http::routes;
-use triton_metadata::{
-    records::{CollectionRecord, VideoRecord},
-    store::{EntryListing, StoreError},
-};
+use triton_metadata::store::{EntryListing, StoreError};
+use triton_records::{CollectionRecord, VideoRecord};
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{app::App, library::collections::entries};

@@ -29,6 +29,8 @@ use triton_api::{
 };
 
 pub(super) use self::scope::TextList;
+use triton_records::VideoRecord;
+
 use self::{
     lookup::{Lookup, Weight},
     passages::{Candidate, Evidence, Hit, REACH, Reading, Scorer, TitleMatch, bonus, number},
@@ -42,7 +44,6 @@ use super::{
     sources::{Source, details},
     terms::tokens,
 };
-use crate::records::VideoRecord;
 
 /// The number of videos whose best passages are read.
 const READ_VIDEOS: usize = 30;

@@ -10,7 +10,7 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
-use triton_metadata::records::CaptionRecord;
+use triton_records::CaptionRecord;
 use utoipa::{
     PartialSchema, ToSchema,
     openapi::{RefOr, Schema},

@@ -7,7 +7,7 @@ use triton_api::{
     rest::transcription::{NewTranscription, Transcription, route},
 };
 use triton_http::{ApiError, request::extract::Json};
-use triton_metadata::records::Event;
+use triton_records::Event;
 
 use crate::{
     app::App,

@@ -18,7 +18,7 @@ use triton_http::{
         unread_body,
     },
 };
-use triton_metadata::records::Event;
+use triton_records::Event;
 
 use crate::{
     app::App,

@@ -11,7 +11,7 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Json};
-use triton_metadata::records::Event;
+use triton_records::Event;
 
 use crate::{
     app::App,

@@ -18,7 +18,7 @@ use triton_http::{
     request::extract::{Json, Path, Query},
 };
 use triton_media::{PEAK_INTERVAL_MS, Presentation};
-use triton_metadata::records::{CaptionRecord, Published, VideoRecord};
+use triton_records::{CaptionRecord, Published, VideoRecord};
 
 use crate::{
     app::App,

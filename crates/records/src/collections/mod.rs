@@ -1,0 +1,5 @@
+//! The records of collections, and of the courses and loans that belong to them.
+
+pub(crate) mod collection_record;
+pub(crate) mod course_record;
+pub(crate) mod loan_record;

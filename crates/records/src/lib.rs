@@ -1,0 +1,55 @@
+//! The records of videos and collections, of uploads and jobs, and of blobs to delete.
+//!
+//! Records are JSON with a version. Fields that this version does not know are kept in `rest` at any depth, so an older
+//! process can run beside a newer one (see [`triton_api::unknown_fields`]). A part of a record that is replaced as a
+//! whole, such as a lease, has its own `rest`: the next lease must not inherit fields from the previous one.
+
+pub mod api_view;
+pub mod audience;
+mod collections;
+mod jobs;
+mod messages;
+mod packed;
+mod position_record;
+mod record_key;
+mod stream_record;
+mod trash_record;
+mod upload_record;
+mod video;
+mod video_media;
+mod work_mark;
+
+pub use collections::{
+    collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People},
+    course_record::{CourseId, CourseRecord, Enrolment},
+    loan_record::{Availability, LoanRecord, VideoCollections, Within},
+};
+pub use jobs::{
+    job_kind::{Ability, After, JobKind, JobRules, Piece},
+    job_record::{JobRecord, Lease},
+    job_result::{Encoding, JobResult, Stills},
+    queue_place::{Line, QueuePlace, is_awaited_by_viewer},
+    track_record::{RENDITIONS_MAX, TrackKind, TrackRecord},
+};
+pub use messages::{
+    CommentRecord, DiscussionId, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient,
+};
+pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
+pub use position_record::PositionRecord;
+pub use record_key::RecordKey;
+pub use stream_record::{StreamLinkTarget, StreamRecord};
+pub use trash_record::{EarlyTrash, TrashRecord};
+pub use upload_record::{UploadKind, UploadRecord, UploadState};
+pub use video::{
+    caption_record::{AvailableCaption, CaptionRecord},
+    tags::{TagError, checked_tags, folded_tag},
+    title::{Title, TitleError, title_of_file},
+    transcription_record::{Occasion, TranscriptionRecord},
+    video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord},
+};
+pub use video_media::{
+    BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
+    EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord, SourceNote,
+    Work, cut_chapters,
+};
+pub use work_mark::{RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};
