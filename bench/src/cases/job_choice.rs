@@ -66,7 +66,7 @@ async fn queue(scratch: &Path, jobs_count: usize) -> anyhow::Result<Store> {
         video.apply(Event::Planned(Generation::new(1)))?;
         let mut jobs = JobRecord::of_plan(video.id, video.generation, &plan);
         store.queue_place(&video, Line::of(&plan, position % 2 == 0)).await?.assign(&plan, &mut jobs);
-        let change = Change::new().put(RecordKey::video(video.id), Expect::Absent, &video)?;
+        let change = Change::new().put_imported(RecordKey::video(video.id), Expect::Absent, &video)?;
         journal.commit(jobs.iter().try_fold(change, |change, job| change.put(job.key(), Expect::Absent, job))?).await?;
         added += jobs.len();
         if added >= jobs_count {

@@ -112,7 +112,7 @@ impl Library {
         } else {
             ring.put(&VideoRecord::still_file(id, Generation::new(1), "poster.jpg"), picture.clone()).await?;
         }
-        Ok((RecordKey::video(id), record.to_string()))
+        Ok((RecordKey::video(id).into(), record.to_string()))
     }
 }
 

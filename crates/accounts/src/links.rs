@@ -175,27 +175,28 @@ impl Accounts {
 
     async fn end_in_video(&self, id: VideoId, leaving: Option<UserId>) -> Result<(), ApiError> {
         decide(self.journal(), || async {
-            let Some(Stored { value: before, revision }) = self.store().video(id).await? else { return Ok(((), None)) };
-            let (mut video, home) = (before.clone(), self.store().home_of(&before).await?);
-            self.end_some(&mut video.links, leaving, |maker| may(maker, Action::Manage, &before, home.as_ref()))
+            let Some(before) = self.store().video(id).await? else { return Ok(((), None)) };
+            let mut video = before.value.clone();
+            let home = self.store().home_of(&video).await?;
+            self.end_some(&mut video.links, leaving, |maker| may(maker, Action::Manage, &before.value, home.as_ref()))
                 .await?;
-            let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &video)?;
-            Ok(((), (video != before).then_some(change)))
+            let change = Change::new().put_video(self.store(), &before, &mut video).await?;
+            Ok(((), (video != before.value).then_some(change)))
         })
         .await
     }
 
     async fn end_in_collection(&self, id: CollectionId, leaving: Option<UserId>) -> Result<(), ApiError> {
         decide(self.journal(), || async {
-            let Some(Stored { value: before, revision }) = self.store().collection(id).await? else {
+            let Some(before) = self.store().collection(id).await? else {
                 return Ok(((), None));
             };
-            let mut collection = before.clone();
+            let mut collection = before.value.clone();
             for links in [&mut collection.links, &mut collection.hand_in_links] {
-                self.end_some(links, leaving, |maker| may_collection(maker, Action::Manage, &before)).await?;
+                self.end_some(links, leaving, |maker| may_collection(maker, Action::Manage, &before.value)).await?;
             }
-            let change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
-            Ok(((), (collection != before).then_some(change)))
+            let change = Change::new().put_collection(self.store(), self.journal(), &before, &mut collection).await?;
+            Ok(((), (collection != before.value).then_some(change)))
         })
         .await
     }

@@ -8,10 +8,10 @@
 use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, decide},
-    store::{AlikeLoans, LoanScope, StoreError, Stored},
+    journal::{Change, decide},
+    store::{AlikeLoans, LoanScope, StoreError},
 };
-use triton_records::{CollectionRecord, NoticeEntry, RecordKey, VideoRecord};
+use triton_records::{CollectionRecord, NoticeEntry, VideoRecord};
 
 use crate::{Accounts, Identity, may_lend};
 
@@ -142,17 +142,18 @@ impl Accounts {
         edit: impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError>,
     ) -> Result<((usize, Vec<VideoId>), Option<Change>), ApiError> {
         let mut notices = Vec::new();
-        let (mut change, mut changed, mut count, mut bytes) = (Change::new(), Vec::new(), 0, 0);
-        while let Some(id) = ids.get(count).filter(|_| count < VIDEOS_PER_CHANGE && bytes < FULL_CHANGE_BYTES) {
+        let mut change = Change::new();
+        let mut changed = Vec::new();
+        let mut count = 0;
+        while let Some(id) =
+            ids.get(count).filter(|_| count < VIDEOS_PER_CHANGE && change.len_bytes() < FULL_CHANGE_BYTES)
+        {
             count += 1;
-            let Some(Stored { value: mut video, revision }) = self.store().video(*id).await? else { continue };
-            let before = video.clone();
+            let Some(before) = self.store().video(*id).await? else { continue };
+            let mut video = before.value.clone();
             notices.extend(edit(&mut video)?);
-            if video.loans != before.loans {
-                video.end_lost_grants(&before);
-                let record = serde_json::value::to_raw_value(&video).map_err(ApiError::internal)?;
-                bytes += record.get().len();
-                change = change.put(RecordKey::video(*id), Expect::At(revision), &record)?;
+            if video.loans != before.value.loans {
+                change = change.put_video(self.store(), &before, &mut video).await?;
                 changed.push(*id);
             }
         }

@@ -26,7 +26,7 @@ use triton_api::{
 use triton_metadata::store::{Learning, ListViewer};
 use triton_records::{
     CollectionRecord, People, StreamRecord, VideoRecord, Within,
-    audience::{self, Action, Admission, Memberships, Principal, Via},
+    audience::{self, Action, Admission, Memberships, Principal, Use, Via},
 };
 
 use self::callers::permits;
@@ -112,8 +112,12 @@ pub fn may_lend(
 /// Returns true if `identity` may download the original.
 pub fn may_download(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
     let action = if video.downloads_off { Action::Manage } else { Action::Watch };
-    let admissions = audience::of_video(video, home.into()).filter(|one| !one.via.is_only_for_playback());
-    permits(identity, action, admissions, clock::now())
+    permits(identity, action, audience::for_use(Use::Download, video, home.into()), clock::now())
+}
+
+/// Returns true if a list or a notice may lead `identity` to the video, provided that they know these collections.
+pub fn may_find<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
+    permits(identity, Action::Watch, audience::for_use(Use::Find, video, within.into()), clock::now())
 }
 
 /// Returns true if `identity` may do this with the collection itself.

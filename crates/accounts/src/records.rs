@@ -40,6 +40,9 @@ pub struct UserRecord {
     /// The times at which the person joined groups after the creation of the account.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub joined_at: BTreeMap<String, Timestamp>,
+    /// The last time at which the account was enabled again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returned_at: Option<Timestamp>,
     /// Grows whenever the person loses a role, a group or a course. Their earlier playback grants then stop working.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub access_epoch: u32,
@@ -123,6 +126,7 @@ impl UserRecord {
             role,
             groups,
             joined_at: BTreeMap::new(),
+            returned_at: None,
             access_epoch: 0,
             leads: Vec::new(),
             courses: Vec::new(),

@@ -96,6 +96,7 @@ const ACCOUNT_FIELDS: &[&str] = &[
     "role",
     "groups",
     "joined_at",
+    "returned_at",
     "quota_bytes",
     "disabled",
     "created_at",

@@ -67,6 +67,7 @@ impl From<JournalError> for ApiError {
             JournalError::TooManyOperations { .. }
             | JournalError::TooLarge { .. }
             | JournalError::Repeated { .. }
+            | JournalError::Guarded { .. }
             | JournalError::Encode { .. } => Self::internal(error),
         }
     }

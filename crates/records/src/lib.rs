@@ -7,6 +7,7 @@
 pub mod api_view;
 pub mod audience;
 mod collections;
+mod guarded_key;
 mod jobs;
 mod messages;
 mod packed;
@@ -24,6 +25,7 @@ pub use collections::{
     course_record::{CourseId, CourseRecord, Enrolment},
     loan_record::{Availability, LoanRecord, VideoCollections, Within},
 };
+pub use guarded_key::GuardedKey;
 pub use jobs::{
     job_kind::{Ability, After, JobKind, JobRules, Piece},
     job_record::{JobRecord, Lease},

@@ -7,6 +7,8 @@ use triton_api::{
     rest::certificate::AUTHORITY_RECORDS,
 };
 
+use crate::GuardedKey;
+
 /// The name of a record: its kind, a slash, and its identifier within that kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct RecordKey(String);
@@ -16,8 +18,8 @@ impl RecordKey {
     pub const DELIVERIES_PREFIX: &str = "cluster/deliveries-";
 
     /// The record of a video.
-    pub fn video(id: VideoId) -> Self {
-        Self(format!("video/{id}"))
+    pub fn video(id: VideoId) -> GuardedKey {
+        GuardedKey(Self(format!("video/{id}")))
     }
 
     /// The transcode plan for one generation of a video.
@@ -293,8 +295,8 @@ impl RecordKey {
     }
 
     /// A collection.
-    pub fn collection(id: CollectionId) -> Self {
-        Self(format!("collection/{id}"))
+    pub fn collection(id: CollectionId) -> GuardedKey {
+        GuardedKey(Self(format!("collection/{id}")))
     }
 
     /// The order and the shortcuts of a collection.

@@ -25,7 +25,7 @@ fn job(id: VideoId, kind: &Value, state: &str) -> Value {
 async fn put(journal: &dyn Journal, records: &[(RecordKey, Value)]) {
     let change = records
         .iter()
-        .fold(Change::new(), |change, (key, value)| change.put(key.clone(), Expect::Anything, value).unwrap());
+        .fold(Change::new(), |change, (key, value)| change.put_imported(key.clone(), Expect::Anything, value).unwrap());
     journal.commit(change).await.unwrap();
 }
 
@@ -55,8 +55,8 @@ async fn records_of_a_newer_version_are_ignored_and_preserved() {
     put(
         &journal,
         &[
-            (RecordKey::video(newer), video(newer, "future-state")),
-            (RecordKey::video(known), video(known, "processing")),
+            (RecordKey::video(newer).into(), video(newer, "future-state")),
+            (RecordKey::video(known).into(), video(known, "processing")),
             (newer_job, job(known, &json!({"name": "hologram", "index": 1}), "waiting")),
             (hyphenated.clone(), job(known, &json!({"name": "hologram"}), "waiting")),
             (known_job.clone(), job(known, &chunk, "waiting")),
@@ -79,7 +79,7 @@ async fn records_of_a_newer_version_are_ignored_and_preserved() {
     assert_eq!(runnable(&store).await, Vec::<String>::new(), "published before an unknown job has finished");
 
     // A known video is no longer listed after a newer version has changed it.
-    put(&journal, &[(RecordKey::video(known), video(known, "future-state"))]).await;
+    put(&journal, &[(RecordKey::video(known).into(), video(known, "future-state"))]).await;
     assert_eq!(listed(&store).await, []);
     let raw = store.get::<Value>(&RecordKey::video(known)).await.unwrap().unwrap().value;
     assert_eq!(raw["state"], "future-state");
@@ -89,7 +89,7 @@ async fn records_of_a_newer_version_are_ignored_and_preserved() {
     let pool = sqlx::SqlitePool::connect(&format!("sqlite://{}", path.display())).await.unwrap();
     let last = json!({"name": "finalize-extra"});
     for (key, value) in
-        [(RecordKey::video(newer), video(newer, "ready")), (hyphenated.clone(), job(known, &last, "waiting"))]
+        [(RecordKey::video(newer).into(), video(newer, "ready")), (hyphenated.clone(), job(known, &last, "waiting"))]
     {
         let query = sqlx::query("UPDATE records SET value = ? WHERE key = ?").bind(value.to_string());
         query.bind(key.as_str()).execute(&pool).await.unwrap();

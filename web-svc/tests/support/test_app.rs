@@ -91,7 +91,11 @@ impl TestApp {
 
     /// Commits a record that no request can create, such as one of another version.
     pub(crate) async fn put_record(&self, key: RecordKey, value: Value) {
-        self.running().journal().commit(Change::new().put(key, Expect::Anything, &value).unwrap()).await.unwrap();
+        self.running()
+            .journal()
+            .commit(Change::new().put_imported(key, Expect::Anything, &value).unwrap())
+            .await
+            .unwrap();
     }
 
     /// Ignores the variables of the developer's shell.

@@ -74,10 +74,10 @@ impl<'a> VideoBuilder<'a> {
         let mut change = Change::new();
         for (key, mut record) in template.records {
             let key = RecordKey::from_stored(key);
-            if key == RecordKey::video(id) {
+            if key == *RecordKey::video(id) {
                 self.fields.drain(..).for_each(|(name, value)| record[name] = value);
             }
-            change = change.put(key, Expect::Absent, &record).unwrap();
+            change = change.put_imported(key, Expect::Absent, &record).unwrap();
         }
         self.app.running().journal().commit(change).await.unwrap();
         id.to_string()

@@ -62,7 +62,7 @@ impl Course {
         let mut course = CollectionRecord::new(id, Some(teacher));
         (course.title, course.attendance_since) = ("Safety".to_owned(), Some(since));
         course.access.groups = vec![AUDIENCE.to_owned()];
-        let mut records = vec![(RecordKey::collection(id), json!(course))];
+        let mut records = vec![(RecordKey::collection(id).into(), json!(course))];
         for number in 0..COURSE_VIDEOS {
             let (key, mut record) = video(number, &[id], teacher);
             record["collection"] = json!(id);

@@ -158,7 +158,7 @@ impl Installation {
             }
             (key, record)
         });
-        let records = collections(&ids, teacher).chain([(RecordKey::collection(internal.id), json!(internal))]);
+        let records = collections(&ids, teacher).chain([(RecordKey::collection(internal.id).into(), json!(internal))]);
         write_records(&mut web, records.chain(videos)).await?;
         let cookies = [pupil, newcomer, teachers_cookie];
         Ok(Self { web, client: Client::new(), cookies, pupils_course: ids[PUPIL_GROUPS as usize] })

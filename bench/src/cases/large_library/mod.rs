@@ -140,7 +140,7 @@ fn collections(ids: &[CollectionId], person: UserId) -> impl Iterator<Item = (Re
         let mut collection = CollectionRecord::new(*id, (number % 100 == 0).then_some(person));
         (collection.title, collection.access.groups) =
             (speech::lines(VIDEOS + number, 1).concat(), vec![group(number)]);
-        (RecordKey::collection(*id), json!(collection))
+        (RecordKey::collection(*id).into(), json!(collection))
     })
 }
 
@@ -155,7 +155,11 @@ pub(super) async fn write_records(
     while records.peek().is_some() {
         let mut batch = records.by_ref().take(RECORDS_PER_COMMIT);
         journal
-            .commit(batch.try_fold(Change::new(), |change, (key, record)| change.put(key, Expect::Absent, &record))?)
+            .commit(
+                batch.try_fold(Change::new(), |change, (key, record)| {
+                    change.put_imported(key, Expect::Absent, &record)
+                })?,
+            )
             .await?;
     }
     store.close().await;
@@ -191,7 +195,8 @@ async fn stored_bytes(records: impl Iterator<Item = (RecordKey, Value)>) -> anyh
     let (journal, mut records) = (member.journal(), records.peekable());
     while records.peek().is_some() {
         let mut batch = records.by_ref().take(RECORDS_PER_ETCD_COMMIT);
-        let change = batch.try_fold(Change::new(), |change, (key, record)| change.put(key, Expect::Absent, &record))?;
+        let change =
+            batch.try_fold(Change::new(), |change, (key, record)| change.put_imported(key, Expect::Absent, &record))?;
         journal.commit(change).await?;
     }
     member.leave().await;
@@ -215,7 +220,7 @@ fn video(number: u32, collections: &[CollectionId], person: UserId) -> (RecordKe
         "original": {"len_bytes": number + 1, "file_name": "lecture.mp4"},
         "published": {"generation": 1, "duration_ms": 60_000, "width": 1280, "height": 720, "renditions": [], "poster": true, "storyboard": false},
     });
-    (RecordKey::video(id), record)
+    (RecordKey::video(id).into(), record)
 }
 
 pub(super) fn zip(bench: &Bench) -> anyhow::Result<Outcome> {

@@ -80,7 +80,7 @@ impl Recording {
             "published": self.published,
         }))?;
         video.access.owner = Some(owner);
-        let change = Change::new().put(RecordKey::video(id), Expect::Absent, &video)?;
+        let change = Change::new().put_imported(RecordKey::video(id), Expect::Absent, &video)?;
         let change = change.put(RecordKey::plan(id, FIRST), Expect::Absent, &self.plan)?;
         Ok(change.put(RecordKey::renditions(id, FIRST), Expect::Absent, &self.renditions)?)
     }

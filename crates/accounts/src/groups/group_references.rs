@@ -67,11 +67,11 @@ async fn rename_in_former_audience(
     old: &str,
     new: &str,
 ) -> Result<((), Option<Change>), ApiError> {
-    let Some(Stored { value: before, revision }) = accounts.store().video(id).await? else { return Ok(((), None)) };
-    let mut video = before.clone();
+    let Some(before) = accounts.store().video(id).await? else { return Ok(((), None)) };
+    let mut video = before.value.clone();
     video.former_audience.iter_mut().for_each(|former| former.rename_group(old, new));
-    let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &video)?;
-    Ok(((), (video != before).then_some(change)))
+    let change = Change::new().put_video(accounts.store(), &before, &mut video).await?;
+    Ok(((), (video != before.value).then_some(change)))
 }
 
 /// The name grants nothing any more, so its members lose nothing with it, and their players continue.
@@ -167,41 +167,57 @@ async fn replace_in_invitations(accounts: &Accounts, old: &str, new: Option<&str
     Ok(())
 }
 
-/// After a renaming, the same people can watch, so playback addresses stay valid.
 async fn replace_in_shares(accounts: &Accounts, old: &str, new: Option<&str>) -> Result<(), ApiError> {
-    let store = accounts.store();
     let next_change = || async {
-        let (mut change, mut bytes) = (Change::new(), 0);
-        let mut keys = store.records_shared_with(old, RECORDS_PER_CHANGE).await?.into_iter();
-        while let Some(key) = keys.next().filter(|_| bytes < FULL_CHANGE_BYTES) {
-            let (record, revision) = if key.collection_id().is_some() {
-                let Some(Stored { mut value, revision }) = store.get::<CollectionRecord>(&key).await? else { continue };
-                let before = value.clone();
-                replace(&mut value.access.groups, old, new);
-                replace(&mut value.editors.groups, old, new);
-                if new.is_none() {
-                    value.end_lost_grants(&before);
-                }
-                (serde_json::value::to_raw_value(&value), revision)
-            } else if key.kind() == RecordKind::Stream {
-                let Some(Stored { mut value, revision }) = store.get::<StreamRecord>(&key).await? else { continue };
-                replace(&mut value.access.groups, old, new);
-                (serde_json::value::to_raw_value(&value), revision)
-            } else {
-                let Some(Stored { mut value, revision }) = store.get::<VideoRecord>(&key).await? else { continue };
-                let before = value.clone();
-                replace(&mut value.access.groups, old, new);
-                if new.is_none() {
-                    value.end_lost_grants(&before);
-                }
-                (serde_json::value::to_raw_value(&value), revision)
-            };
-            let record = record.map_err(ApiError::internal)?;
-            bytes += record.get().len();
-            change = change.put(key, Expect::At(revision), &record)?;
+        let mut keys = accounts.store().records_shared_with(old, RECORDS_PER_CHANGE).await?;
+        // A collection also writes its videos with pending edits, and a change must not name a video twice.
+        if let Some(collection) = keys.iter().find(|key| key.collection_id().is_some())
+            && !accounts.store().videos_with_former_audience().await?.is_empty()
+        {
+            keys = vec![collection.clone()];
         }
-        Ok::<_, ApiError>((bytes > 0, (bytes > 0).then_some(change)))
+        let mut change = Change::new();
+        for key in keys {
+            if change.len_bytes() < FULL_CHANGE_BYTES {
+                change = replace_in_record(accounts, change, key, old, new).await?;
+            }
+        }
+        let has_work = change.len_bytes() > 0;
+        Ok::<_, ApiError>((has_work, has_work.then_some(change)))
     };
     while decide(accounts.journal(), &next_change).await? {}
     Ok(())
+}
+
+/// After a renaming, the same people can watch, so playback addresses stay valid.
+async fn replace_in_record(
+    accounts: &Accounts,
+    change: Change,
+    key: RecordKey,
+    old: &str,
+    new: Option<&str>,
+) -> Result<Change, ApiError> {
+    let store = accounts.store();
+    if key.collection_id().is_some() {
+        let Some(mut before) = store.get::<CollectionRecord>(&key).await? else { return Ok(change) };
+        let mut after = before.value.clone();
+        replace(&mut after.access.groups, old, new);
+        replace(&mut after.editors.groups, old, new);
+        if new.is_some() {
+            before.value.clone_from(&after);
+        }
+        Ok(change.put_collection(store, accounts.journal(), &before, &mut after).await?)
+    } else if key.kind() == RecordKind::Stream {
+        let Some(Stored { mut value, revision }) = store.get::<StreamRecord>(&key).await? else { return Ok(change) };
+        replace(&mut value.access.groups, old, new);
+        Ok(change.put(key, Expect::At(revision), &value)?)
+    } else {
+        let Some(mut before) = store.get::<VideoRecord>(&key).await? else { return Ok(change) };
+        let mut after = before.value.clone();
+        replace(&mut after.access.groups, old, new);
+        if new.is_some() {
+            before.value.clone_from(&after);
+        }
+        Ok(change.put_video(store, &before, &mut after).await?)
+    }
 }

@@ -72,11 +72,9 @@ impl Accounts {
             Some(course) => self.store().collection(course.value.collection).await?,
             None => None,
         };
-        let expect = Expect::unchanged(found.as_ref());
         let title = title_of(message);
         let before = stored.as_ref().map(|stored| &stored.value);
-        let found = found.map(|found| found.value);
-        let mut collection = found.clone().unwrap_or_else(|| new_collection(title.clone()));
+        let mut collection = found.as_ref().map_or_else(|| new_collection(title.clone()), |found| found.value.clone());
         collection.course.get_or_insert_with(|| message.course.clone());
         let mut course = before.cloned().unwrap_or_else(|| CourseRecord::new(collection.id));
         course.collection = collection.id;
@@ -91,10 +89,13 @@ impl Accounts {
         if launch.line_item.is_some() {
             course.add_graded(launch.video.as_slice());
         }
-        let mut change = None::<Change>;
-        if found.as_ref() != Some(&collection) {
-            change = Some(Change::new().put(RecordKey::collection(collection.id), expect, &collection)?);
-        }
+        let mut change = match &found {
+            None => Some(Change::new().create_collection(&collection)?),
+            Some(found) if found.value == collection => None,
+            Some(found) => {
+                Some(Change::new().put_collection(self.store(), self.journal(), found, &mut collection).await?)
+            }
+        };
         if before != Some(&course) {
             change = Some(change.unwrap_or_default().put(key, Expect::unchanged(stored.as_ref()), &course)?);
         }

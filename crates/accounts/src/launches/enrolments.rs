@@ -14,9 +14,9 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    store::{LoanScope, Stored},
+    store::LoanScope,
 };
-use triton_records::{CollectionRecord, Enrolment, RecordKey, VideoRecord};
+use triton_records::{CollectionRecord, Enrolment, VideoRecord};
 
 use super::{PlatformIdentity, message::is_instructor};
 use crate::{
@@ -159,14 +159,11 @@ impl Accounts {
     async fn after_leaving(&self, id: CollectionId) -> Result<(), ApiError> {
         if self.membership().require(Feature::PersonalGrants).is_err() {
             decide(self.journal(), || async {
-                let Some(Stored { mut value, revision }) = self.store().collection(id).await? else {
-                    return Ok(((), None));
-                };
-                value.access.epoch += 1;
-                Ok::<_, ApiError>((
-                    (),
-                    Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &value)?),
-                ))
+                let Some(before) = self.store().collection(id).await? else { return Ok(((), None)) };
+                let mut after = before.value.clone();
+                after.access.epoch += 1;
+                let change = Change::new().put_collection(self.store(), self.journal(), &before, &mut after).await?;
+                Ok::<_, ApiError>(((), Some(change)))
             })
             .await?;
         }
@@ -177,10 +174,10 @@ impl Accounts {
     pub async fn end_course(&self, id: CollectionId) -> Result<(), ApiError> {
         decide(self.journal(), || async {
             let found = self.store().collection(id).await?.filter(|found| found.value.course.is_some());
-            let Some(Stored { value: before, revision }) = found else { return Ok(((), None)) };
-            let mut after = CollectionRecord { course: None, ..before.clone() };
-            after.end_lost_grants(&before);
-            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::collection(id), Expect::At(revision), &after)?)))
+            let Some(before) = found else { return Ok(((), None)) };
+            let mut after = CollectionRecord { course: None, ..before.value.clone() };
+            let change = Change::new().put_collection(self.store(), self.journal(), &before, &mut after).await?;
+            Ok::<_, ApiError>(((), Some(change)))
         })
         .await?;
         self.end_unentitled_links_in(id).await

@@ -7,7 +7,7 @@ use triton_metadata::{
     journal::{Change, Expect, decide},
     store::Stored,
 };
-use triton_records::RecordKey;
+use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 
 use crate::Accounts;
 
@@ -51,8 +51,24 @@ impl Accounts {
         for extract in key.kind().person_fields() {
             replace(&mut record, extract, &from.to_string(), &to.to_string());
         }
-        let change = Change::new().put(key.clone(), Expect::At(revision), &record)?;
-        Ok(((), (record != before).then_some(change)))
+        if record == before {
+            return Ok(((), None));
+        }
+        // The person loses nothing, so the moved record also stands for the old one.
+        let change = match key.kind() {
+            RecordKind::Video => {
+                let mut video: VideoRecord = serde_json::from_value(record).map_err(ApiError::internal)?;
+                let moved = Stored { value: video.clone(), revision };
+                Change::new().put_video(self.store(), &moved, &mut video).await?
+            }
+            RecordKind::Collection => {
+                let mut collection: CollectionRecord = serde_json::from_value(record).map_err(ApiError::internal)?;
+                let moved = Stored { value: collection.clone(), revision };
+                Change::new().put_collection(self.store(), self.journal(), &moved, &mut collection).await?
+            }
+            _ => Change::new().put(key.clone(), Expect::At(revision), &record)?,
+        };
+        Ok(((), Some(change)))
     }
 }
 

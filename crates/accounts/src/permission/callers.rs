@@ -21,14 +21,18 @@ pub(super) fn permits<'a>(
         Identity::Person(person) => person.role == Role::Admin && has_scope(person, action, true),
         Identity::Anonymous { .. } => false,
     };
-    administers || admissions.any(|one| one.is_in_time(now) && admits(&one, identity, action) && !waits(&one, identity))
+    administers
+        || admissions.any(|one| one.is_in_time(now) && admits(&one, identity, action) && !waits(&one, identity, now))
 }
 
-/// Returns true if the caller has gained access while an edit is pending.
-fn waits(admission: &Admission<'_>, identity: &Identity) -> bool {
-    let Some(former) = admission.only else { return false };
+/// Returns true if the caller has gained this right while an edit is pending.
+fn waits(admission: &Admission<'_>, identity: &Identity, now: Timestamp) -> bool {
+    let Some(keepers) = admission.only else { return false };
+    if admission.who.is_open() && admission.kept_times().contains(now) {
+        return false;
+    }
     let Identity::Person(person) = identity else { return true };
-    !former.includes(&person.memberships, person.learning.is_outsider)
+    !keepers.include(&person.memberships, person.learning.is_outsider, now)
         || !has_scope(person, Action::Watch, admission.who.is_in_charge())
 }
 

@@ -13,6 +13,9 @@ impl UserRecord {
         if is_demoted || !self.memberships().contain(&before.memberships()) {
             self.access_epoch += 1;
         }
+        if before.disabled && !self.disabled {
+            self.returned_at = Some(clock::now());
+        }
         self.joined_at.retain(|group, _| self.groups.contains(group));
         for group in self.groups.iter().filter(|group| !before.groups.contains(group)) {
             self.joined_at.entry(group.clone()).or_insert_with(clock::now);
@@ -36,6 +39,7 @@ impl UserRecord {
         let of_account = [Principal::Person(self.id), Principal::Accounts].map(|who| (who, self.created_at));
         let of_groups = self.groups.iter().map(|group| (Principal::Group(group), self.member_since(group)));
         let of_courses = self.courses.iter().flat_map(|course| course.principals().map(|who| (who, course.since)));
-        of_account.into_iter().chain(of_groups).chain(of_courses).collect()
+        let all = of_account.into_iter().chain(of_groups).chain(of_courses);
+        all.map(|(who, since)| (who, self.returned_at.map_or(since, |returned_at| returned_at.max(since)))).collect()
     }
 }

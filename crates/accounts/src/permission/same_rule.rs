@@ -17,7 +17,7 @@ use triton_metadata::{
 };
 use triton_records::{
     CollectionRecord, CourseId, Enrolment, EntriesRecord, HandIn, LoanRecord, People, RecordKey, VideoRecord, Within,
-    audience::{FormerAudience, Principal},
+    audience::{FormerAudience, Principal, Use},
 };
 
 use super::{Action, is_in_charge_of, is_visible, list_viewer, may, may_collection, may_download, watching_ends_at};
@@ -42,14 +42,17 @@ async fn lists_and_media_follow_the_rules_of_may() {
     // The last one stands for a deleted collection.
     let collections = &collections[..collections.len() - 1];
     for collection in collections {
-        let change = Change::new().put(RecordKey::collection(collection.id), Expect::Anything, collection);
+        let change = Change::new().put_imported(RecordKey::collection(collection.id), Expect::Anything, collection);
         journal.commit(change.unwrap()).await.unwrap();
     }
     let home = |video: &VideoRecord| collections.iter().find(|home| Some(home.id) == video.collection);
     let within = |video: &VideoRecord| Within { home: home(video), borrowers: collections };
     let videos: Vec<_> = (0..VIDEOS).map(|_| random.video_with_edit()).collect();
     for video in &videos {
-        journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Anything, video).unwrap()).await.unwrap();
+        journal
+            .commit(Change::new().put_imported(RecordKey::video(video.id), Expect::Anything, video).unwrap())
+            .await
+            .unwrap();
         let is_open = store.media_state(video.id).await.unwrap().audience() != MediaAudience::GrantOnly;
         assert_eq!(is_open, is_visible(&ANONYMOUS, video, home(video)), "media without a grant: {video:?}");
     }
@@ -280,11 +283,11 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
 }
 
 fn is_presentable(caller: &Identity, video: &VideoRecord) -> bool {
-    let waits = video.only_viewers().is_some_and(|former| match caller {
+    let waits = video.only_viewers().map(|former| former.keepers(Use::Find)).is_some_and(|finders| match caller {
         Identity::Person(person) if person.scopes.contains(&Scope::Read) => {
-            !former.includes(&person.memberships, person.learning.is_outsider)
+            !finders.include(&person.memberships, person.learning.is_outsider, Timestamp::now())
         }
-        _ => true,
+        _ => !finders.are_everybody(Timestamp::now()),
     });
     !waits && !video.is_withheld() && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
 }
@@ -362,8 +365,16 @@ impl Random {
         principals.extend(self.ids.map(Principal::Person));
         principals.extend(GROUPS.map(Principal::Group));
         principals.extend(self.collections.map(Principal::Learners));
-        let principals = self.some_of(&principals, 0.15).into_iter().map(Principal::name).collect();
-        let former_audience = Some(FormerAudience { since: Timestamp::now(), principals });
+        let watchers = self.some_of(&principals, 0.2);
+        let mut names = |share| self.some_of(&watchers, share).into_iter().map(Principal::name);
+        let former_audience = FormerAudience {
+            since: Timestamp::now(),
+            principals: names(1.0).collect(),
+            finders: Some(names(0.7).collect()),
+            ends: names(0.2).map(|name| (name, Timestamp::UNIX_EPOCH)).collect(),
+            need_account: names(0.3).filter(|name| name.contains(':')).collect(),
+            ..FormerAudience::default()
+        };
         let mut json = serde_json::json!(self.video());
         json["former_audience"] = serde_json::json!(former_audience);
         if self.rng.random_ratio(1, 3) {

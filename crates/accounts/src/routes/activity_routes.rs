@@ -88,9 +88,9 @@ async fn add_names(accounts: &Accounts, activity: &mut Activity) -> Result<(), S
     }
     let subject = activity
         .video_id
-        .map(RecordKey::video)
+        .map(|id| RecordKey::video(id).into())
         .or(activity.stream_id.map(RecordKey::stream))
-        .or(activity.collection_id.map(RecordKey::collection))
+        .or(activity.collection_id.map(|id| RecordKey::collection(id).into()))
         .or(activity.person_id.map(RecordKey::user));
     if let Some(key) = subject {
         activity.subject = accounts.store().get::<Named>(&key).await?.map(|named| named.value.display_name);

@@ -2,18 +2,33 @@
 
 use std::time::Duration;
 
-use axum::{extract::State, response::{IntoResponse, Redirect, Response}};
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect, Response},
+};
 use http::{HeaderMap, HeaderValue, header};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use tokio::time::timeout;
-use triton_api::{ProblemType, rest::account::{NewUser, Role, UserPatch, route}};
+use triton_api::{
+    ProblemType,
+    rest::account::{NewUser, Role, UserPatch, route},
+};
 use triton_http::{ApiError, error_chain, request::extract::Query};
 use triton_records::RecordKey;
 use utoipa::IntoParams;
 
-use crate::{Accounts, identity::credentials::COOKIE, people::{names::{usable_groups, usable_name}, users::{self, NewIdentity}}, records::{InvitationRecord, NameRecord, SessionKind, UserRecord}, single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path}};
 use super::invitation_routes;
+use crate::{
+    Accounts,
+    identity::credentials::COOKIE,
+    people::{
+        names::{usable_groups, usable_name},
+        users::{self, NewIdentity},
+    },
+    records::{InvitationRecord, NameRecord, SessionKind, UserRecord},
+    single_sign_on::{Provider, ProviderClaims, SignInCookie, own_path},
+};
 
 /// The time that people have at the identity provider, in seconds.
 const COOKIE_SECONDS: i64 = 10 * 60;

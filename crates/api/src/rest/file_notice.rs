@@ -39,6 +39,8 @@ pub mod kind {
     pub const WAITING: &str = "waiting";
     /// A cut or a new file has failed. New viewers wait until it succeeds, or somebody discards it.
     pub const FAILED_EDIT: &str = "failed-edit";
+    /// The upload of a new file has failed. New viewers wait until another one succeeds, or somebody discards it.
+    pub const MISSED_FILE: &str = "missed-file";
     /// A limit or a fault has ended the broadcast.
     pub const STOPPED: &str = "stopped";
 }
@@ -47,7 +49,7 @@ pub mod kind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
-    /// `failed-edit`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
+    /// `failed-edit`, `missed-file`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
     /// `sound-centred`, `sound-track-changed`, `sound-as-recorded` or `sound-pending`. Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,

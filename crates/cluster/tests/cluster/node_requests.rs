@@ -143,7 +143,10 @@ async fn removing_a_dead_node_with_the_only_copies_requires_accept_loss() {
     let mut keys: BTreeSet<BlobKey> = BTreeSet::new();
     for _ in 0..20 {
         let video = video();
-        journal.commit(Change::new().put(RecordKey::video(video.id), Expect::Absent, &video).unwrap()).await.unwrap();
+        journal
+            .commit(Change::new().put_imported(RecordKey::video(video.id), Expect::Absent, &video).unwrap())
+            .await
+            .unwrap();
         let parts = (0..3).map(|part| VideoRecord::original_part(video.id, part));
         let others = ["captions/en-1.vtt", "posters/a-picture"].map(|name| format!("v/{}/0/{name}", video.id));
         for key in parts.chain(others.map(|key| key.parse().unwrap())) {

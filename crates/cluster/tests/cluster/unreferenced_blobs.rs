@@ -46,7 +46,7 @@ fn video_record(id: VideoId) -> VideoRecord {
 
 async fn put_video_record(store: &Store, id: VideoId) {
     let video = video_record(id);
-    let change = Change::new().put(RecordKey::video(id), Expect::Anything, &video).unwrap();
+    let change = Change::new().put_imported(RecordKey::video(id), Expect::Anything, &video).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
 }
 
@@ -250,7 +250,7 @@ impl Journal for LateReferenceJournal {
         Box::pin(async move {
             if is_third {
                 let video = video_record(self.id);
-                let change = Change::new().put(RecordKey::video(self.id), Expect::Absent, &video).unwrap();
+                let change = Change::new().put_imported(RecordKey::video(self.id), Expect::Absent, &video).unwrap();
                 self.journal.commit(change).await.unwrap();
             }
             self.journal.commit(change).await

@@ -3,9 +3,10 @@
 use std::{collections::HashSet, fmt};
 
 use serde::Serialize;
+use triton_api::RecordKind;
 use triton_records::{NoticeEntry, NoticeRecord, OutboxRecord, RecordKey};
 
-use super::{JournalError, Term};
+use super::{JournalError, Term, plain_record::PlainRecord};
 use crate::store::Stored;
 
 /// The maximum number of operations in one change. etcd allows 128 per transaction by default; the receipt and the term
@@ -90,11 +91,38 @@ impl Change {
         Self::default()
     }
 
-    /// Adds a put of a whole record.
+    /// Adds a put of a whole record. Videos and collections take [`Self::put_video`] and [`Self::put_collection`] instead.
     ///
     /// # Errors
-    /// [`JournalError::Encode`] if the value cannot be written as JSON.
-    pub fn put<T: Serialize>(self, key: RecordKey, expect: Expect, value: &T) -> Result<Self, JournalError> {
+    /// [`JournalError::Encode`] if the value cannot be written as JSON. [`JournalError::Guarded`] for a video or a
+    /// collection that the compiler cannot recognise, because it is plain JSON under a key from the store.
+    pub fn put<T, Proof>(self, key: RecordKey, expect: Expect, value: &T) -> Result<Self, JournalError>
+    where
+        T: Serialize + PlainRecord<Proof>,
+    {
+        if matches!(key.kind(), RecordKind::Video | RecordKind::Collection) {
+            return Err(JournalError::Guarded { key });
+        }
+        self.put_unchecked(key, expect, value)
+    }
+
+    /// Adds a put of any record exactly as it is. This is the door for imports and restores, whose records have gone
+    /// through the rules in another installation. Tests use it to set up their records.
+    pub fn put_imported(
+        self,
+        key: impl Into<RecordKey>,
+        expect: Expect,
+        value: &impl Serialize,
+    ) -> Result<Self, JournalError> {
+        self.put_unchecked(key.into(), expect, value)
+    }
+
+    pub(super) fn put_unchecked(
+        self,
+        key: RecordKey,
+        expect: Expect,
+        value: &impl Serialize,
+    ) -> Result<Self, JournalError> {
         match serde_json::to_string(value) {
             Ok(json) => Ok(self.with(Operation { key, expect, effect: Effect::Put(json) })),
             Err(source) => Err(JournalError::Encode { key, source }),
@@ -114,20 +142,29 @@ impl Change {
 
     /// Adds a delete.
     #[must_use]
-    pub fn delete(self, key: RecordKey, expect: Expect) -> Self {
-        self.with(Operation { key, expect, effect: Effect::Delete })
+    pub fn delete(self, key: impl Into<RecordKey>, expect: Expect) -> Self {
+        self.with(Operation { key: key.into(), expect, effect: Effect::Delete })
     }
 
     /// Adds a condition on a record without changing it.
     #[must_use]
-    pub fn require(self, key: RecordKey, expect: Expect) -> Self {
-        self.with(Operation { key, expect, effect: Effect::Check })
+    pub fn require(self, key: impl Into<RecordKey>, expect: Expect) -> Self {
+        self.with(Operation { key: key.into(), expect, effect: Effect::Check })
     }
 
     /// Makes the commit fail unless this term still lasts.
     #[must_use]
     pub fn in_term(self, term: Term) -> Self {
         Self { term: Some(term), ..self }
+    }
+
+    pub(super) fn len_operations(&self) -> usize {
+        self.operations.len()
+    }
+
+    /// The size of all values so far.
+    pub fn len_bytes(&self) -> usize {
+        self.bytes
     }
 
     /// The term that the change requires.

@@ -8,6 +8,8 @@ mod change;
 mod decide;
 mod disk_reserve;
 mod etcd;
+mod guarded_puts;
+mod plain_record;
 mod sqlite_journal;
 mod term;
 
@@ -51,6 +53,9 @@ pub enum JournalError {
     /// One record has two operations, whose order would be undefined.
     #[error("a change names the record {key} twice")]
     Repeated { key: RecordKey },
+    /// A plain put has named a video or a collection.
+    #[error("the record {key} has an audience, so a plain put cannot write it")]
+    Guarded { key: RecordKey },
     /// A value cannot be written as JSON.
     #[error("the record {key} cannot be written as JSON")]
     Encode {

@@ -220,6 +220,7 @@ fn migrator() -> Migrator {
         migration(13, "comments", include_str!("../../../../migrations/0013_comments.sql")),
         migration(14, "people", include_str!("../../../../migrations/0014_people.sql")),
         migration(15, "former audiences", include_str!("../../../../migrations/0015_former_audiences.sql")),
+        migration(16, "former finders", include_str!("../../../../migrations/0016_former_finders.sql")),
     ])
 }
 

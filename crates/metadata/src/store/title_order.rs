@@ -108,7 +108,10 @@ mod tests {
             let video = json!({"v": 1, "id": id, "title": title, "description": "", "visibility": visibility,
                 "state": "queued", "created_at": "2026-01-02T03:04:05Z", "generation": 1,
                 "original": {"len_bytes": 1, "file_name": "f"}});
-            journal.commit(Change::new().put(RecordKey::video(id), Expect::Absent, &video).unwrap()).await.unwrap();
+            journal
+                .commit(Change::new().put_imported(RecordKey::video(id), Expect::Absent, &video).unwrap())
+                .await
+                .unwrap();
         }
         for (language, expected) in
             [("sv", "Del 1|Del 2|Del 2|Del 10|Zon|Ära"), ("de-AT", "Ära|Del 1|Del 2|Del 2|Del 10|Zon")]

@@ -76,7 +76,7 @@ mod tests {
                 "state": "uploading", "created_at": time, "generation": 0,
                 "original": {"len_bytes": video_bytes, "file_name": "f"}, "access": {"owner": owner}});
             let change = Change::new().put(RecordKey::upload(id), Expect::Absent, &upload).unwrap();
-            journal.commit(change.put(RecordKey::video(id), Expect::Absent, &video).unwrap()).await.unwrap();
+            journal.commit(change.put_imported(RecordKey::video(id), Expect::Absent, &video).unwrap()).await.unwrap();
         }
         assert_eq!(store.used_bytes_of(owner).await.unwrap(), 100);
         assert_eq!(store.uploading_bytes_of(owner, None).await.unwrap(), 230);

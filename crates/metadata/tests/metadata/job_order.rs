@@ -52,7 +52,10 @@ impl Queue {
         let id = VideoId::generate();
         let uploading = VideoRecord::uploading(id, Some(owner), "a.mp4");
         let record = patched(&uploading, json!({"state": VideoState::Processing, "generation": FIRST}));
-        self.journal.commit(Change::new().put(RecordKey::video(id), Expect::Absent, &record).unwrap()).await.unwrap();
+        self.journal
+            .commit(Change::new().put_imported(RecordKey::video(id), Expect::Absent, &record).unwrap())
+            .await
+            .unwrap();
         let mut jobs = JobRecord::of_plan(id, FIRST, plan);
         self.store.queue_place(&record, Line::of(plan, is_bulk)).await.unwrap().assign(plan, &mut jobs);
         for batch in jobs.chunks(100) {
@@ -88,7 +91,7 @@ impl Queue {
         if job.kind == JobKind::Finalize {
             let video = self.store.video(job.video_id).await.unwrap().unwrap().value;
             let ready = patched(&video, json!({"state": VideoState::Ready}));
-            change = change.put(RecordKey::video(job.video_id), Expect::Anything, &ready).unwrap();
+            change = change.put_imported(RecordKey::video(job.video_id), Expect::Anything, &ready).unwrap();
         }
         self.journal.commit(change).await.unwrap();
         (job.video_id, job.kind)

@@ -56,7 +56,7 @@ async fn only_jobs_of_the_current_generation_are_leased_and_jobs_without_a_video
     let orphans: Vec<_> = (0..10).map(|_| job(VideoId::generate(), 1)).collect();
     let mut change = Change::new();
     for video in others.iter().chain([&current]) {
-        change = change.put(RecordKey::video(video.id), Expect::Absent, video).unwrap();
+        change = change.put_imported(RecordKey::video(video.id), Expect::Absent, video).unwrap();
     }
     for job in jobs.iter().chain(&orphans) {
         let key = RecordKey::job(job.video_id, job.generation, &job.kind.to_string());

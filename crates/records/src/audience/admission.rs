@@ -1,9 +1,9 @@
 //! One reason why somebody may use a video or a collection.
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, LinkId, UserId};
+use triton_api::{CollectionId, LinkId, UserId, clock};
 
-use super::FormerAudience;
+use super::Keepers;
 use crate::Availability;
 
 /// The name of the principals that include all visitors.
@@ -22,8 +22,22 @@ pub struct Admission<'a> {
     pub share_times: Availability,
     /// The times of the video or the collection itself, if they bind this principal.
     pub own_times: Availability,
+    /// True if it leads its people to the video: by a list, a notice or a link.
+    pub(super) finds: bool,
+    /// True if its people may download the video while downloads are on.
+    pub(super) downloads: bool,
     /// While an edit is pending, it admits only those of its people who are among these.
-    pub only: Option<&'a FormerAudience>,
+    pub only: Option<Keepers<'a>>,
+}
+
+/// The things that a viewer can do with a video. During an edit, each is kept or lost on its own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Use {
+    /// Learn its address.
+    Find,
+    /// Play it at its address.
+    Watch,
+    Download,
 }
 
 /// An action on a video or a collection, from the least to the most powerful.
@@ -75,7 +89,16 @@ pub enum Via {
 
 impl<'a> Admission<'a> {
     pub(super) fn new(who: Principal<'a>, via: Via, right: Action) -> Self {
-        Self { who, via, right, share_times: Availability::default(), own_times: Availability::default(), only: None }
+        Self {
+            who,
+            via,
+            right,
+            share_times: Availability::default(),
+            own_times: Availability::default(),
+            finds: true,
+            downloads: !via.is_only_for_playback(),
+            only: None,
+        }
     }
 
     pub(super) fn within(self, times: Availability) -> Self {
@@ -88,8 +111,12 @@ impl<'a> Admission<'a> {
 
     /// The time in which it holds for its principal as a whole.
     pub fn times(&self) -> Availability {
-        let waiting = Availability { from: self.waits().then_some(Timestamp::MAX), until: None };
-        self.share_times.and(self.own_times).and(waiting)
+        self.share_times.and(self.own_times).and(self.kept_times())
+    }
+
+    /// The time in which a pending edit does not let its principal wait.
+    pub fn kept_times(&self) -> Availability {
+        self.only.map(|keepers| keepers.times_of(self)).unwrap_or_default()
     }
 
     pub fn holds_at(&self, time: Timestamp) -> bool {
@@ -103,7 +130,7 @@ impl<'a> Admission<'a> {
 
     /// Returns true if its principal waits for a pending edit. Some of its people may have had another way to the video.
     pub fn waits(&self) -> bool {
-        self.only.is_some_and(|former| !former.names(self.who))
+        !self.kept_times().contains(clock::now())
     }
 }
 

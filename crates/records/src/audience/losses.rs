@@ -7,7 +7,7 @@ use super::{Admission, Principal, Via, of_collection, of_video};
 use crate::{Availability, CollectionRecord, VideoRecord, Within};
 
 impl VideoRecord {
-    /// Ends earlier grants if somebody has lost a right since `before`. Call this for every change that can affect the audience.
+    /// Ends earlier grants if somebody has lost a right since `before`. `Change::put_video` calls this.
     ///
     /// A loss within one loan leaves the other players alone. The grants of a loan that is gone end by themselves.
     pub fn end_lost_grants(&mut self, before: &Self) {

@@ -10,18 +10,25 @@
 
 mod admission;
 mod former;
+mod keepers;
 mod losses;
 
 use triton_api::{CollectionId, LinkId, clock, rest::video::Visibility};
 
 pub use self::{
-    admission::{Action, Admission, Principal, Via},
-    former::{FormerAudience, Memberships},
+    admission::{Action, Admission, Principal, Use, Via},
+    former::FormerAudience,
+    keepers::{Keeper, Keepers, Memberships, holders_of_address},
 };
 use crate::{Availability, CollectionRecord, LinkRecord, LoanRecord, VideoAccess, VideoRecord, Within};
 
 /// The admissions of a video. Ignores `deleted_at`. Collections with shortcuts to it grant nothing.
 pub fn of_video<'a>(video: &'a VideoRecord, within: Within<'a>) -> impl Iterator<Item = Admission<'a>> {
+    for_use(Use::Watch, video, within)
+}
+
+/// The admissions of a video that permit this use.
+pub fn for_use<'a>(wanted: Use, video: &'a VideoRecord, within: Within<'a>) -> impl Iterator<Item = Admission<'a>> {
     let owner = video.access.owner.map(|id| Admission::new(Principal::Owner(id), Via::Own, Action::Own));
 
     let home = within.home.filter(|home| video.collection == Some(home.id));
@@ -40,11 +47,18 @@ pub fn of_video<'a>(video: &'a VideoRecord, within: Within<'a>) -> impl Iterator
         video.collection.into_iter().flat_map(move |id| through(id, home, Via::Home(id), Availability::default()));
     let of_loans = video.loans.iter().flat_map(move |loan| of_loan(loan, within.borrowers));
     let own_times = video.availability();
-    let only = video.only_viewers();
-    let watchers =
-        of_own.chain(of_home).chain(of_loans).map(move |admission| Admission { own_times, only, ..admission });
+    let watchers = of_own.chain(of_home).chain(of_loans).map(move |admission| {
+        // A link tells its guests the address of the video.
+        let needs_finding = wanted == Use::Watch && matches!(admission.who, Principal::Guests(_));
+        let only = video.only_viewers().map(|former| former.keepers(if needs_finding { Use::Find } else { wanted }));
+        Admission { own_times, only, ..admission }
+    });
 
-    owner.into_iter().chain(home_editors).chain(sender).chain(watchers)
+    owner.into_iter().chain(home_editors).chain(sender).chain(watchers).filter(move |one| match wanted {
+        Use::Find => one.finds,
+        Use::Watch => true,
+        Use::Download => one.downloads && (!video.downloads_off || one.right >= Action::Manage),
+    })
 }
 
 /// The admissions of a collection itself.
@@ -59,12 +73,19 @@ pub fn of_collection(collection: &CollectionRecord) -> impl Iterator<Item = Admi
 
 /// The admission of the viewers of the home or of a borrower, whoever they are. It lacks the end of that collection.
 pub fn of_viewers(video: &VideoRecord, collection: CollectionId) -> Option<Admission<'_>> {
-    of_video(video, Within::default()).find(|one| one.who == Principal::AudienceOf(collection))
+    for_use(Use::Find, video, Within::default()).find(|one| one.who == Principal::AudienceOf(collection))
 }
 
 /// Returns true if the guests of a link of the video, or of one of these collections, may watch it now.
 pub fn admits_guests(video: &VideoRecord, within: Within<'_>, link: LinkId) -> bool {
     of_video(video, within).any(|one| one.who == Principal::Guests(link) && one.holds_at(clock::now()))
+}
+
+/// Returns true if the guests of a link of the video, or of its home, may download it now.
+pub fn guests_download(video: &VideoRecord, home: Option<&CollectionRecord>, link: LinkId) -> bool {
+    let mut admissions = for_use(Use::Download, video, home.into());
+    admits_guests(video, home.into(), link)
+        && admissions.any(|one| one.who == Principal::Guests(link) && one.holds_at(clock::now()))
 }
 
 /// A loan lets the audience and the editors of the borrower watch, and nothing else. Its start does not bind the editors.
@@ -118,8 +139,19 @@ fn viewers<'a>(
     };
     let groups = access.groups.iter().map(|group| Principal::Group(group));
     let people = access.users.iter().copied().map(Principal::Person);
-    let watches = move |who| Admission::new(who, via, Action::Watch);
+    let watches = move |who| {
+        let finds = match who {
+            // The address of a collection leads to its videos.
+            Principal::AnyoneWithAddress => via != Via::Own,
+            Principal::Group(_) | Principal::Person(_) => visibility != Visibility::Unlisted,
+            _ => true,
+        };
+        Admission { finds, ..Admission::new(who, via, Action::Watch) }
+    };
     let links = links.iter().filter(|link| link.ended_at.is_none());
-    let guests = links.map(move |link| watches(Principal::Guests(link.id)).until(link.expires_at));
+    let guests = links.map(move |link| {
+        let guests = watches(Principal::Guests(link.id)).until(link.expires_at);
+        Admission { downloads: guests.downloads && link.download, ..guests }
+    });
     all.into_iter().chain(groups).chain(people).chain(members).map(watches).chain(guests)
 }

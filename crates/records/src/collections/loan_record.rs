@@ -68,6 +68,18 @@ pub struct VideoCollections {
     pub borrowers: Vec<CollectionRecord>,
 }
 
+impl VideoCollections {
+    /// These collections after one of them has changed, or has been deleted.
+    #[must_use]
+    pub fn with_changed(&self, id: CollectionId, after: Option<&CollectionRecord>) -> Self {
+        let current = |one: &CollectionRecord| if one.id == id { after.cloned() } else { Some(one.clone()) };
+        Self {
+            home: self.home.as_ref().and_then(current),
+            borrowers: self.borrowers.iter().filter_map(current).collect(),
+        }
+    }
+}
+
 /// The collections that a decision about a video considers. Those that it lacks grant nothing.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Within<'a> {
@@ -76,6 +88,11 @@ pub struct Within<'a> {
 }
 
 impl<'a> Within<'a> {
+    /// Only one collection, which may be the home or a borrower.
+    pub fn only(collection: &'a CollectionRecord) -> Self {
+        Self { home: Some(collection), ..Self::loan_to(collection) }
+    }
+
     /// Only one loan.
     pub fn loan_to(borrower: &'a CollectionRecord) -> Self {
         Self { home: None, borrowers: std::slice::from_ref(borrower) }

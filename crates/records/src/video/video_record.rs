@@ -70,9 +70,12 @@ pub struct VideoRecord {
     /// Set if its upload asked to wait for a release. A hand-in has its own mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_released: Option<bool>,
-    /// The people who could watch it when its pending edit began.
+    /// The people who have kept their rights since its pending edit began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_audience: Option<FormerAudience>,
+    /// The running uploads of a new file for it. An empty list means that the last one has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_files: Option<Vec<VideoId>>,
     /// True while it is uploaded as a part of an import.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_bulk: bool,
@@ -298,6 +301,7 @@ impl VideoRecord {
             hand_in: None,
             is_released: None,
             former_audience: None,
+            expected_files: None,
             is_bulk: false,
             receiving_process: None,
             rest: UnknownFields::new(),
@@ -360,7 +364,9 @@ impl VideoRecord {
 
     /// Changes its media. A refused event changes nothing.
     pub fn apply(&mut self, event: Event<'_>) -> Result<(), Refusal> {
+        let expected_files = self.files_expected_after(&event);
         self.media = self.media.clone().after(event, clock::now())?;
+        self.expected_files = expected_files;
         Ok(())
     }
 

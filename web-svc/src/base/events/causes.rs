@@ -7,7 +7,7 @@ use triton_api::{
 };
 use triton_records::{
     CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within,
-    audience::{self, Admission, Principal},
+    audience::{self, Admission, Principal, Use},
 };
 
 /// The time before a due date at which the audience is told.
@@ -64,7 +64,7 @@ fn reach(video: &VideoRecord) -> Vec<(Recipient<'_>, Timestamp)> {
         return Vec::new();
     }
     let start = |one: Admission<'_>| one.times().from.unwrap_or(Timestamp::UNIX_EPOCH);
-    let admissions = audience::of_video(video, Within::default()).filter(|one| !one.waits());
+    let admissions = audience::for_use(Use::Find, video, Within::default()).filter(|one| !one.waits());
     admissions.filter_map(|one| Some((recipient(video.visibility, one.who)?, start(one)))).collect()
 }
 

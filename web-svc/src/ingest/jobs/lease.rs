@@ -62,9 +62,9 @@ pub(super) async fn lease_next(
         let mut change = Change::new().put(key.clone(), Expect::At(stored.revision), &job)?;
         let Some(video) = app.store.video(job.video_id).await? else { continue };
         if video.value.state == VideoState::Queued {
-            let mut record = video.value;
+            let mut record = video.value.clone();
             record.apply(Event::Leased(job.generation))?;
-            change = change.put(RecordKey::video(job.video_id), Expect::At(video.revision), &record)?;
+            change = change.put_video(&app.store, &video, &mut record).await?;
         }
         match app.journal.commit(change).await {
             Ok(revision) => return Ok(Some(Arc::new(Leased::new(app, key, job, revision)))),

@@ -108,7 +108,8 @@ pub(super) async fn publish_extra(app: &App, leased: &Leased) -> Result<(), Work
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);
-    let Stored { value: mut video, revision } = app.store.video(id).await?.ok_or(WorkError::Gone)?;
+    let before = app.store.video(id).await?.ok_or(WorkError::Gone)?;
+    let mut video = before.value.clone();
     let mut change = Change::new();
     if video.needs(&leased.job) && presentation.has_extra() {
         // The other tracks have their records already. Writing all of them could exceed one change for videos of many
@@ -118,7 +119,7 @@ pub(super) async fn publish_extra(app: &App, leased: &Leased) -> Result<(), Work
             change = change.put(RecordKey::track(id, generation, position), Expect::Anything, &track)?;
         }
         video.apply(Event::Extended(generation, presentation.renditions()))?;
-        change = change.put(RecordKey::video(id), Expect::At(revision), &video)?;
+        change = change.put_video(&app.store, &before, &mut video).await?;
     }
     leased.finish(app, change, None).await
 }

@@ -27,7 +27,7 @@ use triton_metadata::{
     journal::{Change, Expect, JournalError},
     store::Stored,
 };
-use triton_records::{CaptionRecord, Event, JobKind, JobRecord, Piece, RecordKey, TranscriptionRecord, VideoRecord};
+use triton_records::{CaptionRecord, Event, JobKind, JobRecord, Piece, TranscriptionRecord, VideoRecord};
 
 use super::{WorkError, lease::Leased};
 use crate::{
@@ -141,9 +141,9 @@ impl SpeechJob<'_> {
         }
         let running = TranscriptionRecord { state: TranscriptionState::Running, language, ..transcription.clone() };
         if running != transcription {
-            let Stored { mut value, revision } = video;
-            value.apply(Event::Transcribed(job.generation, running, None))?;
-            change = change.put(RecordKey::video(value.id), Expect::At(revision), &value)?;
+            let mut after = video.value.clone();
+            after.apply(Event::Transcribed(job.generation, running, None))?;
+            change = change.put_video(&self.app.store, &video, &mut after).await?;
         }
         let piece = Piece { end_ms: Some(end_ms), ..self.piece };
         self.leased.write(self.app, change, |job| job.kind = JobKind::Speech(piece)).await

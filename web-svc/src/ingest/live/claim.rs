@@ -8,10 +8,10 @@ use triton_api::{BlobKey, CollectionId, ProblemType, UserId, VideoId, rest::feat
 use triton_http::ApiError;
 use triton_media::live::LiveFormat;
 use triton_metadata::{
-    journal::{Change, Expect},
+    journal::Change,
     store::{StoreError, Stored},
 };
-use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, RecordKey, StreamRecord, VideoRecord};
+use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, StreamRecord, VideoRecord};
 use triton_ring::{Ring, RingError};
 
 use super::{Slot, commit, ending, report};
@@ -117,7 +117,7 @@ pub(super) async fn begin(
     video.apply(Event::Broadcast(BroadcastEvent::Captioned(has_captions)))?;
     video.recorded_at = Some(video.created_at);
     let change = Box::pin(events::announce(app, change, None, Some(&video))).await?;
-    app.journal.commit(change.put(RecordKey::video(video.id), Expect::Absent, &video)?).await?;
+    app.journal.commit(change.create_video(&video)?).await?;
     if let Some(stream) = stream
         && let Some(former) = open_broadcast(app, &stream.value).await?
         && let Err(error) = ending::end(app, former.id, EndReason::Changed).await

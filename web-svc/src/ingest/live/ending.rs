@@ -28,7 +28,7 @@ const ATTEMPT_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
 
 /// Ends a broadcast, and waits a moment until its run has stored the rest.
 pub(crate) async fn end_and_wait(app: &App, id: VideoId) -> Result<VideoRecord, ApiError> {
-    let (mut changes, key) = (app.store.subscribe(), RecordKey::video(id));
+    let (mut changes, key) = (app.store.subscribe(), RecordKey::from(RecordKey::video(id)));
     let video = end(app, id, EndReason::Ended).await?;
     if let Some(broadcast) = video.arriving().filter(|one| !app.membership.is_live(&one.process)) {
         close_run(app, id, broadcast).await?;

@@ -188,7 +188,7 @@ impl Run {
         let (mut changes, mut recent) = (self.app.store.subscribe(), VecDeque::new());
         let mut ticks = tokio::time::interval(CHECK_INTERVAL);
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let keys = [Some(RecordKey::video(self.id)), self.broadcast.stream.map(RecordKey::stream)];
+        let keys = [Some(RecordKey::video(self.id).into()), self.broadcast.stream.map(RecordKey::stream)];
         loop {
             // Cancel safe: a timer, a broadcast receiver and a token.
             tokio::select! {

@@ -1,10 +1,10 @@
 //! Starts an upload: creates the video's record first, so that the janitor can clean up after a crash.
 
 use triton_api::{UserId, VideoId, rest::video::Visibility};
-use triton_metadata::journal::{Change, Expect};
-use triton_records::{RecordKey, VideoRecord};
+use triton_metadata::journal::Change;
+use triton_records::VideoRecord;
 
-use super::UploadError;
+use super::{UploadError, expected_files::commit_upload};
 use crate::{app::App, library::site};
 
 /// Creates the record of a video that this process is receiving.
@@ -26,7 +26,7 @@ pub(super) async fn begin(
     let mut record = VideoRecord::uploading(id, owner, file_name);
     (record.visibility, record.replaces) = (visibility, replaces);
     record.receiving_process = Some(app.process_id.to_string());
-    let change = Change::new().put(RecordKey::video(id), Expect::Absent, &record)?;
-    app.journal.commit(change).await?;
+    let change = Change::new().create_video(&record)?;
+    commit_upload(app, change, id, replaces).await?;
     Ok(record)
 }

@@ -6,7 +6,7 @@ use triton_media::recording_time;
 use triton_metadata::journal::{Change, Expect};
 use triton_records::{Event, RecordKey, TrashRecord, VideoRecord};
 
-use super::{UploadError, details::Details, replacement};
+use super::{UploadError, details::Details, expected_files, replacement};
 use crate::{
     app::App,
     library::videos::lifecycle::generation::{self, delete_jobs},
@@ -82,5 +82,6 @@ pub(super) async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Resul
         change = change.put(RecordKey::trash(id, trash.generation), expected_trash, &trash)?;
     }
     app.journal.commit(change).await?;
+    expected_files::forget_ended(app).await;
     Ok(delete_jobs(app, id, Generation::new(1)).await?)
 }

@@ -6,6 +6,7 @@
 
 mod begin;
 mod details;
+pub(crate) mod expected_files;
 mod finish;
 mod interrupted;
 pub mod multipart;

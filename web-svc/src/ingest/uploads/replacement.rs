@@ -56,7 +56,7 @@ pub(crate) async fn take_upload(
     id: VideoId,
 ) -> Result<VideoRecord, UploadError> {
     let commit = decide(&*app.journal, || async {
-        let key = RecordKey::video(upload.id);
+        let key = RecordKey::from(RecordKey::video(upload.id));
         let placeholder =
             app.store.video(upload.id).await?.ok_or_else(|| JournalError::Conflict { key: key.clone() })?;
         // The sender may have lost the right during the upload.

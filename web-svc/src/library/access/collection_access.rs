@@ -67,7 +67,7 @@ pub(crate) async fn find_collection(
     id: CollectionId,
 ) -> Result<Option<Stored<CollectionRecord>>, StoreError> {
     if id.is_new() && !app.membership.is_alone() {
-        wait_for_record(app, RecordKey::collection(id)).await?;
+        wait_for_record(app, RecordKey::collection(id).into()).await?;
     }
     app.store.collection(id).await
 }

@@ -32,20 +32,9 @@ pub(super) async fn is_permitted(
         Some(Reason::Download { person, epoch }) if epoch == video.access.epoch => {
             app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, home))
         }
-        Some(Reason::Link(id)) => has_download_link(id, video, home),
+        Some(Reason::Link(id)) => audience::guests_download(video, home, id),
         _ => false,
     })
-}
-
-/// Returns true if guests with this link may download the original.
-pub(super) fn link_downloads(link: &LinkRecord, video: &VideoRecord) -> bool {
-    link.download && !video.downloads_off && !video.is_withheld()
-}
-
-fn has_download_link(id: LinkId, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
-    let is_admitted = audience::admits_guests(video, home.into(), id);
-    let mut links = video.links.iter().chain(home.iter().flat_map(|home| &home.links));
-    is_admitted && links.any(|link| link.id == id && link_downloads(link, video))
 }
 
 /// The address at which the caller can download the original without a cookie or a token; `None` if they may not.
@@ -118,7 +107,7 @@ impl Downloader {
             return Ok(None);
         };
         let home = app.store.home_of(&video).await?;
-        let has_link = self.link.is_some_and(|link| has_download_link(link, &video, home.as_ref()));
+        let has_link = self.link.is_some_and(|link| audience::guests_download(&video, home.as_ref(), link));
         if !has_link && !may_download(&caller, &video, home.as_ref()) {
             return Ok(None);
         }

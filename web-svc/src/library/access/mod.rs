@@ -185,7 +185,7 @@ impl<P: Permission> Authorized<P> {
     ) -> Result<Self, ApiError> {
         let mut video = app.store.video(id).await?;
         if video.is_none() && id.is_new() && !app.membership.is_alone() {
-            wait_for_record(app, RecordKey::video(id)).await?;
+            wait_for_record(app, RecordKey::video(id).into()).await?;
             video = app.store.video(id).await?;
         }
         let video = video.filter(|video| P::INCLUDES_DELETED || video.value.deleted_at.is_none());

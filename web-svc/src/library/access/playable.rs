@@ -105,7 +105,7 @@ impl FromRequestParts<App> for Playable {
             return Self::decide(id, state, reason_in(app, id, grant).await?).ok_or_else(|| not_found(id));
         }
         if state.publication == Publication::Unknown && !app.membership.is_alone() {
-            wait_for_record(app, RecordKey::video(id)).await?;
+            wait_for_record(app, RecordKey::video(id).into()).await?;
             state = app.store.media_state(id).await?;
         }
         Self::decide(id, state, None).ok_or_else(|| not_found(id))

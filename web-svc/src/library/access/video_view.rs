@@ -16,7 +16,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::store::StoreError;
-use triton_records::{LinkRecord, People, VideoCollections, VideoRecord, api_view, audience::of_video};
+use triton_records::{
+    LinkRecord, People, VideoCollections, VideoRecord, api_view,
+    audience::{Use, guests_download},
+};
 
 use super::{audience, download, loan_view};
 use crate::{
@@ -111,11 +114,18 @@ fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNoti
                        preview image. Then release it.";
         add(kind::RECOVERED, message);
     }
-    if record.only_viewers().is_some() && record.state == VideoState::Failed {
+    let lets_viewers_wait = record.lets_viewers_wait(collections.into());
+    let is_restricted =
+        record.only_viewers().is_some_and(|former| !former.keepers(Use::Watch).are_everybody(clock::now()));
+    if record.has_missed_file() {
+        let message = "The new file has not arrived, and people who have got access since its upload began still wait for it. \
+                       Upload it again, or discard it to show them the present file.";
+        add(kind::MISSED_FILE, message);
+    } else if (is_restricted || lets_viewers_wait) && record.state == VideoState::Failed {
         let message = "People who have got access since you edited this video cannot watch it. Try the edit again, or discard \
                        it to show them the former version.";
         add(kind::FAILED_EDIT, message);
-    } else if of_video(record, collections.into()).any(|one| one.waits() && one.is_in_time(clock::now())) {
+    } else if lets_viewers_wait {
         let message =
             "People who have got access since you edited this video can watch it when the new version is ready.";
         add(kind::WAITING, message);
@@ -132,7 +142,8 @@ pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkR
     let now = clock::now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let mut video = common_view(app, record, &format!("{}{grant}", grant::PREFIX)).await?;
-    video.download = video.download.filter(|_| download::link_downloads(link, record));
+    let home = app.store.home_of(record).await?;
+    video.download = video.download.filter(|_| guests_download(record, home.as_ref(), link.id));
     Ok(video)
 }
 

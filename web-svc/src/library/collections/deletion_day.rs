@@ -8,10 +8,10 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, Journal, JournalError, decide},
+    journal::{Change, Journal, JournalError, decide},
     store::{Store, StoreError, Stored},
 };
-use triton_records::{CollectionRecord, RecordKey};
+use triton_records::CollectionRecord;
 
 use super::noted;
 use crate::{app::App, library::access::require_on_collection};
@@ -75,11 +75,12 @@ pub(crate) async fn change_if_due(
     edit: fn(&mut CollectionRecord),
 ) -> Result<bool, JournalError> {
     decide(journal, || async {
-        let Some(mut due) = find_due(store, id).await.map_err(JournalError::Unavailable)? else {
+        let Some(due) = find_due(store, id).await.map_err(JournalError::Unavailable)? else {
             return Ok((false, None));
         };
-        edit(&mut due.value);
-        Ok((true, Some(Change::new().put(RecordKey::collection(id), Expect::At(due.revision), &due.value)?)))
+        let mut after = due.value.clone();
+        edit(&mut after);
+        Ok((true, Some(Change::new().put_collection(store, journal, &due, &mut after).await?)))
     })
     .await
 }

@@ -49,7 +49,7 @@ pub(crate) async fn create(
 ) -> Result<CollectionRecord, ApiError> {
     let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id());
     let (collection, changes) = patched(app, caller, &empty, details).await?;
-    let change = Change::new().put(RecordKey::collection(collection.id), Expect::Absent, &collection)?;
+    let change = Change::new().create_collection(&collection)?;
     app.journal.commit(change.with_notices(causes::of_collection(&empty, &collection, caller.user_id()))?).await?;
     app.accounts.note(caller, changes).await;
     Ok(collection)
@@ -62,14 +62,15 @@ pub(crate) async fn edit(
     patch: &CollectionPatch,
 ) -> Result<CollectionRecord, ApiError> {
     let (collection, changes) = decide(&*app.journal, || async {
-        let Stored { value: before, revision } = find(app, id).await?;
-        require_on_collection(caller, Action::Manage, &before)?;
-        let (collection, changes) = patched(app, caller, &before, patch).await?;
-        let mut change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?;
-        change = change.with_notices(causes::of_collection(&before, &collection, caller.user_id()))?;
-        if is_widened(&before, &collection) {
+        let stored = find(app, id).await?;
+        let before = &stored.value;
+        require_on_collection(caller, Action::Manage, before)?;
+        let (mut collection, changes) = patched(app, caller, before, patch).await?;
+        let mut change = Change::new().with_notices(causes::of_collection(before, &collection, caller.user_id()))?;
+        if is_widened(before, &collection) {
             change = with_widening(app, caller, id, change).await?;
         }
+        change = change.put_collection(&app.store, &*app.journal, &stored, &mut collection).await?;
         Ok::<_, ApiError>(((collection, changes), Some(change)))
     })
     .await?;
@@ -105,14 +106,15 @@ fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
 /// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
 pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
-        let Stored { value: collection, revision } = find(app, id).await?;
-        require_on_collection(caller, Action::Own, &collection)?;
+        let stored = find(app, id).await?;
+        let collection = &stored.value;
+        require_on_collection(caller, Action::Own, collection)?;
         let links =
             collection.links.iter().chain(&collection.hand_in_links).map(|link| collection_link_key(&link.token));
-        let change = Change::new().delete(RecordKey::collection(id), Expect::At(revision));
-        let change =
-            links.chain([RecordKey::entries(id)]).fold(change, |change, key| change.delete(key, Expect::Anything));
-        Ok::<_, ApiError>(((), Some(change)))
+        let change = links
+            .chain([RecordKey::entries(id)])
+            .fold(Change::new(), |change, key| change.delete(key, Expect::Anything));
+        Ok::<_, ApiError>(((), Some(change.delete_collection(&app.store, &*app.journal, &stored).await?)))
     })
     .await?;
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
@@ -175,10 +177,6 @@ async fn patched(
         changes.push(NotedChange { person: after.access.owner, detail, ..noted("owner-changed", after.id) });
     }
     (after.access.users, after.access.groups) = (audience.users, audience.groups);
-    // A removed person has no grant to lose.
-    let mut compared = CollectionRecord { editors: former_editors, ..before.clone() };
-    compared.access.users = former_audience.users;
-    after.end_lost_grants(&compared);
     Ok((after, changes))
 }
 

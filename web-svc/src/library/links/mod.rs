@@ -149,12 +149,14 @@ impl Links<'_> {
     ) -> Result<(T, Option<Change>), ApiError> {
         match self {
             Self::Video(permit) => {
-                let Stored { mut value, revision } = videos::find_changeable(app, permit.id()).await?;
+                let before = videos::find_changeable(app, permit.id()).await?;
+                let mut value = before.value.clone();
                 let (answer, change) = edit(&mut value.links)?;
-                Ok((answer, Some(change.put(RecordKey::video(permit.id()), Expect::At(revision), &value)?)))
+                Ok((answer, Some(change.put_video(&app.store, &before, &mut value).await?)))
             }
             Self::Collection(id) | Self::HandIn(id) => {
-                let Stored { mut value, revision } = collections::find(app, id).await?;
+                let before = collections::find(app, id).await?;
+                let mut value = before.value.clone();
                 require_on_collection(caller, Action::Manage, &value)?;
                 let list = if matches!(self, Self::HandIn(_)) { &mut value.hand_in_links } else { &mut value.links };
                 let is_live = |link: &&LinkRecord| link.is_live(clock::now());
@@ -167,7 +169,7 @@ impl Links<'_> {
                     let detail = "The collection is archived or has ended, so it takes no hand-ins. Change that first.";
                     return Err(ApiError::new(ProblemType::Conflict, detail));
                 }
-                Ok((answer, Some(change.put(RecordKey::collection(id), Expect::At(revision), &value)?)))
+                Ok((answer, Some(change.put_collection(&app.store, &*app.journal, &before, &mut value).await?)))
             }
             Self::Stream(id) => {
                 let Stored { mut value, revision } = streams::find_managed(app, caller, id).await?;
@@ -245,7 +247,16 @@ pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, L
     let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
     let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
     let link = find_live(&video.links, token)?;
-    if plays(app, &video, &link).await? { Ok((video, link)) } else { Err(no_link()) }
+    if plays(app, &video, &link).await? {
+        return Ok((video, link));
+    }
+    let mut finished = video;
+    if finished.former_audience.take().is_some() && plays(app, &finished, &link).await? {
+        let detail =
+            "This video is being edited. Your link will show it when the new version is ready. Try again later.";
+        return Err(ApiError::not_found(detail));
+    }
+    Err(no_link())
 }
 
 /// Returns true if a link of the video, which has not ended, plays it now.

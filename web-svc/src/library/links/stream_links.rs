@@ -100,23 +100,25 @@ pub(super) async fn copy_to_running(
     let new = stream.links.iter_mut().find(|link| !former.contains(&link.id));
     let (Some(link), Some(id)) = (new, stream.video.filter(|_| !stream.has_changed)) else { return Ok(change) };
     let running = Permit::<Manage>::managed_video(app, caller, id).await?.filter(|video| video.value.is_on_air());
-    let Some(Stored { value: mut video, revision }) = running else { return Ok(change) };
+    let Some(before) = running else { return Ok(change) };
+    let mut video = before.value.clone();
     let change = match remove_ended(&mut video.links, LINKS_MAX)? {
         Some(ended) => change.delete(link_key(&ended.token), Expect::Anything),
         None => change,
     };
-    Ok(copy(link, &mut video, change)?.put(RecordKey::video(id), Expect::At(revision), &video)?)
+    Ok(copy(link, &mut video, change)?.put_video(&app.store, &before, &mut video).await?)
 }
 
 /// Ends the copies of links on all videos.
 pub(crate) async fn end_copies(app: &App, links: &[LinkId]) -> Result<(), ApiError> {
     for id in app.store.videos_with_copies_of(links).await? {
         decide(&*app.journal, || async {
-            let Some(Stored { mut value, revision }) = app.store.video(id).await? else { return Ok(((), None)) };
-            for copy in value.links.iter_mut().filter(|copy| links.contains(&copy.id)) {
+            let Some(before) = app.store.video(id).await? else { return Ok(((), None)) };
+            let mut video = before.value.clone();
+            for copy in video.links.iter_mut().filter(|copy| links.contains(&copy.id)) {
                 copy.ended_at.get_or_insert_with(clock::now);
             }
-            Ok::<_, ApiError>(((), Some(Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?)))
+            Ok::<_, ApiError>(((), Some(Change::new().put_video(&app.store, &before, &mut video).await?)))
         })
         .await?;
     }

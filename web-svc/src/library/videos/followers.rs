@@ -98,10 +98,10 @@ mod tests {
         let home = CollectionId::generate();
         let interest = followers.add(video, vec![home], Identity::Operator { is_signed: true });
         for (key, wakes) in [
-            (RecordKey::video(video), true),
-            (RecordKey::collection(home), true),
-            (RecordKey::video(VideoId::generate()), false),
-            (RecordKey::collection(CollectionId::generate()), false),
+            (RecordKey::video(video).into(), true),
+            (RecordKey::collection(home).into(), true),
+            (RecordKey::video(VideoId::generate()).into(), false),
+            (RecordKey::collection(CollectionId::generate()).into(), false),
             (RecordKey::position(UserId::LOCAL, video), false),
         ] {
             followers.wake_for(std::slice::from_ref(&key));

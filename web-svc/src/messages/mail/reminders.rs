@@ -3,17 +3,17 @@
 use std::collections::HashSet;
 
 use jiff::SignedDuration;
-use triton_accounts::{Action, Identity, mail::Letter, records::UserRecord};
+use triton_accounts::{Action, Identity, mail::Letter, may_find, records::UserRecord};
 use triton_api::{
     CollectionId, ProblemType, UserId, VideoId, clock,
     rest::{feature::Feature, mail::Reminded},
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, JournalError, decide},
+    journal::{Change, JournalError, decide},
     store::{StoreError, Stored},
 };
-use triton_records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, RecordKey, audience};
+use triton_records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within, audience};
 
 use crate::{
     app::App,
@@ -38,7 +38,8 @@ pub(crate) async fn remind(
     if collection.attendance_since.is_none() {
         return Err(ApiError::new(ProblemType::Conflict, "This collection does not record who has watched."));
     }
-    if collection.is_archived || collection.has_ended(clock::now()) || !plays_any(app, collection.id, videos).await? {
+    let playing = playing(app, collection.id, videos).await?;
+    if collection.is_archived || collection.has_ended(clock::now()) || playing.is_empty() {
         return Err(ApiError::new(ProblemType::Conflict, "This collection has nothing that its audience can watch."));
     }
     app.membership.require(Feature::Outbox)?;
@@ -46,6 +47,7 @@ pub(crate) async fn remind(
     let finished: HashSet<UserId> = attendees.iter().filter(|(_, one)| one.finished_all).map(|(id, _)| *id).collect();
     let mut people = expected::people(app, caller, collection).await?;
     people.retain(|user| !finished.contains(&user.id) && Some(user.id) != caller.user_id());
+    let people = without_waiting(app, people, collection, &playing).await?;
     let mails = people.iter().filter(|user| gets_mail(app, user)).count();
     if mails > 0 {
         app.accounts.require_mail().await?;
@@ -65,16 +67,40 @@ pub(crate) async fn remind(
     Ok(Reminded { people: people.len(), mails })
 }
 
-/// Returns true if the audience of the collection can watch one of the videos now.
-async fn plays_any(app: &App, collection: CollectionId, videos: &[VideoId]) -> Result<bool, StoreError> {
+/// The videos that the collection shows now. One without a pending edit stands for all, because nobody waits for it.
+async fn playing(app: &App, collection: CollectionId, videos: &[VideoId]) -> Result<Vec<VideoRecord>, StoreError> {
+    let mut edited = Vec::new();
     for id in videos {
         let Some(Stored { value: video, .. }) = app.store.video(*id).await? else { continue };
         let is_admitted = audience::of_viewers(&video, collection).is_some_and(|one| one.holds_at(clock::now()));
         if is_admitted && video.published.is_some() {
-            return Ok(true);
+            if video.only_viewers().is_none() {
+                return Ok(vec![video]);
+            }
+            edited.push(video);
         }
     }
-    Ok(false)
+    Ok(edited)
+}
+
+/// Leaves out the people who wait for the edits of all videos.
+async fn without_waiting(
+    app: &App,
+    people: Vec<UserRecord>,
+    collection: &CollectionRecord,
+    playing: &[VideoRecord],
+) -> Result<Vec<UserRecord>, StoreError> {
+    if playing.iter().any(|video| video.only_viewers().is_none()) {
+        return Ok(people);
+    }
+    let mut watchers = Vec::new();
+    for user in people {
+        let Some(person) = app.accounts.identity_of(user.id).await? else { continue };
+        if playing.iter().any(|video| may_find(&person, video, Within::only(collection))) {
+            watchers.push(user);
+        }
+    }
+    Ok(watchers)
 }
 
 fn gets_mail(app: &App, user: &UserRecord) -> bool {
@@ -83,8 +109,8 @@ fn gets_mail(app: &App, user: &UserRecord) -> bool {
 
 /// Begins a change that notes the reminder in the collection. Returns an error if the last one is too recent.
 async fn with_time_of_reminder(app: &App, caller: &Identity, id: CollectionId) -> Result<Change, ApiError> {
-    let Stored { value: mut collection, revision } =
-        app.store.collection(id).await?.ok_or_else(|| no_collection(id))?;
+    let before = app.store.collection(id).await?.ok_or_else(|| no_collection(id))?;
+    let mut collection = before.value.clone();
     require_on_collection(caller, Action::Manage, &collection)?;
     let now = clock::now();
     let wait = collection.reminded_at.replace(now).map(|last| INTERVAL.saturating_sub(last.duration_until(now)));
@@ -93,7 +119,7 @@ async fn with_time_of_reminder(app: &App, caller: &Identity, id: CollectionId) -
         let seconds = u32::try_from(wait.as_secs()).unwrap_or(u32::MAX);
         return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds));
     }
-    Ok(Change::new().put(RecordKey::collection(id), Expect::At(revision), &collection)?)
+    Ok(Change::new().put_collection(&app.store, &*app.journal, &before, &mut collection).await?)
 }
 
 fn with_reminders(

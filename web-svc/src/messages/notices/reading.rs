@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
-use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_collection};
+use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_collection, may_find};
 use triton_api::{
     CollectionId, CommentId, UserId, VideoId, clock,
     rest::{
@@ -13,7 +13,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::store::{NoticeMark, NoticeReader, NoticeWindow};
-use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, audience};
+use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, Within, audience};
 
 use super::{texts, warnings};
 use crate::{app::App, base::catalogue::Catalogue, library::collections::entries, teaching::comments};
@@ -204,10 +204,12 @@ impl List<'_> {
                 let is_admitted_at_home =
                     is_at_home && is_shown && may(self.caller, Action::Watch, video, Some(collection));
                 let admits = is_admitted_at_home || may_borrowed(self.caller, video, collection);
-                admits && !collection.is_archived
+                admits && !collection.is_archived && may_find(self.caller, video, Within::only(collection))
             }
             (NoticeKind::Shared | NoticeKind::Broadcast, None) => {
-                self.is_among(&video.access.users, &video.access.groups) && may(self.caller, Action::Watch, video, None)
+                self.is_among(&video.access.users, &video.access.groups)
+                    && may(self.caller, Action::Watch, video, None)
+                    && (video.only_viewers().is_none() || may_find(self.caller, video, None))
             }
             _ => false,
         })

@@ -151,7 +151,7 @@ async fn write(app: &App, batch: &mut Batch) -> Result<(), ApiError> {
     let mut change = Change::new();
     for MetadataRecord { key, value } in records {
         let expect = if is_replaced(&key) { Expect::Anything } else { Expect::Absent };
-        change = change.put(RecordKey::from_stored(key), expect, &value)?;
+        change = change.put_imported(RecordKey::from_stored(key), expect, &value)?;
     }
     Ok(app.journal.commit(change).await.map(drop)?)
 }

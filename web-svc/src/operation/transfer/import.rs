@@ -383,7 +383,7 @@ impl Importer<'_> {
         let count = u64::try_from(records.len()).unwrap_or(u64::MAX);
         let mut change = Change::new();
         for MetadataRecord { key, value } in records {
-            change = change.put(RecordKey::from_stored(key), Expect::Absent, &value)?;
+            change = change.put_imported(RecordKey::from_stored(key), Expect::Absent, &value)?;
         }
         let change = self.progress.add_position(change, position)?;
         let committed = self.app.journal.commit(change).await;

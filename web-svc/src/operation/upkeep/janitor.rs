@@ -19,7 +19,7 @@ use triton_records::{RENDITIONS_MAX, RecordKey, TrashRecord};
 
 use crate::{
     app::App,
-    ingest::uploads::{AbandonedUploads, tus},
+    ingest::uploads::{AbandonedUploads, expected_files, tus},
     library::videos::lifecycle::{deletion, generation::delete_jobs},
 };
 
@@ -77,6 +77,7 @@ impl BackgroundWork for Janitor {
         if let Err(error) = round(&self.app, &mut self.abandoned, &mut self.last_changes).await {
             tracing::warn!(%error, "the janitor could not finish its round and will try again");
         }
+        expected_files::forget_ended(&self.app).await;
         if self.former_files_due <= clock::instant() {
             self.former_files_due = clock::instant() + FORMER_FILES_INTERVAL;
             if let Err(error) = deletion::tidy_edited_videos(&self.app).await {

@@ -142,12 +142,13 @@ impl Records<'_> {
             video.access.epoch = video.access.epoch.saturating_add(LOST_EPOCHS_MAX);
             report.withheld.push((id, video.title.clone()));
         }
-        let recovered = video.clone();
-        video.follow_edit(&recovered, (&self.store.collections_of(&recovered).await?).into());
+        let mut change = match self.store.video(id).await? {
+            Some(stored) => Change::new().put_video(self.store, &stored, &mut video).await?,
+            None => Change::new().create_video(&video)?,
+        };
         report.in_trash += u64::from(video.deleted_at.is_some());
         if video != *before {
             self.forget_generations(id, &video.blobs()).await?;
-            let mut change = Change::new().put(RecordKey::video(id), Expect::Anything, &video)?;
             for job in video.new_jobs(before) {
                 change = change.put(job.key(), Expect::Anything, &job)?;
             }

@@ -164,12 +164,11 @@ impl<'a> Leaver<'a> {
         id: CollectionId,
         heir: Option<UserId>,
     ) -> Result<(Option<UserId>, Option<Change>), ApiError> {
-        let Some(Stored { mut value, revision }) = self.app.store.collection(id).await? else {
-            return Ok((None, None));
-        };
+        let Some(before) = self.app.store.collection(id).await? else { return Ok((None, None)) };
+        let mut value = before.value.clone();
         let keepers = self.keepers([value.access.owner, None]).await?;
         let keeper = self.pass(value.links.iter_mut().chain(&mut value.hand_in_links), &keepers, heir);
-        let change = Change::new().put(RecordKey::collection(id), Expect::At(revision), &value)?;
+        let change = Change::new().put_collection(&self.app.store, &*self.app.journal, &before, &mut value).await?;
         Ok((keeper, keeper.is_some().then_some(change)))
     }
 
@@ -178,10 +177,11 @@ impl<'a> Leaver<'a> {
         id: VideoId,
         heir: Option<UserId>,
     ) -> Result<(Option<UserId>, Option<Change>), ApiError> {
-        let Some(Stored { mut value, revision }) = self.app.store.video(id).await? else { return Ok((None, None)) };
+        let Some(before) = self.app.store.video(id).await? else { return Ok((None, None)) };
+        let mut value = before.value.clone();
         let keepers = self.keepers_of_video(&value).await?;
         let keeper = self.pass(value.links.iter_mut(), &keepers, heir);
-        let change = Change::new().put(RecordKey::video(id), Expect::At(revision), &value)?;
+        let change = Change::new().put_video(&self.app.store, &before, &mut value).await?;
         Ok((keeper, keeper.is_some().then_some(change)))
     }
 

@@ -178,7 +178,8 @@ async fn with_counters(store: &Store, id: VideoId, added: &Counters) -> Result<O
     let stored = store.get::<Deflated<Counters>>(&key).await?;
     let Some(video) = store.video(id).await? else { return Ok(None) };
     let expect = Expect::unchanged(stored.as_ref());
-    let owners = stored.is_none().then(|| (RecordKey::video(id), Expect::At(video.revision))).into_iter().collect();
+    let owners =
+        stored.is_none().then(|| (RecordKey::video(id).into(), Expect::At(video.revision))).into_iter().collect();
     let (file, today) = (video.value.file_id(), today());
     let mut counters = stored.map(|stored| stored.value.0).unwrap_or_default().up_to_date(file, today);
     counters.add(added.clone().up_to_date(file, today));
@@ -205,7 +206,7 @@ async fn with_attendance(
             return Ok(None);
         }
     } else {
-        owners.push((RecordKey::collection(collection), Expect::At(home.revision)));
+        owners.push((RecordKey::collection(collection).into(), Expect::At(home.revision)));
         owners.push((RecordKey::user(person), Expect::At(user.revision)));
     }
     Ok(to_raw_value(&record).ok().map(|value| Write { key, expect, value, owners, message: None }))

@@ -110,7 +110,7 @@ impl Sweeper {
     async fn judge_counters(&self, key: &RecordKey, value: Value) -> Result<Verdict, StoreError> {
         let Some(id) = key.video_id() else { return Ok(Verdict::Keep) };
         let Some(video) = self.app.store.video(id).await? else {
-            return Ok(Verdict::DeleteWithout(RecordKey::video(id)));
+            return Ok(Verdict::DeleteWithout(RecordKey::video(id).into()));
         };
         let Ok(Deflated::<Counters>(before)) = serde_json::from_value(value) else { return Ok(Verdict::Keep) };
         let after = before.clone().up_to_date(video.value.file_id(), today());
@@ -120,7 +120,7 @@ impl Sweeper {
     async fn judge_attendance(&self, key: &RecordKey, value: Value) -> Result<Verdict, StoreError> {
         let Some((id, person)) = key.attendee() else { return Ok(Verdict::Keep) };
         let Some(collection) = self.app.store.collection(id).await? else {
-            return Ok(Verdict::DeleteWithout(RecordKey::collection(id)));
+            return Ok(Verdict::DeleteWithout(RecordKey::collection(id).into()));
         };
         if !self.exists(&RecordKey::user(person)).await? {
             return Ok(Verdict::DeleteWithout(RecordKey::user(person)));

@@ -194,11 +194,17 @@ async fn janitor_ends_a_loan_whose_lender_lost_the_right_just_before_a_crash() {
     let mut school = School::start(NO_ENCODING).await;
     let (video, second) = (&school.lecture("Mitosis").await, &second_course(&school).await);
     lend(&school.people.owner, video, second, 200).await;
-    let key = RecordKey::collection(second.parse().unwrap());
+    let key = RecordKey::from(RecordKey::collection(second.parse().unwrap()));
     let record = json!({"v": 1, "id": second, "title": "Second", "description": "", "order": "manual", "visibility": "internal",
         "access": {}, "editors": {"users": [], "groups": []}, "links": [], "hand_in_links": [], "created_at": clock::now()});
     assert!(watches(&school.people.viewer, video).await);
-    school.web.running().journal().commit(Change::new().put(key, Expect::Anything, &record).unwrap()).await.unwrap();
+    school
+        .web
+        .running()
+        .journal()
+        .commit(Change::new().put_imported(key, Expect::Anything, &record).unwrap())
+        .await
+        .unwrap();
     school.web.restart().await;
     eventually(READY_DEADLINE, async || !watches(&school.people.viewer, video).await).await;
     assert_eq!(school.people.viewer.json(&collection(second, "")).await["video_count"], 0);

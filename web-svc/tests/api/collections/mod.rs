@@ -11,6 +11,7 @@ mod many_videos;
 mod notices;
 mod pending_edits;
 mod podcasts;
+mod unbroken_rights;
 pub(crate) mod ways_to_watch;
 
 use std::{

@@ -13,17 +13,17 @@ use super::{
 };
 use crate::{NO_ENCODING, READY_DEADLINE, api::videos::replacements::replace, support::callers::Caller};
 
-async fn cut(school: &School, video: &str) {
+pub(super) async fn cut(school: &School, video: &str) {
     let keep = json!({"keep": [{"start_ms": 400, "end_ms": 1000}]});
     let request = school.people.owner.request(Method::PUT, &format!("{VIDEOS}/{video}/cuts")).json(&keep);
     request.send().await.unwrap().error_for_status().unwrap();
 }
 
-async fn watches(who: &Caller, video: &str) -> bool {
+pub(super) async fn watches(who: &Caller, video: &str) -> bool {
     who.get(&format!("{VIDEOS}/{video}")).await.0 == 200
 }
 
-async fn notices_of(school: &School, video: &str) -> Vec<Value> {
+pub(super) async fn notices_of(school: &School, video: &str) -> Vec<Value> {
     let shown = school.people.owner.json(&format!("{VIDEOS}/{video}")).await;
     shown["notices"].as_array().unwrap().iter().map(|notice| notice["kind"].clone()).collect()
 }
@@ -85,7 +85,7 @@ async fn after_a_failed_edit_the_owner_is_told_and_decides() {
     let (owner, viewer, video) = (&school.people.owner, &school.people.viewer, school.lecture("Mitosis").await);
     assert_eq!(replace(owner, &video, 900_000).await, 202);
     school.edit(&video, json!({"shared_with": {"users": ["viewer"]}})).await;
-    let key = RecordKey::video(video.parse().unwrap());
+    let key = RecordKey::from(RecordKey::video(video.parse().unwrap()));
     let record = async || school.web.running().store().get::<Value>(&key).await.unwrap().unwrap().value;
     // The backlog plans the new file first, and would overwrite the failure.
     eventually(READY_DEADLINE, async || {

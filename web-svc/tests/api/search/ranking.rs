@@ -76,7 +76,7 @@ async fn titles_come_first_and_tags_chapters_and_descriptions_count() {
         library.edit(name, details).await;
     }
     // The chapters of a file are in no description.
-    let key = RecordKey::video(library.ids["spoken"].parse().unwrap());
+    let key = RecordKey::from(RecordKey::video(library.ids["spoken"].parse().unwrap()));
     let mut record = library.web.running().store().get::<Value>(&key).await.unwrap().unwrap().value;
     record["published"]["chapters"] = json!([{"start_ms": 0, "title": "Plankton"}]);
     library.web.put_record(key, record).await;

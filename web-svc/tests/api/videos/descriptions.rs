@@ -98,7 +98,7 @@ async fn lists_find_videos_without_captions_and_with_only_automatic_ones() {
             |file: &&str| json!({"language": &file[..2], "kind": "subtitles", "file": file, "blake3": "0".repeat(64)});
         let mut record = json!(web.running().store().video(id).await.unwrap().unwrap().value);
         record["captions"] = files.iter().map(caption).collect();
-        web.put_record(RecordKey::video(id), record).await;
+        web.put_record(RecordKey::video(id).into(), record).await;
     }
     for filter in ["none", "automatic"] {
         let items = caller.json(&format!("/api/v1/videos?all=true&captions={filter}")).await["items"].take();

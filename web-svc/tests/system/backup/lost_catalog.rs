@@ -52,7 +52,7 @@ async fn day_of_deletion_that_has_passed_waits_after_a_recovery() {
     web.process.kill();
     let course = patched(&CollectionRecord::new(id, None), json!({"title": "Biology", "delete_on": "2020-01-01"}));
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
-    let change = Change::new().put(RecordKey::collection(id), Expect::Absent, &course).unwrap();
+    let change = Change::new().put_imported(RecordKey::collection(id), Expect::Absent, &course).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;
     run(&web, &["recover"], 0);
@@ -174,8 +174,8 @@ async fn old_records_neither_empty_the_trash_nor_bring_back_videos_without_files
     let deleted_at = Timestamp::now() - SignedDuration::from_hours(29 * 24);
     let trashed = patched(&video, json!({"deleted_at": Some(deleted_at)}));
     let gone = patched(&video, json!({"id": VideoId::generate(), "state": VideoState::Ready}));
-    let change = Change::new().put(RecordKey::video(id), Expect::Anything, &trashed).unwrap();
-    let change = change.put(RecordKey::video(gone.id), Expect::Absent, &gone).unwrap();
+    let change = Change::new().put_imported(RecordKey::video(id), Expect::Anything, &trashed).unwrap();
+    let change = change.put_imported(RecordKey::video(gone.id), Expect::Absent, &gone).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;
     web.restart().await;

@@ -148,7 +148,7 @@ async fn cancelled_and_expired_files_are_deleted() {
     former[0].replaced_at = Timestamp::now() - SignedDuration::from_hours(31 * 24);
     record = triton_testkit::patched(&record, json!({"former_files": former}));
     SqliteJournal::new(store)
-        .commit(Change::new().put(RecordKey::video(id), Expect::Anything, &record).unwrap())
+        .commit(Change::new().put_imported(RecordKey::video(id), Expect::Anything, &record).unwrap())
         .await
         .unwrap();
     web.restart().await;

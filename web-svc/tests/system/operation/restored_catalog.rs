@@ -77,10 +77,10 @@ async fn uploads_that_were_completed_after_the_backup_keep_their_originals() {
     let receiving = patched(&VideoRecord::uploading(form, None, "a"), json!({"uploader": "gone"}));
     let upload = json!({"v": 1, "id": resumable, "kind": "single", "state": "open", "offset_bytes": 0, "token": 1,
         "len_bytes": fs::metadata(&clip).unwrap().len(), "touched_at": Timestamp::now(), "expires_at": Timestamp::now()});
-    let change = Change::new().put(RecordKey::video(form), Expect::Anything, &receiving).unwrap();
+    let change = Change::new().put_imported(RecordKey::video(form), Expect::Anything, &receiving).unwrap();
     let change = change.put(RecordKey::upload(resumable), Expect::Anything, &upload).unwrap();
     let waiting = VideoRecord::uploading(resumable, None, "b");
-    let change = change.put(RecordKey::video(resumable), Expect::Anything, &waiting).unwrap();
+    let change = change.put_imported(RecordKey::video(resumable), Expect::Anything, &waiting).unwrap();
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;

@@ -153,7 +153,7 @@ async fn reset_to_uploading(web: &WebService, path: &str) {
     video.access.owner = Some(owner);
     let user = json!({"v": 1, "id": owner, "name": "anna", "display_name": "Anna", "role": "creator",
         "quota_bytes": quota_bytes, "created_at": video.created_at});
-    let change = Change::new().put(RecordKey::video(id), Expect::Anything, &video).unwrap();
+    let change = Change::new().put_imported(RecordKey::video(id), Expect::Anything, &video).unwrap();
     let change = change.put(RecordKey::user(owner), Expect::Absent, &user).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;

@@ -123,7 +123,7 @@ async fn mark_as_failed(web: &WebService, id: VideoId) {
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     let mut video = store.video(id).await.unwrap().unwrap().value;
     video = triton_testkit::patched(&video, serde_json::json!({"state": "failed"}));
-    let change = Change::new().put(RecordKey::video(id), Expect::Anything, &video).unwrap();
+    let change = Change::new().put_imported(RecordKey::video(id), Expect::Anything, &video).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();
     store.close().await;
 }

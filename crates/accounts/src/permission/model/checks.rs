@@ -7,11 +7,14 @@ use triton_records::{
     audience::{self, Action},
 };
 
-use super::world::{Caller, Issued, World, has_ended};
+use super::{
+    rights::without_waiting,
+    world::{Caller, Issued, World, has_ended},
+};
 use crate::{
     finds,
     grant::{Grant, Holder, Reason},
-    is_sender, may, may_know_id, reason_to_play,
+    may, may_know_id, reason_to_play,
 };
 
 impl World {
@@ -65,29 +68,6 @@ impl World {
         count - self.grants.len()
     }
 
-    /// Nobody new watches the former version, except managers. Returns the number of callers who wait.
-    pub(super) fn check_pending_edits(&self) -> usize {
-        let mut waiting = 0;
-        for (video, former) in self.videos.iter().zip(&self.before_edit) {
-            if !video.has_pending_edit() || former.contains(&Caller::Anybody) {
-                continue;
-            }
-            let (collections, finished) = (self.collections_of(video), without_waiting(video));
-            for caller in self.callers() {
-                let identity = self.identity(caller);
-                let is_exempt = may(&identity, Action::Manage, video, &collections)
-                    || identity.user_id().is_some_and(|id| video.access.owner == Some(id))
-                    || is_sender(&identity, video);
-                let own_session = if let Caller::Person(id, _) = caller { Caller::Person(id, None) } else { caller };
-                if !is_exempt && !former.contains(&own_session) {
-                    assert!(!self.watches(caller, video), "{caller:?} watches the former version {}", self.trace());
-                    waiting += usize::from(self.watches(caller, &finished));
-                }
-            }
-        }
-        waiting
-    }
-
     /// No answer names an id that opens more than the caller may watch without it.
     pub(super) fn check_ids(&self) {
         for unlisted in self.collections.iter().filter(|one| one.visibility == Visibility::Unlisted) {
@@ -106,10 +86,4 @@ impl World {
             }
         }
     }
-}
-
-fn without_waiting(video: &VideoRecord) -> VideoRecord {
-    let mut video = video.clone();
-    video.former_audience = None;
-    video
 }

@@ -31,6 +31,8 @@ const STEPS: &[Step] = &[
     ("share a collection", 4, World::share_collection),
     ("choose editors", 2, World::choose_editors),
     ("make or end a link", 2, World::change_link),
+    ("switch downloads", 2, World::switch_downloads),
+    ("begin or lose the upload of a file", 1, World::upload_file),
     ("move", 2, World::move_video),
     ("lend", 3, World::lend),
     ("end lapsed loans", 1, World::end_lapsed_loans),
@@ -74,8 +76,10 @@ impl World {
     }
 
     fn change_link(&mut self) {
-        let link =
-            json!({"id": LinkId::generate(), "token": "", "created_at": clock::now(), "expires_at": self.time()});
+        let link = json!({
+            "id": LinkId::generate(), "token": "", "created_at": clock::now(), "expires_at": self.time(),
+            "download": self.rng.random_bool(0.5),
+        });
         let change = |links: &mut Vec<LinkRecord>| match links.first_mut().filter(|link| link.ended_at.is_none()) {
             Some(link) => link.ended_at = Some(clock::now()),
             None => *links = vec![serde_json::from_value(link).unwrap()],
@@ -86,6 +90,20 @@ impl World {
         } else {
             self.edit_collection(collection, |collection| change(&mut collection.links));
         }
+    }
+
+    fn switch_downloads(&mut self) {
+        let at = self.any_video();
+        self.edit_video(at, |video| video.downloads_off = !video.downloads_off);
+    }
+
+    fn upload_file(&mut self) {
+        let at = self.any_video();
+        let collections = self.collections_of(&self.videos[at]);
+        self.edit_video(at, |video| match video.expected_files.as_deref() {
+            Some(&[upload]) => video.stop_expecting(upload, (&collections).into()),
+            _ => video.expect_file(VideoId::generate()),
+        });
     }
 
     fn move_video(&mut self) {
@@ -125,7 +143,7 @@ impl World {
     fn copy(&mut self) {
         let (original, deleted, owner) = (self.any_collection_id(), self.any_collection(), self.any_person_id());
         let copy = CollectionId::generate();
-        self.collections[deleted] = CollectionRecord::new(copy, Some(owner));
+        self.replace_collection(deleted, CollectionRecord::new(copy, Some(owner)));
         for at in 0..self.videos.len() {
             if audience::of_viewers(&self.videos[at], original)
                 .is_some_and(|one| one.share_times.has_begun(clock::now()))
@@ -231,8 +249,11 @@ impl World {
     /// A new pupil takes their place.
     fn remove_person(&mut self) {
         let (at, groups) = (self.any_person(), self.some_people().groups);
+        self.catalog.remove_person(&self.people[at]);
         self.people[at] = person(Role::Viewer);
         self.people[at].groups = groups;
+        self.catalog.add_person(&self.people[at]);
+        self.note_breaks();
     }
 
     fn any_video(&mut self) -> usize {

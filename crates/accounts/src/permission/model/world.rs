@@ -12,11 +12,13 @@ use triton_api::{
         video::Visibility,
     },
 };
+use triton_metadata::journal::Change;
 use triton_records::{
     CollectionRecord, Event, RecordKey, VideoCollections, VideoRecord,
     audience::{self, Action},
 };
 
+use super::{catalog::Catalog, rights::Right};
 use crate::{Identity, Person, grant::Grant, may, records::UserRecord};
 
 /// Somebody who asks for a video.
@@ -43,8 +45,9 @@ pub(super) struct World {
     pub(super) collections: Vec<CollectionRecord>,
     pub(super) videos: Vec<VideoRecord>,
     pub(super) grants: Vec<Issued>,
-    /// For each video, the callers whom its audience named when its last edit began.
-    pub(super) before_edit: Vec<Vec<Caller>>,
+    /// For each video, the rights that have had no break since its pending edit began.
+    pub(super) unbroken: Vec<Vec<Right>>,
+    pub(super) catalog: Catalog,
     /// The leaver and the heir of a handover that has commits left.
     pub(super) handover: Option<(UserId, UserId)>,
     pub(super) history: Vec<&'static str>,
@@ -64,10 +67,18 @@ impl World {
             video
         };
         let videos: Vec<VideoRecord> = collections.iter().map(video).collect();
+        let catalog = Catalog::new();
+        for user in &people {
+            catalog.add_person(user);
+        }
+        for (collection, video) in collections.iter().zip(&videos) {
+            catalog.commit(Change::new().create_collection(collection).unwrap().create_video(video));
+        }
         Self {
             seed,
             rng: StdRng::seed_from_u64(seed),
-            before_edit: vec![Vec::new(); videos.len()],
+            catalog,
+            unbroken: vec![Vec::new(); videos.len()],
             people,
             collections,
             videos,
@@ -81,35 +92,36 @@ impl World {
         let before = self.videos[at].clone();
         let mut after = before.clone();
         edit(&mut after);
-        after.end_lost_grants(&before);
-        after.follow_edit(&before, (&self.collections_of(&before)).into());
-        let edit_of =
-            |video: &VideoRecord| (video.replacement.clone(), video.cuts.as_ref().map(|cuts| cuts.keep.clone()));
-        if after.has_pending_edit() && edit_of(&after) != edit_of(&before) {
-            self.before_edit[at] =
-                self.callers().into_iter().filter(|caller| self.is_named(*caller, &before)).collect();
+        if after == before {
+            return;
         }
-        if after.has_pending_edit() && !before.has_pending_edit() {
-            let keeps_watching = |caller| self.watches(caller, &after) == self.watches(caller, &before);
-            assert!(
-                self.callers().into_iter().all(keeps_watching),
-                "an edit has changed the audience {}",
-                self.trace()
-            );
+        self.catalog.put_video(&mut after);
+        if after.is_being_edited() && !before.is_being_edited() {
+            assert_eq!(self.rights(&after), self.rights(&before), "an edit has changed the audience {}", self.trace());
+            self.unbroken[at] = self.named_rights(&before);
         }
         self.videos[at] = after;
+        self.note_breaks();
     }
 
     pub(super) fn edit_collection(&mut self, at: usize, edit: impl FnOnce(&mut CollectionRecord)) {
-        let before = self.collections[at].clone();
         edit(&mut self.collections[at]);
-        self.collections[at].end_lost_grants(&before);
+        self.catalog.put_collection(&mut self.collections[at]);
+        self.read_videos();
+    }
+
+    pub(super) fn replace_collection(&mut self, at: usize, new: CollectionRecord) {
+        self.catalog.delete_collection(self.collections[at].id);
+        self.catalog.commit(Change::new().create_collection(&new));
+        self.collections[at] = new;
+        self.read_videos();
     }
 
     pub(super) fn edit_person(&mut self, at: usize, edit: impl FnOnce(&mut UserRecord)) {
         let before = self.people[at].clone();
         edit(&mut self.people[at]);
         self.people[at].follow_change(&before);
+        self.note_breaks();
     }
 
     pub(super) fn collections_of(&self, video: &VideoRecord) -> VideoCollections {
@@ -156,12 +168,11 @@ impl World {
         format!("with seed {} after {:?}", self.seed, self.history)
     }
 
-    /// An audience also names people who are disabled, or who lack the role of an editor.
-    fn is_named(&self, caller: Caller, video: &VideoRecord) -> bool {
-        let Caller::Person(id, _) = caller else { return self.watches(caller, video) };
-        let user = self.user(id).unwrap();
-        let able = signed_in(UserRecord { role: user.role.max(Role::Creator), ..user.clone() });
-        may(&Identity::Person(Arc::new(able)), Action::Watch, video, &self.collections_of(video))
+    fn read_videos(&mut self) {
+        for video in &mut self.videos {
+            *video = self.catalog.video(video.id).value;
+        }
+        self.note_breaks();
     }
 }
 
@@ -188,7 +199,7 @@ pub(super) fn has_ended(time: Option<Timestamp>) -> bool {
     time.is_some_and(|time| time <= clock::now())
 }
 
-fn signed_in(user: UserRecord) -> Person {
+pub(super) fn signed_in(user: UserRecord) -> Person {
     let credential = RecordKey::user(user.id);
     Person::new(user, Scope::ALL.to_vec(), credential)
 }

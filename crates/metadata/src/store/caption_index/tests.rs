@@ -38,7 +38,7 @@ impl Library {
             "original": {"len_bytes": 1, "file_name": "f"}, "captions": captions.collect::<Vec<_>>()});
         let Value::Object(more) = more else { panic!("not an object") };
         video.as_object_mut().unwrap().extend(more);
-        let change = Change::new().put(RecordKey::video(id), Expect::Anything, &video).unwrap();
+        let change = Change::new().put_imported(RecordKey::video(id), Expect::Anything, &video).unwrap();
         self.journal.commit(change).await.unwrap();
     }
 

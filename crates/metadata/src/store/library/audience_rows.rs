@@ -6,7 +6,7 @@ use sqlx::SqliteConnection;
 use triton_api::{UserId, rest::video::Visibility};
 use triton_records::{
     CollectionRecord, Enrolment, LoanRecord, RecordKey, VideoRecord, Within,
-    audience::{self, Admission, Principal},
+    audience::{self, Admission, FormerAudience, Keeper, Principal, Use},
     folded_tag,
 };
 
@@ -35,6 +35,14 @@ fn row_name(who: Principal<'_>) -> Option<String> {
     (!is_unlisted).then(|| who.name())
 }
 
+fn former_row(former: &FormerAudience) -> Value {
+    let entry = |Keeper { name, until, needs_account }| {
+        json!([name, until.map_or(i64::MAX, Timestamp::as_millisecond), needs_account])
+    };
+    let finders: Value = former.keepers(Use::Find).all().map(entry).collect();
+    json!([former.since.as_millisecond(), finders])
+}
+
 /// Replaces the shares, the former audience, the loans and the tags of a video.
 pub(in crate::store) async fn put_video(
     connection: &mut SqliteConnection,
@@ -46,7 +54,7 @@ pub(in crate::store) async fn put_video(
         json!([loan.collection, loan.lender, loan.available_from.map_or(0, Timestamp::as_millisecond)])
     };
     let loans: Value = video.loans.iter().map(loan).collect();
-    let former = video.only_viewers().map(|former| json!([former.since.as_millisecond(), former.principals]));
+    let former = video.only_viewers().map(former_row);
     // The row of the video has its visibility, its owner and its times.
     let is_share = |one: &Admission<'_>| matches!(one.who, Principal::Person(_) | Principal::Group(_));
     let shares = audience::of_video(video, Within::default()).filter(is_share);

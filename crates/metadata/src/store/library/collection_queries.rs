@@ -5,8 +5,15 @@ use std::collections::HashMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer};
 use sqlx::{QueryBuilder, Row as _};
-use triton_api::{CollectionId, Language, LinkId, UserId, VideoId, clock, rest::collection::CollectionOrder};
-use triton_records::{CollectionRecord, EntriesRecord, RecordKey, VideoRecord, folded_tag};
+use triton_api::{
+    CollectionId, Language, LinkId, UserId, VideoId, clock,
+    rest::{collection::CollectionOrder, video::Visibility},
+};
+use triton_records::{
+    CollectionRecord, EntriesRecord, RecordKey, VideoRecord,
+    audience::{Principal, holders_of_address},
+    folded_tag,
+};
 
 use super::{
     ids, json_list,
@@ -164,7 +171,13 @@ impl Store {
             query.push(" AND ifnull(entry.from_ms, 0) <= ").push_bind(now_ms);
         }
         query.push(" AND ((entry.is_member AND ");
-        listing.viewer.push_is_available(&mut query, listing.link).push(") OR (TRUE");
+        let mut ways = Vec::from_iter(listing.link.map(|link| Principal::Guests(link).name()));
+        // The guests of a link have not had the address.
+        ways.extend(
+            (collection.visibility == Visibility::Unlisted && ways.is_empty())
+                .then(|| holders_of_address(collection.id)),
+        );
+        listing.viewer.push_is_available(&mut query, &ways).push(") OR (TRUE");
         listing.viewer.restrict(&mut query, Candidates::Few);
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {

@@ -1,7 +1,7 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
 use sqlx::{QueryBuilder, Sqlite};
-use triton_api::{CollectionId, LinkId, UserId, VideoId, clock};
+use triton_api::{CollectionId, UserId, VideoId, clock};
 use triton_records::{
     Enrolment,
     audience::{Memberships, Principal},
@@ -90,7 +90,7 @@ impl ListViewer {
         match self {
             Self::Public => {
                 condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND (");
-                self.push_is_available(condition.is_in_found_collection().push("))) AND "), None);
+                self.push_is_available(condition.is_in_found_collection().push("))) AND "), &[]);
             }
             Self::Person { id, own, is_admin, can_edit, learning, .. } => {
                 condition.query.push(if learning.is_outsider {
@@ -101,7 +101,7 @@ impl ListViewer {
                 condition.is_in_found_collection().push(" OR ");
                 condition.is_shared().push(")))");
                 if !is_admin {
-                    self.push_is_available(condition.query.push(" AND ("), None).push(" OR ");
+                    self.push_is_available(condition.query.push(" AND ("), &[]).push(" OR ");
                     condition.is_in_charge(*id, *can_edit).push(")");
                 }
                 condition.query.push(")");
@@ -161,16 +161,17 @@ impl ListViewer {
     }
 
     /// Adds the condition that a video is ready for its audience and within its own times, and that the viewer does not wait for
-    /// an edit. `link` is the guest link with which they came.
+    /// an edit. `ways` names the guest link or the address with which they came.
     pub(super) fn push_is_available<'q>(
         &self,
         query: &'q mut QueryBuilder<Sqlite>,
-        link: Option<LinkId>,
+        ways: &[String],
     ) -> &'q mut QueryBuilder<Sqlite> {
-        let guests = link.map(|link| Principal::Guests(link).name());
-        let mut names = Vec::from_iter(guests.as_deref().map(|name| (name, 0)));
-        if let Self::Person { memberships, learning, .. } = self {
-            names.extend(memberships.iter(learning.is_outsider));
+        let everybody = Principal::Everyone.name();
+        let mut names: Vec<(&str, i64)> = ways.iter().chain([&everybody]).map(|name| (name.as_str(), 0)).collect();
+        let is_outsider = matches!(self, Self::Person { learning, .. } if learning.is_outsider);
+        if let Self::Person { memberships, .. } = self {
+            names.extend(memberships.iter(is_outsider));
         }
         let now_ms = clock::now().as_millisecond();
         query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms);
@@ -178,8 +179,10 @@ impl ListViewer {
             " AND +v.row_id NOT IN (SELECT f.video FROM former_audiences f WHERE NOT EXISTS (SELECT 1 FROM json_each(",
         );
         query.push_bind(serde_json::to_string(&names).unwrap_or_default()).push(
-            ") m WHERE m.value ->> 1 <= f.since_ms AND m.value ->> 0 IN (SELECT value FROM json_each(f.principals)))))",
-        )
+            ") m WHERE m.value ->> 1 <= f.since_ms AND m.value ->> 0 IN (
+                 SELECT value ->> 0 FROM json_each(f.principals) WHERE value ->> 1 > ",
+        );
+        query.push_bind(now_ms).push(" AND NOT (value ->> 2 AND ").push_bind(is_outsider).push(")))))")
     }
 
     /// All names that stand for the person in the tables of shares, as a JSON array.

@@ -139,12 +139,6 @@ impl Store {
         Ok(ids(&query.bind(user.to_string()).fetch_all(&self.readers).await.during("looking for guest links")?))
     }
 
-    /// The videos whose pending edit lets new viewers wait.
-    pub async fn videos_with_former_audience(&self) -> Result<Vec<VideoId>, StoreError> {
-        let query = sqlx::query("SELECT v.id FROM former_audiences f CROSS JOIN videos v ON v.row_id = f.video");
-        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for pending edits")?))
-    }
-
     /// The groups that any video, collection or stream names.
     pub async fn groups_with_shares(&self) -> Result<Vec<String>, StoreError> {
         let query = sqlx::query(

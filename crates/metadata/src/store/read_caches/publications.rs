@@ -188,7 +188,7 @@ mod tests {
         publications.insert(id, playing.clone(), before);
         assert_eq!(publications.get(id), Ok(playing.clone()));
 
-        publications.begin_commit([RecordKey::video(id)].iter());
+        publications.begin_commit([RecordKey::video(id).into()].iter());
         let during = publications.get(id).unwrap_err();
         publications.insert(id, playing.clone(), before);
         publications.insert(id, playing.clone(), during);

@@ -61,7 +61,7 @@ async fn store_with_titles(path: &Path) -> Store {
         let video = json!({"v": 1, "id": id, "title": title, "description": "", "visibility": "public",
             "state": "queued", "created_at": "2026-01-02T03:04:05Z", "generation": 1,
             "original": {"len_bytes": 1, "file_name": "f"}});
-        let change = Change::new().put(RecordKey::video(id), Expect::Absent, &video).unwrap();
+        let change = Change::new().put_imported(RecordKey::video(id), Expect::Absent, &video).unwrap();
         journal.commit(change).await.unwrap();
     }
     store

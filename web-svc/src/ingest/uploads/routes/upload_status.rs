@@ -20,7 +20,7 @@ use super::tus_headers::{description, upload_id};
 use crate::{
     app::App,
     ingest::uploads::{
-        delete_cancelled_form,
+        delete_cancelled_form, expected_files,
         own_upload::OwnUpload,
         tus::{self, TusError},
     },
@@ -105,23 +105,32 @@ pub(super) async fn delete_upload(
     Path(id): Path<String>,
 ) -> Result<StatusCode, ApiError> {
     let id = upload_id(&id)?;
-    if let Some(permit) = OwnUpload::permit_for_form(&app, &caller, id).await? {
-        deletion::delete_permanently(&app, &permit, |_| Ok(())).await?;
-        delete_cancelled_form(&app, id);
-        return Ok(StatusCode::NO_CONTENT);
+    let replaces = app.store.video(id).await?.and_then(|upload| upload.value.replaces);
+    Box::pin(cancel(&app, &caller, &headers, id)).await?;
+    if let Some(video) = replaces {
+        expected_files::give_up(&app, video).await?;
     }
-    OwnUpload::check(&app, &caller, &headers, id).await?;
-    let record = tus::find(&app, id).await?.value;
-    let ended = tus::end(&app, id, None).await;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+async fn cancel(app: &App, caller: &Identity, headers: &HeaderMap, id: VideoId) -> Result<(), ApiError> {
+    if let Some(permit) = OwnUpload::permit_for_form(app, caller, id).await? {
+        deletion::delete_permanently(app, &permit, |_| Ok(())).await?;
+        delete_cancelled_form(app, id);
+        return Ok(());
+    }
+    OwnUpload::check(app, caller, headers, id).await?;
+    let record = tus::find(app, id).await?.value;
+    let ended = tus::end(app, id, None).await;
     if matches!(ended, Err(TusError::Finished)) && record.kind != UploadKind::Partial {
         if let Some(video) = app.store.video(id).await? {
-            deletion::delete_permanently(&app, &Permit::of_owner(&caller, &video.value)?, |_| Ok(())).await?;
+            deletion::delete_permanently(app, &Permit::of_owner(caller, &video.value)?, |_| Ok(())).await?;
             // Log this as a deleted video: administrators look those up, but not cancelled uploads.
-            app.accounts.audit(&caller, "DELETE", &VIDEO.replace("{id}", &id.to_string()), None, None).await;
+            app.accounts.audit(caller, "DELETE", &VIDEO.replace("{id}", &id.to_string()), None, None).await;
         }
-        tus::end(&app, id, None).await?;
-        return Ok(StatusCode::NO_CONTENT);
+        tus::end(app, id, None).await?;
+        return Ok(());
     }
     ended?;
-    Ok(StatusCode::NO_CONTENT)
+    Ok(())
 }

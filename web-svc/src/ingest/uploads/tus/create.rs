@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     app::App,
-    ingest::uploads::{SizeLimit, UploadError, Uploader, bytes_left_for_hand_in},
+    ingest::uploads::{SizeLimit, UploadError, Uploader, bytes_left_for_hand_in, expected_files::commit_upload},
     library::links::hand_ins::OpenLink,
 };
 
@@ -112,11 +112,12 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
             let file_name = Some(video.original.file_name.clone());
             HandIn { link, len_bytes, from, sender, assignment, is_released: false, title, file_name }
         });
-        change = change.put(RecordKey::video(id), Expect::Absent, &video)?;
+        change = change.create_video(&video)?;
     }
+    let replaces = metadata.details.replaces.filter(|_| record.kind != UploadKind::Partial);
     match &new.hand_in {
         Some(link) => commit_hand_in(app, link, len_bytes, change).await?,
-        None => drop(app.journal.commit(change).await?),
+        None => commit_upload(app, change, id, replaces).await?,
     }
     Ok(record)
 }

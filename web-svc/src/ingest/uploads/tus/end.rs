@@ -10,7 +10,9 @@ use triton_records::{PART_BYTES, RecordKey, TrashRecord, UploadKind, UploadRecor
 
 use super::{TusError, sweep::clean_up};
 use crate::{
-    app::App, ingest::uploads::receive_body::PARTS_IN_FLIGHT, library::videos::lifecycle::generation::delete_jobs,
+    app::App,
+    ingest::uploads::{expected_files, receive_body::PARTS_IN_FLIGHT},
+    library::videos::lifecycle::generation::delete_jobs,
 };
 
 /// The time for which clients can ask why an upload was refused.
@@ -32,6 +34,7 @@ pub async fn end(app: &App, id: VideoId, refusal: Option<Refusal>) -> Result<(),
     })
     .await?;
     let Some(generation) = ended else { return Ok(()) };
+    expected_files::forget_ended(app).await;
     // Delete the jobs of an attempt to queue the video that a crash interrupted.
     for generation in 1..=generation.get() {
         delete_jobs(app, id, Generation::new(generation)).await?;

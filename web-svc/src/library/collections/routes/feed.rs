@@ -4,7 +4,7 @@ use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, header};
 use jiff::{fmt::rfc2822, tz::TimeZone};
 use quick_xml::escape::escape;
-use triton_accounts::{Identity, is_visible};
+use triton_accounts::{Identity, is_visible, may_download};
 use triton_api::{
     CollectionId,
     rest::{
@@ -57,8 +57,10 @@ pub(super) async fn feed(
     for listed in videos.iter().rev().take(ITEMS_MAX) {
         let Some(video) = visible_video(&app, &Identity::ANYBODY, listed.id).await? else { continue };
         // The addresses in a feed have no grant, which a loan needs.
-        let is_open = is_visible(&Identity::ANYBODY, &video, app.store.home_of(&video).await?.as_ref());
-        items.push_str(&item(&video, is_open, &origin));
+        let home = app.store.home_of(&video).await?;
+        let is_open = is_visible(&Identity::ANYBODY, &video, home.as_ref());
+        let has_file = may_download(&Identity::ANYBODY, &video, home.as_ref());
+        items.push_str(&item(&video, is_open, has_file, &origin));
         oldest_poster = video.poster_path().filter(|_| is_open).or(oldest_poster);
     }
     let (id, title, description) = (collection.id, text(&collection.title), text(&collection.description));
@@ -86,7 +88,7 @@ pub(super) async fn feed(
     Ok(([(header::CONTENT_TYPE, "application/rss+xml; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")], feed))
 }
 
-fn item(video: &VideoRecord, is_open: bool, origin: &str) -> String {
+fn item(video: &VideoRecord, is_open: bool, has_file: bool, origin: &str) -> String {
     let (id, title, origin) = (video.id, text(&video.title), text(origin));
     // Readers take a description for HTML.
     let description = text(&text(&video.description).replace('\n', "<br>"));
@@ -96,7 +98,7 @@ fn item(video: &VideoRecord, is_open: bool, origin: &str) -> String {
         .poster_path()
         .filter(|_| is_open)
         .map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
-    let file = Episode::of(video).filter(|_| is_open && !video.downloads_off).map(|episode| {
+    let file = Episode::of(video).filter(|_| has_file).map(|episode| {
         let path = EPISODE.replace("{id}", &id.to_string()).replace("{file}", &episode.name);
         let (bytes, media_type) = (episode.announced_bytes, episode.media_type);
         format!(r#"<enclosure url="{origin}{path}" length="{bytes}" type="{media_type}"/>"#)

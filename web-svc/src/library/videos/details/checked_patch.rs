@@ -92,10 +92,6 @@ impl CheckedPatch {
             let home = app.store.home_of(&video).await?;
             app.accounts.end_unentitled_links(&mut video, home.as_ref()).await?;
         }
-        // A removed person has no grant to lose.
-        let mut compared = before.clone();
-        compared.access.users.clone_from(&former.users);
-        video.end_lost_grants(&compared);
         let has_new_audience = video.visibility != before.visibility || audience != former;
         let changes = noted_changes(before, &video, has_new_audience, self.patch.owner.as_ref());
         Ok((video, changes))

@@ -109,13 +109,13 @@ impl<'a> Edit<'a> {
         let Self { app, caller, patch, .. } = self;
         let (mut change, mut noted, mut moved, mut notices) = (Change::new(), Vec::new(), Vec::new(), Vec::new());
         for planned in batch {
-            let Stored { value: before, revision } = changeable(app, caller, planned.id).await?;
-            precondition(revision)?;
-            let (after, changes) = patch.apply(app, caller, &before).await?;
-            moved.extend((before.collection != after.collection).then_some(after.id));
+            let before = changeable(app, caller, planned.id).await?;
+            precondition(before.revision)?;
+            let (mut after, changes) = patch.apply(app, caller, &before.value).await?;
+            change = change.put_video(&app.store, &before, &mut after).await?;
+            moved.extend((before.value.collection != after.collection).then_some(after.id));
             noted.extend(changes);
-            notices.extend(causes::of_video(Some(&before), &after, caller.user_id()));
-            change = change.put(RecordKey::video(after.id), Expect::At(revision), &after)?;
+            notices.extend(causes::of_video(Some(&before.value), &after, caller.user_id()));
         }
         if let Some(home) = patch.new_home().filter(|_| !moved.is_empty()) {
             let Stored { value: home, revision } = collections::find(app, home.id).await?;

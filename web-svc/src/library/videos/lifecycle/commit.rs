@@ -45,12 +45,8 @@ impl<'a> Commit<'a> {
     pub(crate) async fn prepare<E: CommitError>(
         app: &'a App,
         before: Stored<VideoRecord>,
-        mut after: VideoRecord,
+        after: VideoRecord,
     ) -> Result<(Self, Change), E> {
-        after.end_lost_grants(&before.value);
-        if after.has_pending_edit() || after.former_audience.is_some() {
-            after.follow_edit(&before.value, (&app.store.collections_of(&before.value).await?).into());
-        }
         let mut commit =
             Self { app, before: Box::new(before), after: Box::new(after), quota_permit: None, is_done: false };
         commit.reserve_space::<E>().await?;
@@ -61,14 +57,14 @@ impl<'a> Commit<'a> {
             }
             Ok(()) => {}
         }
-        let (Stored { value: before, revision }, after) = (&*commit.before, &*commit.after);
-        let mut change = trash(app, before, Some(after)).await?;
-        for job in after.new_jobs(before) {
+        let before = &commit.before.value;
+        let mut change = trash(app, before, Some(&commit.after)).await?;
+        for job in commit.after.new_jobs(before) {
             change = change.put(job.key(), Expect::Anything, &job)?;
         }
         if commit.changes_video() {
-            change = change.put(RecordKey::video(after.id), Expect::At(*revision), after)?;
-            change = Box::pin(events::announce(app, change, Some(before), Some(after))).await?;
+            change = change.put_video(&app.store, &commit.before, &mut commit.after).await?;
+            change = Box::pin(events::announce(app, change, Some(before), Some(&commit.after))).await?;
         }
         Ok((commit, change))
     }

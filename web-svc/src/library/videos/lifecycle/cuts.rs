@@ -33,7 +33,7 @@ pub(crate) async fn set(
         let mut video = before.clone();
         video.apply(Event::Cut(keep.to_vec()))?;
         let uncut = before.uncut()?;
-        let changed = || JournalError::Conflict { key: RecordKey::video(video.id) };
+        let changed = || JournalError::Conflict { key: RecordKey::video(video.id).into() };
         let plan = plan(app, video.id, uncut, keep).await?.ok_or_else(changed)?.map_err(Refusal::invalid)?;
         let frames = presentation::complete(&app.store, video.id, uncut.generation).await?.frame_boundaries().pop();
         if frames == Some(plan.grid.frames()) { without_cuts(app, before).await } else { Ok(video) }

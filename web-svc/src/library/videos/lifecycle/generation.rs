@@ -56,7 +56,7 @@ pub(crate) async fn begin<E: CommitError>(
     complete: impl Fn(&mut VideoRecord) -> Result<(), Refusal>,
 ) -> Result<VideoRecord, E> {
     let (id, next) = (before.id, before.next_generation());
-    let conflict = || JournalError::Conflict { key: RecordKey::video(id) };
+    let conflict = || JournalError::Conflict { key: RecordKey::video(id).into() };
     let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
     write_jobs(app, id, next, &with_early_if_shown(app, before, plan), place).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {

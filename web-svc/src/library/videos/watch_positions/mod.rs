@@ -213,7 +213,8 @@ mod tests {
         let journal = SqliteJournal::new(store.clone());
         let mut watched: Vec<VideoId> = (0..POSITIONS_MAX).map(|_| VideoId::generate()).collect();
         for ids in watched.chunks(100) {
-            let put = |change: Change, id: &VideoId| change.put(RecordKey::video(*id), Expect::Absent, &json!({}));
+            let put =
+                |change: Change, id: &VideoId| change.put_imported(RecordKey::video(*id), Expect::Absent, &json!({}));
             journal.commit(ids.iter().try_fold(Change::new(), put).unwrap()).await.unwrap();
         }
         let oldest = watched[POSITIONS_MAX - 1];
