@@ -39,7 +39,7 @@ def existing(operation: str, path: str, video: str) -> dict[str, str] | None:
     known = {"id": new_collection(), "video_id": video}
     if "{link_id}" in path or "{token}" in path:
         kind = "hand-in-links" if "hand-in" in path else "links"
-        link = api.post(f"{COLLECTIONS}/{known['id']}/{kind}", json={})
+        link = api.post(f"{COLLECTIONS}/{known['id']}/{kind}", json={"listed": True} if "hand-in" in path else {})
         known |= {"link_id": link["id"], "token": link["url"].rsplit("/", 1)[1]}
     if operation == "pinCollection":
         for pinned in api.get(f"{COLLECTIONS}?pinned=true")["items"]:

@@ -35,6 +35,7 @@ use crate::{
     teaching::{
         comments::{CommentRates, SharedThreads},
         lti::Lti,
+        people::task_marks::HeldMarks,
         statistics::Reports,
     },
 };
@@ -92,6 +93,8 @@ pub struct AppParts {
     pub(crate) live: Live,
     /// Work that continues when its client disconnects, such as storing received bytes and examining files.
     pub(crate) tasks: TaskTracker,
+    /// The marks of the handovers, removals and other tasks that this process runs.
+    pub(crate) held_marks: HeldMarks,
     /// The permit to check a file against its owner's quota.
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.

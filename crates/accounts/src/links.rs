@@ -1,6 +1,7 @@
 //! The rules that guest links, hand-in links, invitations and password links share.
 //!
 //! The token of a link contains a secret. The link works until it expires, or until its maker loses the right to make it.
+//! An assignment belongs to its collection, so it then stays, and gets a new address.
 
 use std::{str::FromStr, sync::Arc};
 
@@ -13,7 +14,7 @@ use triton_metadata::{
     journal::{Change, Expect, decide},
     store::{LoanScope, StoreError, Stored},
 };
-use triton_records::{CollectionRecord, LinkRecord, RecordKey, VideoRecord};
+use triton_records::{CollectionLinkTarget, CollectionRecord, LinkRecord, RecordKey, VideoRecord};
 
 use crate::{
     Accounts, Action, Identity, Person, may, may_collection, may_manage_stream,
@@ -24,6 +25,8 @@ use crate::{
 
 const ID_CHARS: usize = 22;
 pub(crate) const SECRET_CHARS: usize = 32;
+/// Each assignment takes two operations of a change.
+pub const ASSIGNMENTS_PER_CHANGE: usize = 50;
 
 pub fn new_secret() -> String {
     secrets::generate().chars().take(SECRET_CHARS).collect()
@@ -32,6 +35,16 @@ pub fn new_secret() -> String {
 /// Compares in constant time.
 pub fn is_same_secret(given: &str, secret: &str) -> bool {
     secrets::matches(given, &secrets::hash(secret))
+}
+
+/// Stands for a token in keys and records.
+pub fn token_hash(token: &str) -> String {
+    blake3::hash(token.as_bytes()).to_hex().to_string()
+}
+
+/// The record that finds the collection of a token.
+pub fn collection_link_key(token: &str) -> RecordKey {
+    RecordKey::collection_link(&token_hash(token))
 }
 
 /// Splits the token of an invitation or a password link into the id of its record and the secret.
@@ -187,18 +200,30 @@ impl Accounts {
     }
 
     async fn end_in_collection(&self, id: CollectionId, leaving: Option<UserId>) -> Result<(), ApiError> {
-        decide(self.journal(), || async {
-            let Some(before) = self.store().collection(id).await? else {
-                return Ok(((), None));
-            };
-            let mut collection = before.value.clone();
-            for links in [&mut collection.links, &mut collection.hand_in_links] {
-                self.end_some(links, leaving, |maker| may_collection(maker, Action::Manage, &before.value)).await?;
+        while decide(self.journal(), || self.end_next_in_collection(id, leaving)).await? {}
+        Ok(())
+    }
+
+    /// Ends guest links, and gives some assignments a new address. Returns true if more of them may need one.
+    async fn end_next_in_collection(
+        &self,
+        id: CollectionId,
+        leaving: Option<UserId>,
+    ) -> Result<(bool, Option<Change>), ApiError> {
+        let Some(before) = self.store().collection(id).await? else { return Ok((false, None)) };
+        let has_right = |maker: &Identity| may_collection(maker, Action::Manage, &before.value);
+        let mut collection = before.value.clone();
+        self.end_some(&mut collection.links, leaving, has_right).await?;
+        let mut change = Change::new();
+        let mut renewed = 0;
+        for link in collection.hand_in_links.iter_mut() {
+            if renewed < ASSIGNMENTS_PER_CHANGE && self.has_lost_maker(link, leaving, has_right).await? {
+                change = with_new_address(change, id, link)?;
+                renewed += 1;
             }
-            let change = Change::new().put_collection(self.store(), self.journal(), &before, &mut collection).await?;
-            Ok(((), (collection != before.value).then_some(change)))
-        })
-        .await
+        }
+        let change = change.put_collection(self.store(), self.journal(), &before, &mut collection).await?;
+        Ok((renewed == ASSIGNMENTS_PER_CHANGE, (collection != before.value).then_some(change)))
     }
 
     async fn end_in_stream(&self, id: StreamId, leaving: Option<UserId>) -> Result<(), ApiError> {
@@ -221,15 +246,35 @@ impl Accounts {
         leaving: Option<UserId>,
         has_right: impl Fn(&Identity) -> bool,
     ) -> Result<(), StoreError> {
-        let now = clock::now();
         for link in links {
-            let is_leaving = leaving.is_some() && link.created_by == leaving;
-            if link.is_live(now) && (is_leaving || self.is_unentitled(link, &has_right).await?) {
-                link.ended_at = Some(now);
+            if self.has_lost_maker(link, leaving, &has_right).await? {
+                link.ended_at = Some(clock::now());
             }
         }
         Ok(())
     }
+
+    async fn has_lost_maker(
+        &self,
+        link: &LinkRecord,
+        leaving: Option<UserId>,
+        has_right: impl Fn(&Identity) -> bool,
+    ) -> Result<bool, StoreError> {
+        let is_leaving = leaving.is_some() && link.created_by == leaving;
+        Ok(link.is_live(clock::now()) && (is_leaving || self.is_unentitled(link, has_right).await?))
+    }
+}
+
+/// Replaces the address of an assignment. No person has made the new one, so it lasts as long as the assignment.
+pub fn with_new_address(
+    change: Change,
+    collection_id: CollectionId,
+    link: &mut LinkRecord,
+) -> Result<Change, ApiError> {
+    let change = change.delete(collection_link_key(&link.token), Expect::Anything);
+    link.token = new_secret();
+    link.created_by = None;
+    Ok(change.put(collection_link_key(&link.token), Expect::Absent, &CollectionLinkTarget { v: 1, collection_id })?)
 }
 
 fn identity(user: UserRecord) -> Identity {

@@ -63,6 +63,13 @@ pub fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
     senders.any(|one| one.holds_at(clock::now()) && callers::admits(&one, identity, Action::Watch))
 }
 
+/// Returns true if `identity` has handed in the video, and so reads its feedback. This outlasts their right to watch it.
+pub fn gets_feedback(identity: &Identity, video: &VideoRecord) -> bool {
+    let Some(sender) = video.hand_in.as_ref().and_then(|hand_in| hand_in.sender) else { return false };
+    let admission = Admission::of_sender(sender, video.collection);
+    video.deleted_at.is_none() && !video.needs_review && callers::admits(&admission, identity, Action::Watch)
+}
+
 /// Returns true if `identity` is in the audience of a discussion: that of a collection, or else the video's own.
 ///
 /// Comments have names. So an open video is no reason for a person who does not count as "Everyone with an account".

@@ -62,8 +62,8 @@ impl RecordKind {
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
             UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox | Lti => PersonalData::Internal,
-            Plan | Track | Renditions | Job | Trash | Link | Entries | Group | Statistics | Signature | Access
-            | Site | Cluster | BackupFile | Webhook | Launch | Unknown => PersonalData::None,
+            Plan | Track | Renditions | Job | Trash | Link | Entries | Instructions | Group | Statistics
+            | Signature | Access | Site | Cluster | BackupFile | Webhook | Launch | Unknown => PersonalData::None,
         }
     }
 
@@ -156,6 +156,7 @@ const SHARES: Extract = by_field("shared-with-you", "access/users", &[]);
 const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_read_at"])];
 const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished"])];
 const GRADE: &[Extract] = &[by_key("grades", &["collection", "video", "parts", "expires_at"])];
+/// Feedback belongs to its hand-in, so the store does not count it among the comments that go with their author.
 const COMMENT: &[Extract] = &[
     Extract {
         goes_with_person: true,

@@ -26,6 +26,8 @@ pub enum RecordKind {
     Collection,
     /// The order and the shortcuts of a collection.
     Entries,
+    /// The instructions of an assignment.
+    Instructions,
     /// The saved videos and the pinned collections of a person.
     Saved,
     /// A stream, with its audience, its links and the hash of its key.
@@ -157,6 +159,7 @@ impl RecordKind {
         Link           = "link",            Always,        First,    false,    0;
         Collection     = "collection",      Always,        First,    false,    0;
         Entries        = "entries",         Always,        First,    false,    0;
+        Instructions   = "instructions",    Always,        First,    false,    0;
         Saved          = "saved",           WithPeople,    First,    false,    0;
         Stream         = "stream",          Always,        First,    false,    0;
         Comment        = "comment",         WithPeople,    First,    false,    0;

@@ -43,6 +43,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         height: published.map(|p| p.height),
         renditions: published.map(|p| p.renditions.clone()).unwrap_or_default(),
         playback: published.map(|p| Playback {
+            generation: Some(p.generation),
             dash: at(route::DASH),
             hls: at(route::HLS),
             media_url: None,

@@ -21,6 +21,7 @@ mod video_media;
 mod work_mark;
 
 pub use collections::{
+    assignment_record::{Assignments, InstructionsRecord},
     collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People},
     course_record::{CourseId, CourseRecord, Enrolment},
     loan_record::{Availability, LoanRecord, VideoCollections, Within},
@@ -52,6 +53,6 @@ pub use video::{
 pub use video_media::{
     BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
     EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord, SourceNote,
-    Work, cut_chapters,
+    Version, Work, cut_chapters,
 };
-pub use work_mark::{RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};
+pub use work_mark::{GroupChange, RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};

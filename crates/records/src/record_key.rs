@@ -3,8 +3,8 @@
 use std::fmt;
 
 use triton_api::{
-    CollectionId, Generation, InvitationId, PlatformId, RecordKind, StreamId, TokenId, UserId, VideoId, WebhookId,
-    rest::certificate::AUTHORITY_RECORDS,
+    CollectionId, Generation, InvitationId, LinkId, PlatformId, RecordKind, StreamId, TokenId, UserId, VideoId,
+    WebhookId, rest::certificate::AUTHORITY_RECORDS,
 };
 
 use crate::GuardedKey;
@@ -237,8 +237,8 @@ impl RecordKey {
     }
 
     /// A task that has not ended. Each request has its own `id`, so that it ends no other one.
-    pub fn task(leaver: Option<UserId>, id: &str) -> Self {
-        Self(format!("{}{id}", Self::tasks_prefix(leaver)))
+    pub fn task(task: &crate::Task, id: &str) -> Self {
+        Self(format!("{}{id}", task.queue()))
     }
 
     /// The common prefix of the keys of all tasks about one person, or about none.
@@ -248,6 +248,20 @@ impl RecordKey {
 
     /// The common prefix of the keys of all tasks about people.
     pub const LEAVERS_PREFIX: &str = "cluster/task/person/";
+
+    /// The common prefix of the keys of all tasks about groups.
+    pub const GROUP_TASKS_PREFIX: &str = "cluster/task/group/";
+
+    /// The common prefix of the keys of all tasks that run or wait for their turn.
+    pub const TASKS_PREFIX: &str = "cluster/task/";
+
+    /// The task about a person that cannot continue.
+    pub fn stopped_task(person: UserId) -> Self {
+        Self(format!("{}{person}", Self::STOPPED_TASKS_PREFIX))
+    }
+
+    /// The common prefix of these keys.
+    pub const STOPPED_TASKS_PREFIX: &str = "cluster/stopped-task/";
 
     /// The used space on each of the last days.
     pub fn space_history() -> Self {
@@ -282,6 +296,11 @@ impl RecordKey {
     /// Finds the collection of a guest link or a hand-in link. `hash` is the hash of the link's token.
     pub fn collection_link(hash: &str) -> Self {
         Self(format!("link/collection/{hash}"))
+    }
+
+    /// The instructions of an assignment.
+    pub fn instructions(id: LinkId) -> Self {
+        Self(format!("instructions/{id}"))
     }
 
     /// Finds the stream of a guest link. `hash` is the hash of the link's token.

@@ -79,6 +79,9 @@ pub struct UploadRecord {
     /// The hand-in link with which people may continue it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hand_in_link: Option<LinkId>,
+    /// The hash of the token with which a hand-in began. It still counts after the link has got a new address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hand_in_token_hash: Option<String>,
     /// The part of `Upload-Metadata` that is returned to clients.
     #[serde(default)]
     pub metadata: String,

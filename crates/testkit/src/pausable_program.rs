@@ -41,7 +41,8 @@ impl PausableProgram {
         let dir = tempfile::tempdir().unwrap();
         let (program, installed) = (dir.path().join(name), std::env::var("PATH").unwrap());
         let script = format!(
-            "#!/bin/sh\nPATH='{installed}' dir='{}'\ncase \"$*\" in {pattern}) ;; *) exec {name} \"$@\" ;; esac\n\
+            "#!/bin/sh\nPATH='{installed}' dir='{}'\nwhile [ -s \"$dir/paused\" ]; do sleep 0.1; done\n\
+             case \"$*\" in {pattern}) ;; *) exec {name} \"$@\" ;; esac\n\
              hold() {{ if [ -e \"$dir/paused\" ]; then : >\"$dir/runs/$$\"; fi\n\
              while [ -e \"$dir/paused\" ]; do sleep 0.1; done; }}\n{prefix} exec {name} \"$@\"\n",
             dir.path().display()
@@ -55,6 +56,11 @@ impl PausableProgram {
     /// Pauses all runs that begin from now on.
     pub fn pause(&self) {
         fs::write(self.dir.path().join("paused"), "").unwrap();
+    }
+
+    /// Like [`Self::pause`], but for any arguments.
+    pub fn pause_everything(&self) {
+        fs::write(self.dir.path().join("paused"), "everything").unwrap();
     }
 
     /// Continues all runs.

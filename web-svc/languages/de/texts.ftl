@@ -36,6 +36,21 @@ notice-due =
        *[other] „{ $collection }“ ist in { $days } Tagen fällig
     }
 notice-reminder = { $by } erinnert dich daran, „{ $collection }“ anzusehen
+notice-assignment =
+    { $count ->
+        [1] Neue Aufgabe in „{ $collection }“: „{ $assignment }“
+       *[other] { $count } neue Aufgaben in „{ $collection }“
+    }
+notice-assignment-due =
+    { $count ->
+        [1] Dein Video für „{ $assignment }“ ist bald fällig
+       *[other] { $count } Aufgaben in „{ $collection }“ sind bald fällig
+    }
+notice-assignment-reminder =
+    { $count ->
+        [1] { $by } erinnert dich daran, ein Video für „{ $assignment }“ abzugeben
+       *[other] { $by } erinnert dich an { $count } Aufgaben in „{ $collection }“
+    }
 notice-deletion =
     { $days ->
         [0] Die Videos von „{ $collection }“ kommen in weniger als einem Tag in den Papierkorb
@@ -79,6 +94,8 @@ mail-confirmation-end = Der Link gilt einen Tag. Wenn das nicht dein Konto ist, 
 mail-reminder-subject = Erinnerung: { $collection }
 mail-reminder = { $by } erinnert dich daran, „{ $collection }“ anzusehen.
 mail-reminder-button = Jetzt ansehen
+mail-assignment-reminder = { $by } erinnert dich daran, ein Video für „{ $assignment }“ abzugeben.
+mail-assignment-button = Jetzt abgeben
 
 mail-notices-subject =
     { $count ->

@@ -40,6 +40,21 @@ notice-due =
        *[other] “{ $collection }” is due in { $days } days
     }
 notice-reminder = { $by } reminds you to watch “{ $collection }”
+notice-assignment =
+    { $count ->
+        [1] New assignment in “{ $collection }”: “{ $assignment }”
+       *[other] { $count } new assignments in “{ $collection }”
+    }
+notice-assignment-due =
+    { $count ->
+        [1] Your video for “{ $assignment }” is due soon
+       *[other] { $count } assignments in “{ $collection }” are due soon
+    }
+notice-assignment-reminder =
+    { $count ->
+        [1] { $by } reminds you to hand in a video for “{ $assignment }”
+       *[other] { $by } reminds you of { $count } assignments in “{ $collection }”
+    }
 notice-deletion =
     { $days ->
         [0] The videos of “{ $collection }” go to the trash within a day
@@ -86,6 +101,8 @@ mail-confirmation-end = The link works for one day. If this is not your account,
 mail-reminder-subject = Reminder: { $collection }
 mail-reminder = { $by } reminds you to watch “{ $collection }”.
 mail-reminder-button = Watch now
+mail-assignment-reminder = { $by } reminds you to hand in a video for “{ $assignment }”.
+mail-assignment-button = Hand in now
 
 mail-notices-subject =
     { $count ->

@@ -36,6 +36,21 @@ notice-due =
        *[other] El plazo de «{ $collection }» vence en { $days } días
     }
 notice-reminder = { $by } te recuerda que veas «{ $collection }»
+notice-assignment =
+    { $count ->
+        [1] Nueva tarea en «{ $collection }»: «{ $assignment }»
+       *[other] { $count } tareas nuevas en «{ $collection }»
+    }
+notice-assignment-due =
+    { $count ->
+        [1] El plazo de tu video para «{ $assignment }» vence pronto
+       *[other] El plazo de { $count } tareas de «{ $collection }» vence pronto
+    }
+notice-assignment-reminder =
+    { $count ->
+        [1] { $by } te recuerda que entregues un video para «{ $assignment }»
+       *[other] { $by } te recuerda { $count } tareas de «{ $collection }»
+    }
 notice-deletion =
     { $days ->
         [0] Los videos de «{ $collection }» irán a la papelera en menos de un día
@@ -79,6 +94,8 @@ mail-confirmation-end = El enlace es válido durante un día. Si esta cuenta no 
 mail-reminder-subject = Recordatorio: { $collection }
 mail-reminder = { $by } te recuerda que veas «{ $collection }».
 mail-reminder-button = Ver ahora
+mail-assignment-reminder = { $by } te recuerda que entregues un video para «{ $assignment }».
+mail-assignment-button = Entregar ahora
 
 mail-notices-subject =
     { $count ->

@@ -36,6 +36,21 @@ notice-due =
        *[other] « { $collection } » arrive à échéance dans { $days } jours
     }
 notice-reminder = { $by } vous rappelle de regarder « { $collection } »
+notice-assignment =
+    { $count ->
+        [1] Nouveau devoir dans « { $collection } » : « { $assignment } »
+       *[other] { $count } nouveaux devoirs dans « { $collection } »
+    }
+notice-assignment-due =
+    { $count ->
+        [1] Votre vidéo pour « { $assignment } » est à remettre bientôt
+       *[other] { $count } devoirs de « { $collection } » sont à remettre bientôt
+    }
+notice-assignment-reminder =
+    { $count ->
+        [1] { $by } vous rappelle de remettre une vidéo pour « { $assignment } »
+       *[other] { $by } vous rappelle { $count } devoirs de « { $collection } »
+    }
 notice-deletion =
     { $days ->
         [0] Les vidéos de « { $collection } » iront à la corbeille dans moins d’un jour
@@ -79,6 +94,8 @@ mail-confirmation-end = Le lien est valable un jour. Si ce compte n’est pas le
 mail-reminder-subject = Rappel : { $collection }
 mail-reminder = { $by } vous rappelle de regarder « { $collection } ».
 mail-reminder-button = Regarder maintenant
+mail-assignment-reminder = { $by } vous rappelle de remettre une vidéo pour « { $assignment } ».
+mail-assignment-button = Remettre maintenant
 
 mail-notices-subject =
     { $count ->

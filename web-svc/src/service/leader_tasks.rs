@@ -20,9 +20,7 @@ use crate::{
         machines::HealthRecorder,
         upkeep::{deletion_days::DeletionDays, janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
     },
-    teaching::{
-        comments::sweep::CommentSweep, lti::members::MemberRounds, people::tasks::InterruptedTasks, statistics::Sweeper,
-    },
+    teaching::{comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
 };
 
 /// Leads whenever this process is elected, until `app.shutdown`.
@@ -74,7 +72,6 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(CommentSweep::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(InterruptedTasks::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),

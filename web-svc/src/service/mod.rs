@@ -71,6 +71,7 @@ use crate::{
     service::{move_storage::move_storage, recover::recover},
     teaching::{
         comments::{CommentRates, SharedThreads},
+        people::{task_marks::HeldMarks, tasks::InterruptedTasks},
         statistics::{self, Reports},
     },
 };
@@ -247,6 +248,7 @@ async fn build_app(
         live,
         uploads: Uploads::new(config.upload_expiry_hours),
         tasks: TaskTracker::new(),
+        held_marks: HeldMarks::default(),
         quota_checks: Arc::new(Semaphore::new(1)),
         followers: Followers::default(),
         reports: Reports::default(),
@@ -314,6 +316,7 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
         tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(wake_streams));
         tasks.spawn(live::report(app.clone()).boxed());
         tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
+        tasks.spawn(background::run(InterruptedTasks::new(app.clone()), app.shutdown.clone()));
         let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
         let stop = app.shutdown.clone();
         tasks.spawn(

@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
 use triton_api::{
     LinkId,
     rest::{
-        hand_in::{HandInLink, MissingHandIns, MissingQuery, NewHandInLink},
+        hand_in::{HandInLink, HandInLinkPatch, MissingHandIns, MissingQuery, NewHandInLink},
         share::{NewShareLink, ShareLink},
     },
 };
@@ -60,6 +60,19 @@ pub(crate) enum LinkCommand {
         /// Show the link in the collection, to everybody who is signed in and can watch it
         #[arg(long)]
         listed: bool,
+        /// Instructions that everybody with the link sees
+        #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+        instructions: Option<String>,
+    },
+    /// Show a hand-in link with its instructions, or change it
+    Assignment(AssignmentArgs),
+    /// Remind the people who have not handed in
+    Remind {
+        #[command(flatten)]
+        collection: Chosen,
+        /// The id of the hand-in link
+        #[arg(value_parser = quantities::id::<LinkId>)]
+        link: LinkId,
     },
     /// List who has not handed in, for each hand-in link that nobody has ended
     Missing {
@@ -70,7 +83,13 @@ pub(crate) enum LinkCommand {
         group: Option<String>,
     },
     /// List the guest links and the hand-in links
-    Links(Chosen),
+    Links {
+        #[command(flatten)]
+        collection: Chosen,
+        /// Also list the hand-in links whose time is over
+        #[arg(long)]
+        expired: bool,
+    },
     /// End a guest link or a hand-in link
     EndLink {
         #[command(flatten)]
@@ -79,6 +98,30 @@ pub(crate) enum LinkCommand {
         #[arg(value_parser = quantities::id::<LinkId>)]
         link: LinkId,
     },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct AssignmentArgs {
+    #[command(flatten)]
+    collection: Chosen,
+    /// The id of the hand-in link
+    #[arg(value_parser = quantities::id::<LinkId>)]
+    link: LinkId,
+    /// A new name
+    #[arg(long)]
+    name: Option<String>,
+    /// New instructions. An empty text removes them
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    instructions: Option<String>,
+    /// Time from now until the link ends, such as 12h or 7d. This also opens an expired link again
+    #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
+    expires: Option<SignedDuration>,
+    /// The maximum size of all files, such as 500M or 50G
+    #[arg(long, value_name = "SIZE", value_parser = quota)]
+    quota: Option<u64>,
+    /// Show the link in the collection, to everybody who is signed in and can watch it
+    #[arg(long)]
+    listed: bool,
 }
 
 fn quota(text: &str) -> Result<u64, String> {
@@ -113,13 +156,14 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             let new = NewShareLink { name, expires_at: end(expires), password, download };
             session.output.show(&client.share_collection(collection.id, &new).await?, |link| link.url.clone())
         }
-        LinkCommand::HandIn { collection, name, expires, quota, no_download, listed } => {
+        LinkCommand::HandIn { collection, name, expires, quota, no_download, listed, instructions } => {
             let new = NewHandInLink {
                 name,
                 expires_at: end(expires),
                 quota_bytes: quota,
                 allow_download: no_download.then_some(false),
                 listed,
+                instructions,
             };
             session.output.show(&client.create_hand_in_link(collection.id, &new).await?, |link| link.url.clone())
         }
@@ -131,12 +175,19 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             }
             session.output.show(&Assignments { items }, render_missing)
         }
-        LinkCommand::Links(Chosen { id }) => {
-            let (guests, hand_ins) = (client.collection_links(id).await?, client.hand_in_links(id).await?);
+        LinkCommand::Assignment(args) => show_or_edit(session, args).await,
+        LinkCommand::Remind { collection, link } => {
+            let reminded = client.remind_to_hand_in(collection.id, link).await?;
+            session.output.show(&reminded, |sent| format!("Reminded: {}. By mail: {}.", sent.people, sent.mails))
+        }
+        LinkCommand::Links { collection: Chosen { id }, expired } => {
+            let guests = client.collection_links(id).await?;
+            let hand_ins =
+                if expired { client.hand_in_links_with_expired(id).await? } else { client.hand_in_links(id).await? };
             session.output.show(&Links { guest_links: guests.items, hand_in_links: hand_ins.items }, render)
         }
         LinkCommand::EndLink { collection: Chosen { id }, link } => {
-            if client.hand_in_links(id).await?.items.iter().any(|hand_in| hand_in.id == link) {
+            if client.hand_in_links_with_expired(id).await?.items.iter().any(|hand_in| hand_in.id == link) {
                 client.end_hand_in_link(id, link).await?;
             } else {
                 client.end_collection_link(id, link).await?;
@@ -145,6 +196,26 @@ pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), F
             Ok(())
         }
     }
+}
+
+async fn show_or_edit(session: &Session, args: AssignmentArgs) -> Result<(), Failure> {
+    let patch = HandInLinkPatch {
+        name: args.name,
+        expires_at: args.expires.map(|time| Timestamp::now() + time),
+        quota_bytes: args.quota,
+        listed: args.listed.then_some(true),
+        instructions: args.instructions,
+    };
+    let link = if patch == HandInLinkPatch::default() {
+        session.client.hand_in_link(args.collection.id, args.link).await?
+    } else {
+        session.client.edit_hand_in_link(args.collection.id, args.link, &patch).await?
+    };
+    session.output.show(&link, |link| {
+        let row = render(&Links { guest_links: Vec::new(), hand_in_links: vec![link.clone()] });
+        let text = link.instructions.as_deref().unwrap_or("No instructions.");
+        format!("{row}\n\n{}", text.lines().map(table::plain).collect::<Vec<_>>().join("\n"))
+    })
 }
 
 fn render_missing(assignments: &Assignments) -> String {

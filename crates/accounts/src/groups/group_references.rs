@@ -1,6 +1,6 @@
 //! Changes the name of a group wherever it appears: in members, leaders, invitations, videos, collections and streams.
 //!
-//! This takes many commits. Each step can be repeated, so another request finishes the work after a crash.
+//! This takes many commits. Each step can be repeated, so the work can continue after a crash.
 
 use serde::Deserialize;
 use triton_api::{
@@ -47,8 +47,11 @@ pub(crate) async fn shares(accounts: &Accounts, name: &str) -> Result<Option<Gro
 
 /// Gives a group another name. The members have both names for a while, so they never lose access.
 pub(crate) async fn rename(accounts: &Accounts, old: &str, new: &str) -> Result<(), ApiError> {
-    for id in accounts.store().videos_with_former_audience().await? {
-        decide(accounts.journal(), || rename_in_former_audience(accounts, id, old, new)).await?;
+    // A share with the new name shows that an earlier attempt was past this step. Repeating it would let the class wait.
+    if accounts.store().records_shared_with(new, 1).await?.is_empty() {
+        for id in accounts.store().videos_with_former_audience().await? {
+            decide(accounts.journal(), || rename_in_former_audience(accounts, id, old, new)).await?;
+        }
     }
     edit_members(accounts, old, |user| user.add_group_name(old, new)).await?;
     replace_in_appointments(accounts, old, Some(new)).await?;

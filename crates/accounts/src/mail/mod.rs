@@ -11,7 +11,7 @@ use http::{HeaderMap, header::ACCEPT_LANGUAGE};
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, InvitationId, ProblemType, UserId,
+    CollectionId, InvitationId, LinkId, ProblemType, UserId,
     rest::{feature::Feature, mail::is_address},
 };
 use triton_http::ApiError;
@@ -54,6 +54,9 @@ pub enum Letter {
     Reminder {
         person: UserId,
         collection: CollectionId,
+        /// `None` for a reminder to watch.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        assignment: Option<LinkId>,
         by: Option<UserId>,
     },
     Notices {

@@ -34,7 +34,7 @@ pub fn routes() -> OpenApiRouter<Accounts> {
         .routes(routes!(provider_routes::begin))
         .routes(routes!(provider_routes::finish))
         .routes(routes!(list_routes::list_users, user_routes::create_user, selection_routes::edit_users))
-        .routes(routes!(user_routes::show_user, user_routes::edit_user, user_routes::delete_user))
+        .routes(routes!(user_routes::show_user, user_routes::edit_user))
         .routes(routes!(list_routes::count_roles))
         .routes(routes!(identity_routes::link_identity))
         .routes(routes!(
@@ -49,13 +49,7 @@ pub fn routes() -> OpenApiRouter<Accounts> {
         .routes(routes!(mail_routes::unsubscribe, mail_routes::open_unsubscription))
         .routes(routes!(password_link_routes::create_password_link))
         .routes(routes!(password_link_routes::show_password_link, password_link_routes::use_password_link))
-        .routes(routes!(
-            group_routes::list_groups,
-            group_routes::create_group,
-            group_routes::rename_group,
-            group_routes::delete_group
-        ))
-        .routes(routes!(group_routes::end_group_shares))
+        .routes(routes!(group_routes::list_groups, group_routes::create_group))
         .routes(routes!(leader_routes::set_leaders))
         .routes(routes!(leader_routes::list_members))
         .routes(routes!(leader_routes::remove_member))

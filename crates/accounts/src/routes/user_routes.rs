@@ -10,10 +10,7 @@ use triton_api::{
     ProblemType, RecordKind, UserId,
     rest::account::{NewUser, User, UserPatch, route},
 };
-use triton_http::{
-    ApiError, ClientAddress,
-    request::extract::{Json, Path},
-};
+use triton_http::{ApiError, ClientAddress, request::extract::Json};
 
 use super::session_routes::with_cookies;
 use crate::{
@@ -178,27 +175,4 @@ async fn check_current_password(
         return Err(ApiError::new(ProblemType::Forbidden, detail));
     }
     accounts.confirm_password(&user, password.unwrap_or_default(), client, request).await
-}
-
-/// Delete a person.
-///
-/// Their sessions, API tokens and share links end, and their watch history is deleted. Their videos stay and belong to the
-/// administrators.
-#[utoipa::path(
-    delete, path = route::USER, tag = "accounts", operation_id = "deleteUser",
-    params(("id" = UserId, Path, description = "The id of the person.")),
-    responses(
-        (status = 204, description = "The person is deleted."),
-        (status = 404, description = "The person does not exist."),
-        (status = 409, description = "This is the only administrator."),
-    )
-)]
-pub(super) async fn delete_user(
-    State(accounts): State<Accounts>,
-    _: Admin,
-    Path(id): Path<UserId>,
-) -> Result<impl IntoResponse, ApiError> {
-    let name = accounts.user(id).await?.map(|user| Extension(AuditDetail::new(&user.name)));
-    users::delete(&accounts, id).await?;
-    Ok((name, StatusCode::NO_CONTENT))
 }

@@ -15,9 +15,10 @@ use crate::{
         collection::{
             Collection, CollectionPatch, CollectionQuery, EntryQuery, NewCollection, NewPlaces, Placed, route,
         },
-        hand_in::{self, HandInLink, MissingHandIns, MissingQuery, NewHandInLink},
+        hand_in::{self, HandInLink, HandInLinkPatch, MissingHandIns, MissingQuery, NewHandInLink},
         library::{self, ChangedVideos, FileIdentity, SelectionPatch},
         loan::{self, CopiedCollection, LoanPatch, NewCopy},
+        mail::Reminded,
         share::{NewShareLink, ShareLink},
         video::{self, Video},
         viewing::{self, WatchedVideo},
@@ -129,6 +130,28 @@ impl WebClient {
     /// Creates a hand-in link.
     pub async fn create_hand_in_link(&self, id: CollectionId, new: &NewHandInLink) -> Result<HandInLink, ClientError> {
         self.call(Method::POST, &path(hand_in::route::LINKS, id), Some(new)).await
+    }
+
+    /// One hand-in link, with its instructions.
+    pub async fn hand_in_link(&self, id: CollectionId, link: LinkId) -> Result<HandInLink, ClientError> {
+        self.get(&path(hand_in::route::LINK, id).replace("{link_id}", &link.to_string())).await
+    }
+
+    /// Changes a hand-in link.
+    pub async fn edit_hand_in_link(
+        &self,
+        id: CollectionId,
+        link: LinkId,
+        patch: &HandInLinkPatch,
+    ) -> Result<HandInLink, ClientError> {
+        let path = path(hand_in::route::LINK, id).replace("{link_id}", &link.to_string());
+        self.call(Method::PATCH, &path, Some(patch)).await
+    }
+
+    /// Reminds the people who have not handed in through a link.
+    pub async fn remind_to_hand_in(&self, id: CollectionId, link: LinkId) -> Result<Reminded, ClientError> {
+        let path = path(hand_in::route::REMINDERS, id).replace("{link_id}", &link.to_string());
+        self.call(Method::POST, &path, None::<&()>).await
     }
 
     /// Ends a hand-in link.

@@ -327,6 +327,9 @@ pub struct EntryQuery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 100)]
     pub limit: Option<u32>,
+    /// Leave out the videos of the collection's hand-in links, unless somebody has ended their link.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub without_assignment: bool,
 }
 
 /// Videos that get a place in a collection.

@@ -33,6 +33,9 @@ pub struct Comment {
     pub text: String,
     /// The display name of the author.
     pub author: String,
+    /// True for feedback whose author was removed. `author` is then "removed person".
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub author_removed: bool,
     /// True if the caller has written it.
     pub is_own: bool,
     /// True if a manager of the discussion has written it.
@@ -41,7 +44,7 @@ pub struct Comment {
     pub created_at: Timestamp,
     /// True if its author has changed the text.
     pub edited: bool,
-    /// The moment, in the time of the video that plays now. Null if it names none, or is hidden.
+    /// The moment, in the time of the video that plays now. Null if it names none, or if that was cut out or replaced.
     #[schema(required)]
     pub at_ms: Option<u64>,
     /// The first comment of its thread, if it is a reply.
@@ -49,7 +52,8 @@ pub struct Comment {
     pub reply_to: Option<CommentId>,
     /// True if only the managers and the author of the thread read it, and for feedback the sender of the hand-in.
     pub private: bool,
-    /// True if the moment of its thread was cut out or replaced. Only managers get such comments.
+    /// True if the moment of its thread was cut out or replaced. Only managers get such comments. A new file does not
+    /// hide the feedback on a hand-in.
     pub hidden: bool,
     /// True if the thread comes first in the list.
     pub pinned: bool,
@@ -140,7 +144,7 @@ pub struct NewComment {
     /// Plain text of at most 2,000 characters.
     #[schema(min_length = 1, max_length = 2000, pattern = r"[^\s\x00-\x1f\x7f-\x9f]")]
     pub text: String,
-    /// A moment, in the time of the video that plays now. Replies have none of their own.
+    /// A moment, in the time of `generation` or of the video that plays now. Replies have none of their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_ms: Option<u64>,
     /// The first comment of a thread. The reply gets its discussion and its privacy.

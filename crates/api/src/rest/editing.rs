@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::schema::Binary;
-use crate::{Language, VideoId};
+use crate::{Generation, Language, VideoId};
 
 /// Paths for cutting a video and for replacing its file.
 pub mod route {
@@ -45,6 +45,16 @@ pub struct TimeRange {
     /// The end, in milliseconds. It is not a part of the range.
     #[schema(example = 750_000)]
     pub end_ms: u64,
+}
+
+/// Names the version of a video that a request means. It is not in the bodies, because older services refuse unknown fields.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct VersionQuery {
+    /// The `playback.generation` of the version that the times refer to. The default is the version that plays now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(value_type = Option<u32>)]
+    pub generation: Option<Generation>,
 }
 
 /// The request to cut a video.

@@ -61,11 +61,13 @@ pub enum Feature {
     Replanning,
     /// Plans with cheaper settings, slow frame rates or mended sound.
     TunedEncoding,
+    /// Assignments with instructions or reminders, and more than ten in a collection.
+    Assignments,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 29] = [
+    pub const ALL: [Self; 30] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -95,6 +97,7 @@ impl Feature {
         Self::LiveCaptions,
         Self::Replanning,
         Self::TunedEncoding,
+        Self::Assignments,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -129,6 +132,7 @@ impl Feature {
             Self::LiveCaptions => "live-captions",
             Self::Replanning => "replanning",
             Self::TunedEncoding => "tuned-encoding",
+            Self::Assignments => "assignments",
         }
     }
 
@@ -164,6 +168,7 @@ impl Feature {
             Self::LiveCaptions => "neither write nor serve them",
             Self::Replanning => "miss recent uploads",
             Self::TunedEncoding => "encode parts of a video with other settings",
+            Self::Assignments => "hide instructions, send wrong reminders, and drop earlier assignments",
         }
     }
 
@@ -199,6 +204,7 @@ impl Feature {
             Self::LiveCaptions => "Turning live captions on",
             Self::Replanning => "Changing a running rebalance",
             Self::TunedEncoding => "Encoding at a lower cost, and mending sound",
+            Self::Assignments => "Using instructions, reminders or more than ten assignments",
         }
     }
 }

@@ -15,16 +15,20 @@ pub mod route {
     pub const LINK: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}";
     /// The people who have not handed in through a link.
     pub const MISSING: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}/missing";
+    /// Remind these people.
+    pub const REMINDERS: &str = "/api/v1/collections/{id}/hand-in-links/{link_id}/reminders";
     /// Open a hand-in link.
     pub const OPEN_LINK: &str = "/api/v1/hand-in-links/{token}";
 }
 
 /// The header with the token of a hand-in link. Every request of the resumable upload has it.
 pub const HAND_IN_TOKEN: &str = "hand-in-token";
-/// Maximum number of hand-in links per collection.
-pub const HAND_IN_LINKS_MAX: usize = 10;
+/// Maximum number of hand-in links per collection: one for each day of a year.
+pub const HAND_IN_LINKS_MAX: usize = 366;
+/// Maximum length of the instructions of an assignment, in characters.
+pub const INSTRUCTIONS_CHARS_MAX: usize = 10_000;
 
-/// A hand-in link.
+/// A hand-in link. The page calls it an assignment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct HandInLink {
     /// The id of the link, which is not secret.
@@ -32,7 +36,7 @@ pub struct HandInLink {
     /// The name, such as the assignment.
     #[schema(required)]
     pub name: Option<String>,
-    /// The address of the page for uploading.
+    /// The address of the page for uploading. It changes if its maker loses the right to manage the collection.
     #[schema(example = "https://videos.example.com/hand-in/4f2c…")]
     pub url: String,
     /// The time at which the link ends.
@@ -49,6 +53,12 @@ pub struct HandInLink {
     pub listed: bool,
     /// The time at which the link was created.
     pub created_at: Timestamp,
+    /// The number of videos that have arrived. Failed and deleted ones do not count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub video_count: Option<usize>,
+    /// The instructions, if it has any. Absent in lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instructions: Option<String>,
 }
 
 /// A new hand-in link.
@@ -72,6 +82,10 @@ pub struct NewHandInLink {
     /// True shows the link in the collection, to everybody who is signed in and can watch it. The default is false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub listed: bool,
+    /// Instructions of at most 10,000 characters, as plain text. Everybody who opens the link sees them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 10_000)]
+    pub instructions: Option<String>,
 }
 
 /// Changes to a hand-in link. Absent fields stay unchanged.
@@ -92,6 +106,10 @@ pub struct HandInLinkPatch {
     /// True shows the link in the collection, to everybody who is signed in and can watch it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub listed: Option<bool>,
+    /// Instructions of at most 10,000 characters. Empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 10_000)]
+    pub instructions: Option<String>,
 }
 
 /// Parameters of the list of hand-in links.
@@ -138,7 +156,7 @@ pub struct ListedHandInLink {
     pub has_own_hand_in: bool,
 }
 
-/// A video that the caller has handed in while signed in. They can watch it.
+/// A video that the caller has handed in while signed in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct OwnHandIn {
     /// The id of the video.
@@ -150,6 +168,9 @@ pub struct OwnHandIn {
     pub assignment: Option<String>,
     /// The time at which the upload began.
     pub created_at: Timestamp,
+    /// True if somebody has replaced the file. The caller then watches it only as a part of its audience.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_replaced: bool,
 }
 
 /// A hand-in link, as the people who upload see it.
@@ -166,7 +187,7 @@ pub struct OpenHandInLink {
     /// The name of the person who gets the videos. Null if it is unknown.
     #[schema(required)]
     pub owner: Option<String>,
-    /// The time at which the link ends. Uploads have to be complete by then.
+    /// The time at which the link ends. Uploads have to begin by then, and be complete 24 hours later.
     pub expires_at: Timestamp,
     /// The size of the largest file that still fits, in bytes.
     pub bytes_left: u64,
@@ -176,6 +197,9 @@ pub struct OpenHandInLink {
     /// The videos that the caller has handed in through this link, the earliest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub own_hand_ins: Vec<OwnHandIn>,
+    /// The instructions, as plain text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instructions: Option<String>,
 }
 
 /// The origin of a handed-in video.

@@ -22,14 +22,15 @@ pub const NOTICES_MAX: usize = 50;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Notice {
     /// `new-video`, `broadcast`, `shared`, `question`, `reply`, `feedback`, `hand-in`, `due`, `reminder`, `deletion`,
-    /// `failed` or `warning`. Later versions add kinds: show `text` for an unknown one.
+    /// `failed`, `warning`, `assignment`, `assignment-due` or `assignment-reminder`. Later versions add kinds:
+    /// show `text` for an unknown one.
     #[schema(example = "new-video")]
     pub kind: String,
     /// The time of its latest event.
     pub at: Timestamp,
     /// True if the caller has not marked it as read.
     pub unread: bool,
-    /// The number of videos or comments. The other fields describe the latest one.
+    /// The number of videos, comments or assignments. The other fields describe the latest one.
     pub count: usize,
     /// The notice as a sentence, in the first language of `Accept-Language` that the server knows, or else in English.
     pub text: String,
@@ -56,12 +57,15 @@ pub struct Notice {
     /// The name of the person who has caused it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
-    /// The due date, or the time of the deletion.
+    /// The due date, or the time of the deletion. For several assignments, the earliest date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<Timestamp>,
     /// The finding of a warning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finding: Option<Finding>,
+    /// The name of the assignment, or the collection's title if it has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<String>,
 }
 
 /// The notices of a person.

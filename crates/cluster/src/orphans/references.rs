@@ -96,6 +96,7 @@ impl References {
             | Kind::Worker
             | Kind::Collection
             | Kind::Entries
+            | Kind::Instructions
             | Kind::Saved
             | Kind::Stream
             | Kind::BackupFile => {}

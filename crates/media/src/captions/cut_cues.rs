@@ -48,6 +48,18 @@ pub fn uncut_captions(cut: &str, earlier: Option<&str>, timeline: Timeline<'_>, 
     Captions { head, cues, tail }.into_webvtt()
 }
 
+/// Converts the times of all cues. Unlike a cut, this hides nothing: a cue that would have no time left keeps its length.
+pub fn retime_captions(webvtt: &str, convert_ms: &dyn Fn(u64) -> u64) -> Option<String> {
+    let mut captions = parse(webvtt)?;
+    for cue in &mut captions.cues {
+        let start_ms = convert_ms(cue.start_ms);
+        let end_ms = convert_ms(cue.end_ms);
+        let len_ms = if end_ms > start_ms { end_ms - start_ms } else { cue.end_ms.saturating_sub(cue.start_ms) };
+        *cue = moved(cue, start_ms..start_ms.saturating_add(len_ms));
+    }
+    captions.into_webvtt()
+}
+
 fn parse(webvtt: &str) -> Option<Captions> {
     formats::parse(webvtt, &mut Warnings::default()).ok()
 }

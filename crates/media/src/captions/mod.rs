@@ -30,7 +30,7 @@ use warnings::Warnings;
 
 pub use automatic::{Word, with_words};
 pub use cue::Cue;
-pub use cut_cues::{cut_captions, uncut_captions};
+pub use cut_cues::{cut_captions, retime_captions, uncut_captions};
 pub use rolling::RollingCaptions;
 pub use sentences::{Sentence, sentences};
 pub use transcript::{to_subrip, to_text};

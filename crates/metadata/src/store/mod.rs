@@ -42,6 +42,7 @@ pub(crate) use disk_fault::DISK_FULL;
 pub use job_queries::JobRow;
 pub use library::{
     collection_queries::{CollectionListing, EntryListing, ListedVideo},
+    hand_in_queries::{HandInTotals, SentHandIn},
     list_viewer::{Learning, ListViewer},
     loan_queries::{AlikeLoans, LoanScope},
 };
@@ -221,6 +222,7 @@ fn migrator() -> Migrator {
         migration(14, "people", include_str!("../../../../migrations/0014_people.sql")),
         migration(15, "former audiences", include_str!("../../../../migrations/0015_former_audiences.sql")),
         migration(16, "former finders", include_str!("../../../../migrations/0016_former_finders.sql")),
+        migration(17, "hand-in senders", include_str!("../../../../migrations/0017_hand_in_senders.sql")),
     ])
 }
 

@@ -49,10 +49,10 @@ impl Listed {
             Comment => Some(Self::Comment),
             Outbox => Some(Self::Outbox),
             User => Some(Self::Person),
-            Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Saved | UserName | Identity
-            | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity | Statistics
-            | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster | Worker
-            | BackupFile | Unknown => None,
+            Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Instructions | Saved | UserName
+            | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
+            | Statistics | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster
+            | Worker | BackupFile | Unknown => None,
         }
     }
 }
@@ -168,12 +168,12 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     let row = sqlx::query(
         "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes,
              collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link,
-             title_order, listed_until_ms, is_lent)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20)
+             title_order, listed_until_ms, is_lent, hand_in_sender, hand_in_bytes)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22)
          ON CONFLICT (id) DO UPDATE SET state = ?3, visibility = ?4, title_key = ?5, generation = ?7, owner = ?8,
              original_bytes = ?9, collection = ?10, recorded_ms = ?11, duration_ms = ?12, listed_from_ms = ?13,
              has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17, title_order = ?18,
-             listed_until_ms = ?19, is_lent = ?20
+             listed_until_ms = ?19, is_lent = ?20, hand_in_sender = ?21, hand_in_bytes = ?22
          RETURNING row_id",
     )
     .bind(video.id.to_string())
@@ -196,6 +196,8 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     .bind(title_order::key(&video.title))
     .bind(video.available_until.map_or(i64::MAX, jiff::Timestamp::as_millisecond))
     .bind(!video.loans.is_empty())
+    .bind(video.hand_in.as_ref().and_then(|hand_in| hand_in.sender).map(|sender| sender.to_string()))
+    .bind(video.hand_in.as_ref().map(|hand_in| i64::try_from(hand_in.len_bytes).unwrap_or(i64::MAX)))
     .fetch_one(&mut **transaction)
     .await
     .during("listing a video")?;

@@ -88,6 +88,11 @@ pub enum Via {
 }
 
 impl<'a> Admission<'a> {
+    /// The admission of the person who has handed in a video with this home.
+    pub fn of_sender(sender: UserId, home: Option<CollectionId>) -> Self {
+        Self::new(Principal::Sender(sender), Via::HandIn(home), Action::Watch)
+    }
+
     pub(super) fn new(who: Principal<'a>, via: Via, right: Action) -> Self {
         Self {
             who,

@@ -38,9 +38,8 @@ pub fn for_use<'a>(wanted: Use, video: &'a VideoRecord, within: Within<'a>) -> i
         people.map(|who| Admission::new(who, Via::Home(home.id), Action::Manage))
     });
 
-    let sender = video.watching_sender().map(|id| {
-        Admission::new(Principal::Sender(id), Via::HandIn(video.collection), Action::Watch).until(video.available_until)
-    });
+    let sender =
+        video.watching_sender().map(|id| Admission::of_sender(id, video.collection).until(video.available_until));
 
     let of_own = viewers(video.visibility, &video.access, &video.links, None, Via::Own);
     let of_home =

@@ -10,7 +10,7 @@ use triton_api::{
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
-use crate::{Availability, CourseId, LinkRecord, VideoAccess};
+use crate::{Assignments, Availability, CourseId, LinkRecord, VideoAccess};
 
 /// The record of a collection. The videos name their home in their own records.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub struct CollectionRecord {
     pub course: Option<CourseId>,
     /// The guest links.
     pub links: Vec<LinkRecord>,
-    pub hand_in_links: Vec<LinkRecord>,
+    pub hand_in_links: Assignments,
     /// The time since which it records who has watched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attendance_since: Option<Timestamp>,
@@ -79,7 +79,7 @@ impl CollectionRecord {
             editors: People::default(),
             course: None,
             links: Vec::new(),
-            hand_in_links: Vec::new(),
+            hand_in_links: Assignments::default(),
             attendance_since: None,
             allow_comments: false,
             due_at: None,

@@ -110,9 +110,9 @@ impl CommentRecord {
         self.reply_to.is_none() && !self.by_manager && !self.answered
     }
 
-    /// Lets it name a moment of the video that plays now.
-    pub fn set_moment(&mut self, media: &Media, shown_ms: u64) {
-        (self.at_ms, self.file) = (Some(media.timeline().to_original(shown_ms)), Self::file_of(media));
+    /// Lets it name a moment of the present file.
+    pub fn set_moment(&mut self, media: &Media, original_ms: u64) {
+        (self.at_ms, self.file) = (Some(original_ms), Self::file_of(media));
     }
 
     /// Its moment in the video that plays now. `None` if it has none, or if that was cut out or replaced.
@@ -120,8 +120,7 @@ impl CommentRecord {
         if self.live_at_ms.is_some() && media.plays_broadcast() {
             return self.live_at_ms;
         }
-        let (at_ms, timeline) = (self.at_ms.filter(|_| self.file == Self::file_of(media))?, media.timeline());
-        (timeline.kept_ms(at_ms..at_ms.saturating_add(1)) > 0).then(|| timeline.to_cut(at_ms))
+        media.playing_version().moment_of(self.at_ms.filter(|_| self.file == Self::file_of(media))?)
     }
 
     /// The value of `file` for the moments of the video that plays now.

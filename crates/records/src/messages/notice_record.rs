@@ -5,7 +5,7 @@ use std::fmt;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{CollectionId, CommentId, UserId, VideoId, clock};
+use triton_api::{CollectionId, CommentId, LinkId, UserId, VideoId, clock};
 use uuid::Uuid;
 
 use crate::{RecordKey, VideoRecord};
@@ -44,6 +44,8 @@ pub struct NoticeEntry {
     pub collection: Option<CollectionId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comment: Option<CommentId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<LinkId>,
     /// The due date, the time of the deletion, or the later start of a video. The notice ends if that changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<Timestamp>,
@@ -68,6 +70,9 @@ pub enum NoticeKind {
     Deletion,
     Failed,
     Warning,
+    Assignment,
+    AssignmentDue,
+    AssignmentReminder,
     /// A kind that only a newer version knows.
     #[serde(other)]
     Unknown,
@@ -119,6 +124,7 @@ impl NoticeEntry {
             videos: Vec::new(),
             collection: None,
             comment: None,
+            assignment: None,
             deadline: None,
             finding: None,
         }
@@ -126,7 +132,7 @@ impl NoticeEntry {
 
     /// Returns true if the two differ only in their videos, and by less than a second.
     fn can_absorb(&self, other: &Self) -> bool {
-        let subject = |one: &Self| (one.kind, one.by, one.collection, one.comment, one.deadline);
+        let subject = |one: &Self| (one.kind, one.by, one.collection, one.comment, one.assignment, one.deadline);
         subject(self) == subject(other)
             && (&self.to, &self.finding) == (&other.to, &other.finding)
             && (SignedDuration::ZERO..SignedDuration::from_secs(1)).contains(&self.at.duration_until(other.at))

@@ -179,6 +179,9 @@ pub struct LinkRecord {
     /// For a hand-in link, true if the audience finds it in the collection.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_listed: bool,
+    /// For a hand-in link, the time of its last reminder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reminded_at: Option<Timestamp>,
     /// For a link of a stream, true if it covers more than one broadcast.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub all_broadcasts: bool,

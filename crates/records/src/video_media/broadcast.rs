@@ -8,10 +8,16 @@ use std::{collections::BTreeMap, ops::Range};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{BlobKey, Generation, Refusal, StreamId, UnknownFields, VideoId, rest::video::VideoState};
+use triton_api::{
+    BlobKey, Generation, Refusal, StreamId, UnknownFields, VideoId,
+    rest::{editing::TimeRange, video::VideoState},
+};
 use triton_media::{INIT_FILE, live::LiveFormat};
 
-use super::event::{LATE, require};
+use super::{
+    event::{LATE, require},
+    versions::recorded_parts,
+};
 use crate::{EndReason, Media, Published, VideoRecord, video::video_record::key};
 
 /// A run may store this many slices and segments before it notices its successor. The search for orphans finds later ones.
@@ -39,6 +45,9 @@ pub struct BroadcastRecord {
     pub end: Option<(EndReason, Timestamp)>,
     /// True if the slices have become the original.
     pub is_joined: bool,
+    /// The parts of the live generation that the original has; empty without gaps. `None` until the gaps are measured.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_parts: Option<Vec<TimeRange>>,
     /// True while runs store a segment of captions with each segment. `None` if they never have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub live_captions: Option<bool>,
@@ -89,6 +98,8 @@ pub enum BroadcastEvent {
     /// Live captions are turned on or off.
     Captioned(bool),
     Ended(EndReason),
+    /// The ended live generation has fillers at these times.
+    Measured(Vec<TimeRange>),
     /// The original is stored.
     Joined {
         len_bytes: u64,
@@ -194,6 +205,7 @@ impl BroadcastRecord {
             format: None,
             end: None,
             is_joined: false,
+            recorded_parts: None,
             live_captions: None,
             rest: UnknownFields::new(),
         }
@@ -275,6 +287,7 @@ impl Media {
                 }
             }
             BroadcastEvent::Ended(reason) => broadcast.end = broadcast.end.or(Some((reason, now))),
+            BroadcastEvent::Measured(gaps) => broadcast.recorded_parts = Some(recorded_parts(&gaps)),
             BroadcastEvent::Joined { len_bytes, file_name } => {
                 require(broadcast.is_over() && !broadcast.is_joined, LATE)?;
                 (broadcast.is_joined, self.original.len_bytes, self.original.file_name) = (true, len_bytes, file_name);
@@ -302,8 +315,7 @@ impl Media {
     }
 
     pub(super) fn drop_live_generation(&mut self) {
-        let plays = self.plays_broadcast();
-        self.published.take_if(|_| plays);
+        self.end_live_playback();
         if let Some(broadcast) = &mut self.broadcast {
             (broadcast.format, broadcast.runs) = (None, Vec::new());
         }

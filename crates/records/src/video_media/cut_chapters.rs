@@ -32,6 +32,12 @@ pub(super) fn cut_description(complete: &str, timeline: Timeline<'_>) -> String 
     lines.collect::<Vec<_>>().join("\n")
 }
 
+/// Moves chapters to the `recorded` parts of a broadcast. Nobody can undo this, so the lines keep their form if none moves.
+pub(super) fn without_gaps(description: &str, recorded: Timeline<'_>) -> String {
+    let stays = cut_entries(description, recorded).iter().all(|(entry, cut_ms)| *cut_ms == Some(entry.start_ms));
+    if stays { description.to_owned() } else { cut_description(description, recorded) }
+}
+
 /// Reverses [`cut_description`] for the cuts `from`, and keeps the edits since. `earlier` is the description from before them.
 ///
 /// A chapter lasts until the next one. So a removed title is left out if the edits would stretch it over a part that the cuts

@@ -108,8 +108,20 @@ impl Media {
         let cuts = self.cuts.get_or_insert_default();
         let (from, to) = (Timeline(&cuts.applied), Timeline(&applied));
         let complete = uncut_description(&self.description, cuts.description.as_deref(), from, to);
-        self.description = cut_description(&complete, to);
-        cuts.description = (!chapter_lines(&complete).is_empty()).then_some(complete);
         (cuts.applied, cuts.is_pending, cuts.uncut, self.published) = (applied, false, uncut, None);
+        self.set_complete_description(complete);
+    }
+
+    /// Takes a description in the time of the original. Viewers get it with the applied cuts.
+    pub(super) fn set_complete_description(&mut self, complete: String) {
+        self.description = cut_description(&complete, self.timeline());
+        if let Some(cuts) = &mut self.cuts {
+            cuts.description = (!chapter_lines(&complete).is_empty()).then_some(complete);
+        }
+    }
+
+    /// An unknown length counts as endless.
+    pub(super) fn original_duration_ms(&self) -> u64 {
+        self.uncut().map_or(u64::MAX, |uncut| uncut.duration_ms)
     }
 }

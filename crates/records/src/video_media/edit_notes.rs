@@ -61,6 +61,8 @@ impl Media {
 
     /// Takes everything from a note. The own generations stay if they have its file and its cuts.
     pub(super) fn take_edits(&mut self, mut note: Self) {
+        // The chapters of a note never have the times of a live generation.
+        self.end_live_playback();
         note.retain_blobs(|set| !matches!(set, BlobSet::Generation(_) | BlobSet::Early(_) | BlobSet::Note(_)));
         if (note.file_id(), note.timeline()) == (self.file_id(), self.timeline()) {
             note.published = self.published.take();
@@ -78,6 +80,7 @@ impl Media {
             deleted_at,
             transcription,
             broadcast: self.broadcast.take(),
+            former_versions: std::mem::take(&mut self.former_versions),
             slides: self.slides.take(),
             slides_hidden,
             reason: None,

@@ -30,7 +30,7 @@ pub enum Event<'a> {
     Leased(Generation),
     /// The beginning of a generation can play.
     Grown(Published),
-    /// A generation with these cuts is complete. If it has cuts, the captions have to be moved to them.
+    /// A generation with these cuts is complete. If it has cuts or follows a broadcast with gaps, it needs moved captions.
     Encoded(Published, Vec<TimeRange>, Vec<MovedCaptions>),
     /// The extra set is complete, so the generation has these renditions.
     Extended(Generation, Vec<Rendition>),
@@ -55,6 +55,8 @@ pub enum Event<'a> {
     FormerFilesExpired(Timestamp),
     /// A person has written captions for the video as it plays.
     Captioned(CaptionRecord),
+    /// A person has written captions for a version with other times.
+    VersionCaptioned(MovedCaptions),
     CaptionsDeleted(Language),
     TranscriptionRequested(Occasion, Option<Language>),
     TranscriptionCancelled,
@@ -71,6 +73,8 @@ pub enum Event<'a> {
     PosterChosen(VideoId, String),
     PosterReset,
     Described(String),
+    /// The chapters of this description have the times of this generation.
+    VersionDescribed(Generation, String),
     /// Somebody in charge has looked at a recovered video.
     Reviewed,
     Deleted,
@@ -105,7 +109,7 @@ impl Media {
     /// The media after an event.
     pub(crate) fn after(mut self, event: Event<'_>, now: Timestamp) -> Result<Self, Refusal> {
         let is_possible_during_upload = matches!(event, Event::Received(_) | Event::Planned(_) | Event::Recovered(_))
-            || matches!(event, Event::Broadcast(_))
+            || matches!(event, Event::Broadcast(_) | Event::VersionDescribed(..))
             || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _) | Event::SlidesHidden(_))
             || matches!(
                 event,
@@ -115,6 +119,7 @@ impl Media {
             self.check_received()?;
         }
         self.mend_unnoted_edits();
+        let version = self.playing_record();
         match event {
             Event::Received(len_bytes) => {
                 require(self.state == VideoState::Uploading, LATE)?;
@@ -159,6 +164,7 @@ impl Media {
             Event::FormerFilesExpired(_) if self.needs_review => {}
             Event::FormerFilesExpired(before) => self.former_files.retain(|former| former.replaced_at >= before),
             Event::Captioned(caption) => self.add_captions(caption)?,
+            Event::VersionCaptioned(moved) => self.add_moved_captions(moved)?,
             Event::CaptionsDeleted(language) => self.delete_captions(&language)?,
             Event::TranscriptionRequested(occasion, language) => {
                 self.transcription = Some(TranscriptionRecord::queued(occasion, language, now));
@@ -183,6 +189,7 @@ impl Media {
             }
             Event::PosterReset => self.chosen_poster = None,
             Event::Described(description) => self.description = description,
+            Event::VersionDescribed(generation, description) => self.describe_version(generation, description)?,
             Event::Reviewed => self.review(now),
             Event::Deleted => self.deleted_at = Some(now),
             Event::Undeleted => self.deleted_at = None,
@@ -191,12 +198,13 @@ impl Media {
             Event::Recovered(found) => self.recover(found, now)?,
         }
         self.settle_broadcast();
+        self.remember_version(version);
         Ok(self)
     }
 
     /// Also ends a transcription that they make pointless: one in their language, or that of a new upload before its
     /// language is known.
-    fn add_captions(&mut self, caption: CaptionRecord) -> Result<(), Refusal> {
+    pub(super) fn add_captions(&mut self, caption: CaptionRecord) -> Result<(), Refusal> {
         let is_replaced = self.captions.extract_if(.., |other| other.language == caption.language).count() > 0;
         let reason = format!("The video already has {CAPTIONS_MAX} captions. Delete some of them first.");
         require(is_replaced || self.captions.len() < CAPTIONS_MAX, &reason)?;

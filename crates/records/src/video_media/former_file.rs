@@ -78,6 +78,7 @@ impl Media {
     /// Makes another file the original, and keeps the present one as a former file. Nothing is published afterwards.
     ///
     /// Captions and chapters stay in their cut versions, because the new file may lack the removed parts, too.
+    /// Audio descriptions go with the former file, because their listeners cannot see that the picture has changed.
     pub(super) fn switch_file(&mut self, original: Original, cuts: Option<CutsRecord>, now: Timestamp) {
         let is_poster_hidden = self.shown_poster().is_none();
         let (from, to) = (self.timeline().0.to_vec(), applied(cuts.as_ref()).to_vec());
@@ -93,7 +94,7 @@ impl Media {
             chosen_poster: self.chosen_poster.take_if(|name| is_poster_hidden || frame_ms(name).is_some()),
             rest: UnknownFields::new(),
         });
-        self.captions.retain(|caption| !caption.is_automatic());
+        self.captions.retain(|caption| !caption.is_automatic() && !caption.is_description());
         (self.replacement, self.transcription) = (None, None);
     }
 

@@ -1,11 +1,12 @@
 //! The model of a video's media: its files, cuts, generations, captions, slides, chapters and pictures. It performs no I/O.
 //!
-//! [`Media`] alone answers four questions:
+//! [`Media`] alone answers five questions:
 //!
 //! - `event`: the effect of an [`Event`]. Other code can read the fields, but cannot change them.
 //! - `blobs`: the blobs that the video owns, and those that cannot be made again.
 //! - `work`: the jobs that it still needs. The state follows from them.
 //! - `reach`: the things that viewers get.
+//! - `versions`: the meaning of a time that somebody has read from a player.
 //!
 //! The record keeps everything that is derived beside its file, and in the time of that file. The top-level fields have
 //! only the result of the current cuts, so no reader can forget them.
@@ -27,6 +28,7 @@ mod slides_record;
 mod sound;
 #[cfg(test)]
 mod tests;
+mod versions;
 mod work;
 
 use std::collections::BTreeSet;
@@ -52,6 +54,7 @@ pub use moved_captions::{CaptionSources, MovedCaptions};
 pub use reach::Download;
 pub use recovery::{FoundFiles, FoundVideos};
 pub use slides_record::{DeckRecord, SlidesRecord};
+pub use versions::Version;
 pub use work::Work;
 
 /// The part of a video's record that describes its media.
@@ -119,6 +122,9 @@ pub struct Media {
     /// The latest changes of the file that have moved watch positions, the latest last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     switches: Vec<former_file::Switch>,
+    /// The generations that have played before, the latest last. Open pages still send their times.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    former_versions: Vec<versions::VersionRecord>,
     /// The name of the note that tells a recovery about the edits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     note: Option<String>,

@@ -57,7 +57,7 @@ impl Media {
     /// The name of the chosen poster, unless it may show a part that the cuts have removed.
     pub fn shown_poster(&self) -> Option<&str> {
         let (name, timeline) = (self.chosen_poster.as_deref()?, self.timeline());
-        let is_kept = frame_ms(name).is_some_and(|frame_ms| timeline.kept_ms(frame_ms..frame_ms + 1) > 0);
+        let is_kept = frame_ms(name).is_some_and(|frame_ms| self.playing_version().moment_of(frame_ms).is_some());
         (!timeline.is_cut() || is_picture(name) || is_kept).then_some(name)
     }
 
@@ -77,6 +77,12 @@ impl Media {
             all.entry(&record.language).or_insert(AvailableCaption { record: record.clone(), origin, generation });
         }
         all.into_values().collect()
+    }
+
+    /// The uploaded or automatic captions in a language. If the cuts have left no cue, these are the complete ones.
+    pub fn written_captions(&self, language: &Language) -> Option<AvailableCaption> {
+        let record = self.caption_sources().get(language)?.record.clone();
+        Some(AvailableCaption { record, origin: CaptionOrigin::Uploaded, generation: Generation::new(0) })
     }
 
     /// Returns true if the video has audio descriptions, also in a part that is cut out or with a former file.
@@ -107,7 +113,7 @@ impl Media {
     pub fn shown_position(&self, position: PositionRecord) -> PositionRecord {
         let later = self.switches.iter().filter(|switch| switch.at > position.watched_at);
         let moved = |ms, switch: &Switch| Timeline(&switch.to).to_original(Timeline(&switch.from).to_cut(ms));
-        let shown_ms = self.timeline().to_cut(later.fold(position.position_ms, moved));
+        let shown_ms = self.playing_version().time_of(later.fold(position.position_ms, moved));
         let end_ms = self.published.as_ref().map_or(u64::MAX, |published| published.duration_ms);
         PositionRecord { position_ms: shown_ms.min(end_ms), ..position }
     }

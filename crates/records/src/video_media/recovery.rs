@@ -202,6 +202,7 @@ impl Media {
             return;
         }
         self.note = None;
+        self.end_live_playback();
         if original.upload != self.original.upload && self.bring_back(original.id(self.id), now).is_err() {
             self.switch_file(original, None, now);
         }

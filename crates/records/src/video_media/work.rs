@@ -53,6 +53,7 @@ impl Media {
             needs_review: false,
             set_aside: BTreeSet::new(),
             switches: Vec::new(),
+            former_versions: Vec::new(),
             note: None,
         }
     }
@@ -157,10 +158,14 @@ impl Media {
         &mut self,
         published: Published,
         cuts: Vec<TimeRange>,
-        captions: Vec<MovedCaptions>,
+        mut captions: Vec<MovedCaptions>,
         now: Timestamp,
     ) -> Result<(), Refusal> {
         require(self.is_encoding(published.generation), LATE)?;
+        if self.playing_version().has_gaps() {
+            self.captions = captions.drain(..).filter_map(|moved| moved.shown).collect();
+        }
+        self.end_live_playback();
         if let Some(replacement) = self.replacement.take() {
             self.switch_file(replacement, None, now);
         }

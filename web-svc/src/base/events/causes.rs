@@ -6,7 +6,7 @@ use triton_api::{
     rest::video::{VideoState, Visibility},
 };
 use triton_records::{
-    CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within,
+    CollectionRecord, LinkRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within,
     audience::{self, Admission, Principal, Use},
 };
 
@@ -106,6 +106,30 @@ pub(crate) fn of_collection(
         for ahead in DELETION_WARNINGS {
             warn(NoticeKind::Deletion, Recipient::Managers(after.id), time, ahead);
         }
+    }
+    notices
+}
+
+/// The notices of a new or changed assignment. `before` still has its former state.
+pub(crate) fn of_assignment(before: &CollectionRecord, link: &LinkRecord, by: Option<UserId>) -> Vec<NoticeEntry> {
+    let now = clock::now();
+    let is_announced = |link: &LinkRecord| link.is_listed && link.is_live(now);
+    let former = before.assignment(link.id).filter(|former| is_announced(former));
+    if !is_announced(link) || former.is_some_and(|former| former.expires_at == link.expires_at) {
+        return Vec::new();
+    }
+    let about = |kind| NoticeEntry {
+        collection: Some(before.id),
+        assignment: Some(link.id),
+        ..NoticeEntry::new(kind, [Recipient::Audience(before.id)])
+    };
+    let is_new = former.is_none();
+    let mut notices = Vec::from_iter(is_new.then(|| NoticeEntry { by, ..about(NoticeKind::Assignment) }));
+    // The first notice has the date, so a warning in the same moment would only repeat it.
+    if let Some(at) = link.expires_at.map(|date| date - DUE_WARNING)
+        && (at > now || !is_new)
+    {
+        notices.push(NoticeEntry { at: at.max(now), deadline: link.expires_at, ..about(NoticeKind::AssignmentDue) });
     }
     notices
 }

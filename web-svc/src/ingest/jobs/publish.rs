@@ -82,7 +82,8 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     // Read the record as late as possible: an edit in the meantime would conflict, and all this work would be repeated.
     let video = app.store.video(id).await?.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
     let (mut after, keep) = (video.value.clone(), plan.kept_times());
-    let captions = if keep.is_empty() { Vec::new() } else { move_captions(app, &after, &keep).await? };
+    let changes_times = !keep.is_empty() || after.playing_version().has_gaps();
+    let captions = if changes_times { move_captions(app, &after, &keep).await? } else { Vec::new() };
     after.apply(Event::Encoded(published, keep, captions))?;
     if after.file_id() != video.value.file_id() {
         transcription::queue_for_upload(app, &mut after, !plan.audio.is_empty())?;

@@ -10,17 +10,17 @@ use tokio::{
     time::{sleep, timeout},
 };
 use tokio_util::sync::CancellationToken;
-use triton_api::{RecordKind, VideoId, clock};
+use triton_api::{RecordKind, VideoId, clock, rest::editing::TimeRange};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_media::{
     Demuxer,
-    live::{Joiner, Picture},
+    live::{Joiner, Picture, Place},
     sniff,
 };
 use triton_metadata::store::{Changed, Stored, wait_for_change};
 use triton_records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRecord};
 
-use super::{commit, read_slice};
+use super::{commit, read_place, read_slice};
 use crate::{
     app::App,
     library::{
@@ -101,7 +101,15 @@ async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> 
     }
     let (len_bytes, extension) = join(app, video.id, broadcast).await?;
     let file_name = format!("broadcast-{}.{extension}", broadcast.started_at.strftime("%Y-%m-%d"));
+    // A lost live segment must not cost the recording.
+    let gaps = find_gaps(app, video.id, broadcast).await.inspect_err(|error| {
+        tracing::warn!(video.id = %video.id, ?error, "cannot find the gaps of a broadcast; its chapters keep their times");
+    });
+    let gaps = gaps.ok();
     edit(app, video.id, async |Stored { mut value, .. }| {
+        if let Some(gaps) = gaps.clone() {
+            value.apply(Event::Broadcast(BroadcastEvent::Measured(gaps)))?;
+        }
         value.apply(Event::Broadcast(BroadcastEvent::Joined { len_bytes, file_name: file_name.clone() }))?;
         if value.transcription.is_none() {
             transcription::queue_for_upload(app, &mut value, true)?;
@@ -110,6 +118,31 @@ async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> 
     })
     .await
     .map(drop)
+}
+
+/// The times of the fillers. Each segment counts those before it, so a bisection needs only a few reads for each gap.
+async fn find_gaps(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Vec<TimeRange>, ApiError> {
+    let Some(format) = &broadcast.format else { return Ok(Vec::new()) };
+    let mut gaps = Vec::<TimeRange>::new();
+    let mut spans = vec![(Place::default(), read_place(app, id, broadcast, broadcast.reached().segments).await?)];
+    while gaps.len() <= BroadcastRecord::GAPS_MAX
+        && let Some((before, last)) = spans.pop()
+    {
+        let recorded = last.recorded.saturating_sub(before.recorded);
+        if recorded >= last.number - before.number {
+            continue;
+        }
+        if recorded == 0 {
+            let start_ms = format.duration_ms(before.number);
+            let start_ms = gaps.pop_if(|gap| gap.end_ms == start_ms).map_or(start_ms, |gap| gap.start_ms);
+            gaps.push(TimeRange { start_ms, end_ms: format.duration_ms(last.number) });
+        } else {
+            let middle = read_place(app, id, broadcast, before.number.midpoint(last.number)).await?;
+            spans.extend([(middle, last), (before, middle)]);
+        }
+    }
+    gaps.truncate(BroadcastRecord::GAPS_MAX);
+    Ok(gaps)
 }
 
 /// Returns the length of the original, and its extension. The first part comes last, because its index is known only then.

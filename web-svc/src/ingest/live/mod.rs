@@ -36,7 +36,7 @@ use triton_media::{
     RenditionName,
     live::{LiveFormat, Place},
 };
-use triton_records::{BroadcastEvent, BroadcastRecord, Event, VideoRecord};
+use triton_records::{BroadcastEvent, BroadcastRecord, Event, Version, VideoRecord};
 use triton_ring::RingError;
 
 use self::{
@@ -181,16 +181,14 @@ pub(crate) async fn set_captions(app: &App, permit: &Permit<Manage>, is_on: bool
     commit(app, permit.id(), BroadcastEvent::Captioned(is_on)).await
 }
 
-/// Converts a time in the video that viewers get now to the time in its recording, which lacks the gaps of a broadcast.
-pub(crate) async fn recorded_ms(app: &App, video: &VideoRecord, shown_ms: u64) -> u64 {
-    let Some(broadcast) = video.shown_broadcast().filter(|_| video.plays_broadcast()) else { return shown_ms };
-    let Some(format) = &broadcast.format else { return shown_ms };
-    let number = format.segment_at(shown_ms);
-    match read_place(app, video.id, broadcast, number).await {
-        Ok(place) if place.is_filler => format.duration_ms(place.recorded),
-        Ok(place) => shown_ms.saturating_sub(format.duration_ms(number - place.recorded)),
-        Err(_) => shown_ms,
+/// Like [`Version::original_ms`], but also for a running broadcast. Only the storage knows its fillers.
+pub(crate) async fn original_ms(app: &App, id: VideoId, version: Version<'_>, time_ms: u64) -> u64 {
+    if let Some(broadcast @ BroadcastRecord { format: Some(format), .. }) = version.unmeasured_broadcast()
+        && let Ok(place) = read_place(app, id, broadcast, format.segment_at(time_ms)).await
+    {
+        return BroadcastRecord::original_ms(format, place, time_ms);
     }
+    version.original_ms(time_ms)
 }
 
 async fn read_place(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) -> Result<Place, ApiError> {

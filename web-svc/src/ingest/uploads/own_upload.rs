@@ -30,9 +30,8 @@ impl OwnUpload {
         id: VideoId,
     ) -> Result<Self, ApiError> {
         if let Some(token) = hand_in_token(headers) {
-            let link = hand_ins::open(app, token).await?.link.id;
-            let is_of_link = tus::find_any(app, id).await?.value.hand_in_link == Some(link);
-            return if is_of_link { Ok(Self(id)) } else { Err(TusError::NotFound.into()) };
+            let may_continue = hand_ins::may_continue(app, token, &tus::find_any(app, id).await?.value).await?;
+            return if may_continue { Ok(Self(id)) } else { Err(TusError::NotFound.into()) };
         }
         caller.require_upload()?;
         let owner = tus::find_any(app, id).await?.value.owner;

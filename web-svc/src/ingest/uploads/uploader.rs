@@ -112,8 +112,8 @@ pub async fn check_queue(app: &App, caller: &Identity) -> Result<(), ApiError> {
 
 /// The size of the largest file that fits into the link's quota, and into that of the collection's owner.
 pub(crate) async fn bytes_left_for_hand_in(app: &App, open: &OpenLink) -> Result<u64, StoreError> {
-    let of_link =
-        open.link.quota_bytes.unwrap_or_default().saturating_sub(app.store.handed_in_bytes(open.link.id).await?);
+    let used_bytes = app.store.hand_in_totals_of(open.link.id).await?.used_bytes;
+    let of_link = open.link.quota_bytes.unwrap_or_default().saturating_sub(used_bytes);
     let of_owner = match open.collection.access.owner {
         Some(owner) => {
             let live_bytes = live::arriving_bytes_of(app, owner, None).await?;

@@ -16,7 +16,7 @@ use axum::extract::{FromRequestParts, RawPathParams};
 use http::request::Parts;
 use serde::de::IgnoredAny;
 use tokio::time::timeout;
-use triton_accounts::{Action, Identity, is_visible, may};
+use triton_accounts::{Action, Identity, gets_feedback, is_visible, may};
 use triton_api::{ProblemType, UserId, VideoId, id::ParseIdError};
 use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored, wait_for_change};
@@ -44,6 +44,8 @@ pub(crate) trait Permission: Send {
     const INCLUDES_DELETED: bool = false;
     /// True if the rules for downloads apply instead of those of the action.
     const IS_DOWNLOAD: bool = false;
+    /// True if the sender of a hand-in has it even without the right to watch.
+    const INCLUDES_SENDER: bool = false;
 }
 
 /// Permission to see and play a video.
@@ -52,6 +54,15 @@ pub(crate) struct Watch;
 
 impl Permission for Watch {
     const ACTION: Action = Action::Watch;
+}
+
+/// Permission to read comments. The caller may be unable to watch, so the answer must tell nothing else about the video.
+#[derive(Debug)]
+pub(crate) struct ReadComments;
+
+impl Permission for ReadComments {
+    const ACTION: Action = Action::Watch;
+    const INCLUDES_SENDER: bool = true;
 }
 
 /// Permission to download the original of a video.
@@ -202,7 +213,7 @@ impl<P: Permission> Authorized<P> {
             let detail = "Only the owner of the video, the editors of its collection and administrators may do this.";
             (may(&caller, P::ACTION, &video.value, &collections), caller.refusal(detail))
         };
-        if is_permitted {
+        if is_permitted || (P::INCLUDES_SENDER && gets_feedback(&caller, &video.value)) {
             return Ok(Self { permit: Permit::new(id), video, collections, caller });
         }
         Err(if is_visible(&caller, &video.value, &collections) { refusal } else { not_found(id) })

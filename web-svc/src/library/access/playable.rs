@@ -33,6 +33,8 @@ pub(crate) enum Freshness {
 pub(crate) struct Playable {
     id: VideoId,
     state: MediaState,
+    /// Answers from memory never wait, and so do not keep it.
+    grant: Option<GrantInPath>,
 }
 
 impl Playable {
@@ -86,12 +88,30 @@ impl Playable {
         Self::decide(id, state, grant.filter(counts).map(|grant| grant.reason))
     }
 
+    /// Checks the request again. Call it after waiting for media, because the client may have lost access meanwhile.
+    pub(crate) async fn renewed(&self, app: &App) -> Result<Self, ApiError> {
+        Box::pin(Self::of(app, self.id, self.grant.clone())).await
+    }
+
+    async fn of(app: &App, id: VideoId, grant: Option<GrantInPath>) -> Result<Self, ApiError> {
+        let mut state = app.store.media_state(id).await?;
+        if let Some(GrantInPath(text)) = &grant {
+            let playable = Self::decide(id, state, reason_in(app, id, text).await?).ok_or_else(|| not_found(id))?;
+            return Ok(Self { grant, ..playable });
+        }
+        if state.publication == Publication::Unknown && !app.membership.is_alone() {
+            wait_for_record(app, RecordKey::video(id).into()).await?;
+            state = app.store.media_state(id).await?;
+        }
+        Self::decide(id, state, None).ok_or_else(|| not_found(id))
+    }
+
     /// Decides if a request may play a video. Nothing else creates a `Playable`, so no path to the media can have other
     /// rules.
     fn decide(id: VideoId, state: MediaState, reason: Option<Reason>) -> Option<Self> {
         let is_open = state.audience() != MediaAudience::GrantOnly;
         let may_play = is_open || reason.is_some_and(|reason| reason.holds(&state));
-        may_play.then_some(Self { id, state })
+        may_play.then_some(Self { id, state, grant: None })
     }
 }
 
@@ -100,15 +120,7 @@ impl FromRequestParts<App> for Playable {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         let id = path_id(parts).await?;
-        let mut state = app.store.media_state(id).await?;
-        if let Some(GrantInPath(grant)) = parts.extensions.get() {
-            return Self::decide(id, state, reason_in(app, id, grant).await?).ok_or_else(|| not_found(id));
-        }
-        if state.publication == Publication::Unknown && !app.membership.is_alone() {
-            wait_for_record(app, RecordKey::video(id).into()).await?;
-            state = app.store.media_state(id).await?;
-        }
-        Self::decide(id, state, None).ok_or_else(|| not_found(id))
+        Self::of(app, id, parts.extensions.get().cloned()).await
     }
 }
 

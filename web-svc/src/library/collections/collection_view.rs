@@ -113,7 +113,7 @@ impl Visit<'_> {
         }
         if link.is_none() && hand_ins::finds_links(caller, collection) {
             shown.listed_hand_in_links = hand_ins::listed(app, caller, collection).await?;
-            shown.own_hand_ins = hand_ins::sent_by(app, caller, &collection.hand_in_links).await?;
+            shown.own_hand_ins = hand_ins::sent_by(app, caller, collection, None).await?;
         }
         if shown.can_manage {
             shown.editors_without_role = Some(app.accounts.viewers_among(&collection.editors).await?);

@@ -14,7 +14,7 @@ pub(crate) mod loans;
 pub(crate) mod people;
 pub(crate) mod routes;
 
-use triton_accounts::{Action, AuditDetail, Identity, NotedChange, reaches_further};
+use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::collection_link_key, reaches_further};
 use triton_api::{
     CollectionId, Refusal, clock,
     rest::{collection::CollectionPatch, feature::Feature},
@@ -31,7 +31,7 @@ use crate::{
     base::events::causes,
     library::{
         access::{no_collection, require_on_collection},
-        links::collection_link_key,
+        links::assignments,
         streams,
         videos::details::checked_time,
     },
@@ -105,21 +105,22 @@ fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
 
 /// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
 pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
-    decide(&*app.journal, || async {
-        let stored = find(app, id).await?;
-        let collection = &stored.value;
-        require_on_collection(caller, Action::Own, collection)?;
-        let links =
-            collection.links.iter().chain(&collection.hand_in_links).map(|link| collection_link_key(&link.token));
-        let change = links
-            .chain([RecordKey::entries(id)])
-            .fold(Change::new(), |change, key| change.delete(key, Expect::Anything));
-        Ok::<_, ApiError>(((), Some(change.delete_collection(&app.store, &*app.journal, &stored).await?)))
-    })
-    .await?;
+    while decide(&*app.journal, || next_deletion(app, caller, id)).await? {}
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
     app.accounts.end_unentitled_links_in(id).await?;
     streams::leave_collection(app, id).await
+}
+
+/// The next step of a deletion, and true if more follow. The assignments go first, so that a crash leaves no stray records.
+async fn next_deletion(app: &App, caller: &Identity, id: CollectionId) -> Result<(bool, Option<Change>), ApiError> {
+    let stored = find(app, id).await?;
+    require_on_collection(caller, Action::Own, &stored.value)?;
+    if !stored.value.hand_in_links.is_empty() {
+        return Ok((true, Some(assignments::deletion_of_oldest(app, &stored).await?)));
+    }
+    let keys = stored.value.links.iter().map(|link| collection_link_key(&link.token)).chain([RecordKey::entries(id)]);
+    let change = keys.fold(Change::new(), |change, key| change.delete(key, Expect::Anything));
+    Ok((false, Some(change.delete_collection(&app.store, &*app.journal, &stored).await?)))
 }
 
 /// The changed collection, and the changes that administrators can look up.

@@ -3,33 +3,30 @@
 use std::collections::{BTreeSet, HashSet};
 
 use jiff::{SignedDuration, Timestamp};
-use triton_accounts::{Action, Identity, is_visible, may_collection};
+use triton_accounts::{
+    Action, Identity, gets_feedback,
+    links::{collection_link_key, is_same_secret, token_hash},
+    may_collection,
+};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, Refusal, UserId, clock,
-    rest::{
-        feature::Feature,
-        hand_in::{HandInLinkPatch, ListedHandInLink, MissingHandIns, NewHandInLink, OwnHandIn},
-        share::NewShareLink,
-    },
+    LinkId, ProblemType, Refusal, UserId, clock,
+    rest::hand_in::{ListedHandInLink, MissingHandIns, OwnHandIn},
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, decide},
-    store::StoreError,
+    journal::{Change, Expect},
+    store::{SentHandIn, StoreError},
 };
-use triton_records::{CollectionLinkTarget, CollectionRecord, LinkRecord};
+use triton_records::{CollectionLinkTarget, CollectionRecord, LinkRecord, UploadRecord, VideoRecord};
 
-use super::{Links, check_end, checked_name, collection_link_key, new_link, open_collection};
+use super::{assignments::no_assignment, open_collection};
 use crate::{
     app::App,
-    library::{
-        collections::{self, expected},
-        videos::lifecycle::CommitError,
-    },
+    library::{collections::expected, videos::lifecycle::CommitError},
 };
 
-const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
-const QUOTA_BYTES_DEFAULT: u64 = 20_000_000_000;
+/// The time after the date in which an upload can be finished. Without an end, one early byte would keep it open for ever.
+const FINISH_WITHIN: SignedDuration = SignedDuration::from_hours(24);
 
 /// A hand-in link that works.
 #[derive(Debug, Clone)]
@@ -38,66 +35,23 @@ pub(crate) struct OpenLink {
     pub(crate) link: LinkRecord,
 }
 
-pub(crate) async fn create(
-    app: &App,
-    caller: &Identity,
-    id: CollectionId,
-    new: NewHandInLink,
-) -> Result<LinkRecord, ApiError> {
-    app.membership.require(Feature::WithheldVideos)?;
-    let downloads_off = new.allow_download == Some(false);
-    if downloads_off {
-        app.membership.require(Feature::HandInDownloads)?;
-    }
-    check_quota(new.quota_bytes)?;
-    let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
-    let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
-    let quota_bytes = Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT));
-    let link = LinkRecord { quota_bytes, downloads_off, is_listed: new.listed, ..link };
-    Links::HandIn(id).add(app, caller, link).await
-}
-
-/// Changes a link that nobody has ended. It may have expired.
-pub(crate) async fn edit(
-    app: &App,
-    caller: &Identity,
-    collection: CollectionId,
-    id: LinkId,
-    patch: HandInLinkPatch,
-) -> Result<LinkRecord, ApiError> {
-    check_end(patch.expires_at)?;
-    check_quota(patch.quota_bytes)?;
-    let name = patch.name.as_deref().map(checked_name).transpose()?;
-    let edit = |list: &mut Vec<LinkRecord>| {
-        let link = list.iter_mut().find(|link| link.id == id && link.ended_at.is_none());
-        let link = link.ok_or_else(|| ApiError::not_found("There is no such link."))?;
-        if let Some(name) = &name {
-            link.name.clone_from(name);
-        }
-        // A link that works again rests on the caller's right, because its maker may have lost theirs.
-        if patch.expires_at.is_some() && !link.is_live(clock::now()) {
-            link.created_by = caller.user_id();
-        }
-        link.expires_at = patch.expires_at.or(link.expires_at);
-        link.quota_bytes = patch.quota_bytes.or(link.quota_bytes);
-        link.is_listed = patch.listed.unwrap_or(link.is_listed);
-        Ok((link.clone(), Change::new()))
-    };
-    let link = decide(&*app.journal, || Links::HandIn(collection).prepare(app, caller, &edit)).await?;
-    app.accounts.note(caller, vec![collections::noted("hand-in-link-changed", collection)]).await;
-    Ok(link)
-}
-
-fn check_quota(quota_bytes: Option<u64>) -> Result<(), ApiError> {
-    if quota_bytes == Some(0) {
-        return Err(ApiError::new(ProblemType::Unprocessable, "`quota_bytes` must be at least 1."));
-    }
-    Ok(())
-}
-
 pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
     let (collection, link) = open_collection(app, token, open_links).await?;
     Ok(OpenLink { collection, link })
+}
+
+/// Returns true if the token may continue an upload. It began in time, so neither the date nor a new address stops it.
+pub(crate) async fn may_continue(app: &App, token: &str, upload: &UploadRecord) -> Result<bool, StoreError> {
+    let began_with_token = upload.hand_in_token_hash == Some(token_hash(token));
+    let home = match app.store.get::<CollectionLinkTarget>(&collection_link_key(token)).await? {
+        Some(target) => Some(target.value.collection_id),
+        None => app.store.video(upload.id).await?.and_then(|video| video.value.collection),
+    };
+    let (Some(home), Some(link)) = (home, upload.hand_in_link) else { return Ok(false) };
+    let Some(collection) = app.store.collection(home).await?.map(|stored| stored.value) else { return Ok(false) };
+    let Some(link) = collection.assignment(link) else { return Ok(false) };
+    let is_own = began_with_token || is_same_secret(token, &link.token);
+    Ok(is_own && collection.takes_hand_ins() && link.is_live(clock::now() - FINISH_WITHIN))
 }
 
 fn open_links(collection: &CollectionRecord) -> &[LinkRecord] {
@@ -121,41 +75,60 @@ pub(crate) async fn listed(
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<ListedHandInLink>, StoreError> {
-    let mut shown = Vec::new();
-    if !finds_links(caller, collection) {
-        return Ok(shown);
+    if collection.hand_in_links.is_empty() || !finds_links(caller, collection) {
+        return Ok(Vec::new());
     }
-    for link in open_links(collection).iter().filter(|link| link.is_listed && link.is_live(clock::now())) {
-        let arrived = app.store.handed_in_through(link.id).await?;
-        shown.push(ListedHandInLink {
-            name: link.name.clone(),
-            path: page_path(link),
-            expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
-            has_own_hand_in: arrived.iter().any(|(_, sender, _)| *sender == caller.viewer_id()),
-        });
-    }
-    Ok(shown)
+    let done = done_by(app, caller).await?;
+    let view = |link: &LinkRecord| ListedHandInLink {
+        name: link.name.clone(),
+        path: page_path(link),
+        expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
+        has_own_hand_in: done.contains(&link.id),
+    };
+    Ok(collection.assignments().filter(|link| collection.shows_assignment(link)).map(view).collect())
 }
 
-/// The videos that the caller has handed in through these links, the earliest first.
-pub(crate) async fn sent_by(app: &App, caller: &Identity, links: &[LinkRecord]) -> Result<Vec<OwnHandIn>, StoreError> {
+/// The assignments for which a video of the caller has arrived.
+pub(crate) async fn done_by(app: &App, caller: &Identity) -> Result<HashSet<LinkId>, StoreError> {
+    let Some(person) = caller.viewer_id() else { return Ok(HashSet::new()) };
+    Ok(app.store.handed_in_by(person).await?.iter().map(|sent| sent.link).collect())
+}
+
+/// The videos that the caller has handed in for a collection, or `only` for one assignment, the earliest first.
+pub(crate) async fn sent_by(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    only: Option<LinkId>,
+) -> Result<Vec<OwnHandIn>, StoreError> {
     let mut own = Vec::new();
     let Some(person) = caller.viewer_id() else { return Ok(own) };
-    for link in links {
-        for (id, sender, _) in app.store.handed_in_through(link.id).await? {
-            if sender == Some(person)
-                && let Some(video) = app.store.video(id).await?.map(|video| video.value)
-                && is_visible(caller, &video, None)
-            {
-                let sent_name = video.hand_in.as_ref().and_then(|hand_in| hand_in.file_name.clone());
-                let file_name = sent_name.unwrap_or_else(|| video.original.file_name.clone());
-                let created_at = video.created_at;
-                own.push(OwnHandIn { id, file_name, assignment: link.name.clone(), created_at });
-            }
+    for SentHandIn { id, link, home } in app.store.handed_in_by(person).await? {
+        if only.is_some_and(|only| only != link) {
+            continue;
+        }
+        let assignment = collection.hand_in_links.iter().find(|known| known.id == link);
+        if (assignment.is_some() || home == Some(collection.id))
+            && let Some(video) = app.store.video(id).await?
+        {
+            own.extend(own_view(caller, &video.value, assignment));
         }
     }
-    own.sort_by_key(|hand_in| hand_in.created_at);
     Ok(own)
+}
+
+/// The list leads to the feedback, so it keeps a hand-in that no longer plays. It tells nothing about a new file.
+fn own_view(sender: &Identity, video: &VideoRecord, assignment: Option<&LinkRecord>) -> Option<OwnHandIn> {
+    let hand_in = video.hand_in.as_ref()?;
+    let is_replaced = video.original.upload.is_some();
+    let original_name = (!is_replaced).then(|| video.original.file_name.clone());
+    gets_feedback(sender, video).then(|| OwnHandIn {
+        id: video.id,
+        file_name: hand_in.file_name.clone().or(original_name).unwrap_or_default(),
+        assignment: assignment.map_or(&hand_in.assignment, |link| &link.name).clone(),
+        created_at: video.created_at,
+        is_replaced,
+    })
 }
 
 /// The people of the audience, or of one of its groups, who have not handed in. The caller manages the collection.
@@ -167,7 +140,7 @@ pub(crate) async fn missing(
     group: Option<String>,
 ) -> Result<MissingHandIns, ApiError> {
     if collection.hand_in_links.iter().all(|known| known.id != link) {
-        return Err(ApiError::not_found("There is no such link."));
+        return Err(no_assignment());
     }
     let mut people = expected::people(app, caller, collection).await?;
     if let Some(group) = group {

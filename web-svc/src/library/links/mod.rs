@@ -4,18 +4,22 @@
 //! The links are part of the record of their target, so one change ends a link everywhere. A small record
 //! per link finds the target of its token.
 
+pub(crate) mod assignments;
 pub(crate) mod hand_ins;
 pub(crate) mod routes;
 pub(crate) mod stream_links;
 
 use jiff::Timestamp;
-use triton_accounts::{Action, Identity, NotedChange, links, may, may_collection};
+use triton_accounts::{
+    Action, Identity, NotedChange,
+    links::{self, collection_link_key},
+    may, may_collection,
+};
 use triton_api::{
     CollectionId, LinkId, ProblemType, StreamId, clock,
     rest::{
         account::NAME_CHARS_MAX,
         activity::ActivityKind,
-        hand_in::HAND_IN_LINKS_MAX,
         share::{LINKS_MAX, NewShareLink},
         stream::STREAM_LINKS_MAX,
     },
@@ -38,12 +42,11 @@ use crate::{
     },
 };
 
-/// The guest links of a video or a stream, or the guest links or hand-in links of a collection.
+/// The guest links of a video, a collection or a stream.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Links<'a> {
     Video(&'a Permit<Manage>),
     Collection(CollectionId),
-    HandIn(CollectionId),
     Stream(StreamId),
 }
 
@@ -85,7 +88,7 @@ impl Links<'_> {
             list.push(link.clone());
             let change = match self {
                 Self::Video(permit) => change.put(key, Expect::Absent, &LinkTarget { v: 1, video_id: permit.id() }),
-                Self::Collection(id) | Self::HandIn(id) => {
+                Self::Collection(id) => {
                     change.put(key, Expect::Absent, &CollectionLinkTarget { v: 1, collection_id: id })
                 }
                 Self::Stream(id) => change.put(key, Expect::Absent, &StreamLinkTarget { v: 1, stream_id: id }),
@@ -98,22 +101,16 @@ impl Links<'_> {
     fn make_room(self, list: &mut Vec<LinkRecord>) -> Result<Change, ApiError> {
         let max = match self {
             Self::Video(_) | Self::Collection(_) => LINKS_MAX,
-            Self::HandIn(_) => HAND_IN_LINKS_MAX,
             Self::Stream(_) => STREAM_LINKS_MAX,
         };
-        // An expired hand-in link still says who is missing, so one that somebody has ended goes first.
-        let removed = match list.iter().position(|link| link.ended_at.is_some()) {
-            Some(place) if matches!(self, Self::HandIn(_)) && list.len() >= max => Some(list.remove(place)),
-            _ => remove_ended(list, max)?,
-        };
-        let Some(ended) = removed else { return Ok(Change::new()) };
+        let Some(ended) = remove_ended(list, max)? else { return Ok(Change::new()) };
         Ok(Change::new().delete(self.key(&ended.token), Expect::Anything))
     }
 
     fn key(self, token: &str) -> RecordKey {
         match self {
             Self::Video(_) => link_key(token),
-            Self::Collection(_) | Self::HandIn(_) => collection_link_key(token),
+            Self::Collection(_) => collection_link_key(token),
             Self::Stream(_) => stream_links::target_key(token),
         }
     }
@@ -130,8 +127,6 @@ impl Links<'_> {
             (Self::Video(_), _) => return Ok(link),
             (Self::Collection(id), None) => collections::noted("collection-link-created", id),
             (Self::Collection(id), Some(_)) => collections::noted("collection-link-ended", id),
-            (Self::HandIn(id), None) => collections::noted("hand-in-link-created", id),
-            (Self::HandIn(id), Some(_)) => collections::noted("hand-in-link-ended", id),
             (Self::Stream(id), None) => streams::noted("stream-link-created", id),
             (Self::Stream(id), Some(_)) => streams::noted("stream-link-ended", id),
         };
@@ -154,20 +149,17 @@ impl Links<'_> {
                 let (answer, change) = edit(&mut value.links)?;
                 Ok((answer, Some(change.put_video(&app.store, &before, &mut value).await?)))
             }
-            Self::Collection(id) | Self::HandIn(id) => {
+            Self::Collection(id) => {
                 let before = collections::find(app, id).await?;
                 let mut value = before.value.clone();
                 require_on_collection(caller, Action::Manage, &value)?;
-                let list = if matches!(self, Self::HandIn(_)) { &mut value.hand_in_links } else { &mut value.links };
+                let list = &mut value.links;
                 let is_live = |link: &&LinkRecord| link.is_live(clock::now());
                 let former: Vec<LinkId> = list.iter().filter(is_live).map(|link| link.id).collect();
                 let (answer, mut change) = edit(list)?;
                 let has_new = list.iter().filter(is_live).any(|link| !former.contains(&link.id));
-                if has_new && matches!(self, Self::Collection(_)) {
+                if has_new {
                     change = collections::with_widening(app, caller, id, change).await?;
-                } else if has_new && !value.takes_hand_ins() {
-                    let detail = "The collection is archived or has ended, so it takes no hand-ins. Change that first.";
-                    return Err(ApiError::new(ProblemType::Conflict, detail));
                 }
                 Ok((answer, Some(change.put_collection(&app.store, &*app.journal, &before, &mut value).await?)))
             }
@@ -191,12 +183,7 @@ fn remove_ended(list: &mut Vec<LinkRecord>, max: usize) -> Result<Option<LinkRec
 
 /// The record that finds the video of a token.
 pub(crate) fn link_key(token: &str) -> RecordKey {
-    RecordKey::link(&blake3::hash(token.as_bytes()).to_hex())
-}
-
-/// The record that finds the collection of a token.
-pub(crate) fn collection_link_key(token: &str) -> RecordKey {
-    RecordKey::collection_link(&blake3::hash(token.as_bytes()).to_hex())
+    RecordKey::link(&links::token_hash(token))
 }
 
 /// Checks the details of a link, and gives it a token.
@@ -220,6 +207,7 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         quota_bytes: None,
         downloads_off: false,
         is_listed: false,
+        reminded_at: None,
         all_broadcasts: false,
         broadcast: None,
     })

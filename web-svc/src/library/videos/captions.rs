@@ -7,14 +7,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use triton_api::{
-    BlobHash, Language, UnknownFields,
+    BlobHash, Generation, Language, ProblemType, Refusal, UnknownFields,
     rest::{caption::CaptionKind, feature::Feature},
 };
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 use triton_records::{BlobSet, CaptionRecord, Event, VideoRecord};
 
-use super::{lifecycle, store_blob};
+use super::{
+    lifecycle::{self, complete_captions},
+    store_blob,
+};
 use crate::{
     app::App,
     library::access::{Manage, Permit},
@@ -30,6 +33,8 @@ pub(crate) struct NewCaption {
     pub(crate) kind: CaptionKind,
     pub(crate) blake3: BlobHash,
     pub(crate) text: Bytes,
+    /// The version whose times the text has.
+    pub(crate) generation: Option<Generation>,
 }
 
 impl NewCaption {
@@ -46,6 +51,7 @@ impl NewCaption {
         }
         let is_first = AtomicBool::new(false);
         let saved = lifecycle::edit(app, permit.id(), async |Stored { mut value, .. }| {
+            let needs_moving = !value.version(self.generation)?.has_playing_times();
             check(etag(&value, &self.language))?;
             let former = value.captions.iter().find(|caption| caption.language == self.language).cloned();
             is_first.store(former.is_none(), Ordering::Relaxed);
@@ -55,6 +61,9 @@ impl NewCaption {
             let rest = former.as_ref().map_or_else(UnknownFields::new, |former| former.rest.clone());
             let (language, label, kind, blake3) = (self.language.clone(), self.label.clone(), self.kind, self.blake3);
             let record = CaptionRecord { language, label, kind, file: file.clone(), blake3, rest };
+            if needs_moving {
+                return Box::pin(self.add_moved(app, value, &record)).await;
+            }
             if former.as_ref() != Some(&record) {
                 value.apply(Event::Captioned(record))?;
             }
@@ -64,6 +73,30 @@ impl NewCaption {
             Ok(value)
         });
         saved.await.map(|video| (is_first.load(Ordering::Relaxed), video))
+    }
+
+    async fn add_moved(
+        &self,
+        app: &App,
+        mut video: VideoRecord,
+        record: &CaptionRecord,
+    ) -> Result<VideoRecord, ApiError> {
+        let sources = video.caption_sources().get(&self.language).copied();
+        let earlier = match sources {
+            Some(sources) => complete_captions::read(app, video.id, sources).await?,
+            None => None,
+        };
+        let written = String::from_utf8_lossy(&self.text);
+        let moved = video.version(self.generation)?.move_captions(record, &written, earlier.as_deref());
+        let (moved, blobs) = moved.ok_or_else(|| Refusal::invalid("All texts begin after the end of the video."))?;
+        if blobs.iter().any(|(_, text)| text.len() as u64 > STORED_BYTES_MAX) {
+            return Err(ApiError::new(ProblemType::TooLarge, "The texts are too long to move them with the cuts."));
+        }
+        video.apply(Event::VersionCaptioned(moved))?;
+        for (record, text) in blobs {
+            store_blob(app, video.id, BlobSet::Caption(record.file), text.into()).await?;
+        }
+        Ok(video)
     }
 }
 

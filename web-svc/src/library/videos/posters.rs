@@ -7,18 +7,21 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::time::timeout;
-use triton_api::{BlobKey, ProblemType, VideoId};
+use triton_api::{BlobKey, Generation, ProblemType, VideoId};
 use triton_http::ApiError;
-use triton_media::{INIT_FILE, PipelineError, poster_size, segment_file};
+use triton_media::{EarlyTrack, FramePlace, INIT_FILE, PipelineError, poster_size, segment_file};
 use triton_metadata::store::Stored;
-use triton_records::{BlobSet, Event, Published, VideoRecord};
+use triton_records::{BlobSet, Event, Published, Version, VideoRecord};
 
 use super::{find, lifecycle, store_blob};
 use crate::{
     app::App,
     library::{
         access::{Manage, Permit},
-        playback::presentation::{self, WhileEarly},
+        playback::{
+            early_segments::{Wanted, rendition_with},
+            presentation::{self, WhileEarly},
+        },
     },
 };
 
@@ -45,12 +48,16 @@ pub(crate) async fn choose(
     app: &App,
     permit: &Permit<Manage>,
     choice: Choice,
+    generation: Option<Generation>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     let id = permit.id();
     let video = find(app, id).await?.value;
-    let frame_ms = match choice {
-        Choice::File(_) => None,
-        Choice::Frame(time_ms) => Some(video.timeline().to_original(time_ms)),
+    let (choice, frame_ms) = match choice {
+        Choice::File(_) => (choice, None),
+        Choice::Frame(time_ms) => {
+            let version = video.version(generation)?;
+            (Choice::Frame(playing_ms(version, time_ms)?), Some(version.original_ms(time_ms)))
+        }
     };
     let poster = timeout(TIME_MAX, make(app, id, check_playable(&video)?, choice)).await.map_err(|_| busy())??;
     lifecycle::edit(app, id, async |Stored { mut value, .. }| {
@@ -63,22 +70,23 @@ pub(crate) async fn choose(
     find(app, id).await
 }
 
+fn playing_ms(version: Version<'_>, time_ms: u64) -> Result<u64, ApiError> {
+    let duration_ms = version.duration_ms().ok_or_else(not_ready)?;
+    if time_ms > duration_ms {
+        let detail = format!("The video ends after {duration_ms} milliseconds.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    let detail = "This frame has been cut out of the video. Choose another one.";
+    version.playing_ms(time_ms).ok_or_else(|| ApiError::new(ProblemType::Conflict, detail))
+}
+
 async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> Result<Bytes, ApiError> {
     // Link previews name this size.
     let size = poster_size(published.width, published.height);
     let poster = match choice {
         Choice::File(file) => app.pipeline.poster_of_picture(&file, size, &app.work_dir, &app.shutdown).await,
         Choice::Frame(time_ms) => {
-            if time_ms > published.duration_ms {
-                let detail = format!("The video ends after {} milliseconds.", published.duration_ms);
-                return Err(ApiError::new(ProblemType::Unprocessable, detail));
-            }
-            if let Some(best) = published.renditions.first() {
-                presentation::wait_for_beginning(app, id, &best.name).await?;
-            }
-            let presentation =
-                presentation::read(app, id, published, WhileEarly::Ladder).await?.ok_or_else(not_ready)?;
-            let place = presentation.frame_at(time_ms, size.0).ok_or_else(not_ready)?;
+            let place = find_frame(app, id, published, time_ms, size.0).await?;
             let key = |file: &str| VideoRecord::media_file(id, published.generation, place.rendition.as_str(), file);
             let segment = segment_file(place.segment);
             let segments = [read(app, key(INIT_FILE)).await?, read(app, key(&segment)).await?];
@@ -93,6 +101,26 @@ async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> 
         }
         cause => busy().with_cause(cause),
     })
+}
+
+/// Prefers the ladder, which has the better picture. Beyond its end, this waits for the early segment like a player.
+async fn find_frame(
+    app: &App,
+    id: VideoId,
+    published: &Published,
+    time_ms: u64,
+    width: u32,
+) -> Result<FramePlace, ApiError> {
+    for choice in [WhileEarly::Ladder, WhileEarly::Early] {
+        let presentation = presentation::read(app, id, published, choice).await?.ok_or_else(not_ready)?;
+        let Some(place) = presentation.frame_at(time_ms, width) else { continue };
+        if let Some(track) = EarlyTrack::of(place.rendition.as_str()) {
+            let wanted = Wanted { id, generation: published.generation, track, number: place.segment };
+            Box::pin(rendition_with(app, wanted)).await?;
+        }
+        return Ok(place);
+    }
+    Err(not_ready())
 }
 
 async fn read(app: &App, key: Option<BlobKey>) -> Result<Bytes, ApiError> {

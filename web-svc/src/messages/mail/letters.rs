@@ -7,12 +7,12 @@ use triton_accounts::{
     may_collection,
     records::UserRecord,
 };
-use triton_api::{CollectionId, InvitationId, UserId, clock, rest::mail::route};
+use triton_api::{CollectionId, InvitationId, LinkId, UserId, clock, rest::mail::route};
 use triton_http::{ApiError, PublicUrl};
 use triton_metadata::store::NoticeWindow;
 
 use super::layout::{Block, Mail};
-use crate::{app::App, base::catalogue::Catalogue, messages::notices::reading};
+use crate::{app::App, base::catalogue::Catalogue, library::links::hand_ins, messages::notices::reading};
 
 pub(super) struct Writer<'a> {
     pub(super) app: &'a App,
@@ -30,7 +30,9 @@ impl Writer<'_> {
                 self.password_reset(person, Catalogue::of(language.code())).await
             }
             Letter::Confirmation { person } => self.confirmation(person).await,
-            Letter::Reminder { person, collection, by } => self.reminder(person, collection, by).await,
+            Letter::Reminder { person, collection, assignment, by } => {
+                self.reminder(person, collection, assignment, by).await
+            }
             Letter::Notices { person, window } => self.notices(person, &window).await,
             Letter::Bundle { .. } => Ok(None),
         }
@@ -100,7 +102,13 @@ impl Writer<'_> {
         Ok(Some(mail))
     }
 
-    async fn reminder(&self, person: UserId, id: CollectionId, by: Option<UserId>) -> Result<Option<Mail>, ApiError> {
+    async fn reminder(
+        &self,
+        person: UserId,
+        id: CollectionId,
+        assignment: Option<LinkId>,
+        by: Option<UserId>,
+    ) -> Result<Option<Mail>, ApiError> {
         let Some((user, identity)) = self.reader(person).await? else { return Ok(None) };
         let collection = self.app.store.collection(id).await?.map(|stored| stored.value);
         let collection = collection.filter(|one| !one.is_archived && may_collection(&identity, Action::Watch, one));
@@ -111,8 +119,20 @@ impl Writer<'_> {
         let title = collection.title.as_str();
         mail.subject = texts.text("mail-reminder-subject", &[("collection", title.into())]);
         let by = sender.as_ref().map_or(self.site, |sender| &sender.display_name);
-        let opening = texts.text("mail-reminder", &[("by", by.into()), ("collection", title.into())]);
-        let button = self.button(texts.text("mail-reminder-button", &[]), &format!("/c/{id}"));
+        let mut placeholders = vec![("by", by), ("collection", title)];
+        let (opening, label) = if let Some(assignment) = assignment {
+            let Some(link) = collection.assignment(assignment) else { return Ok(None) };
+            if !collection.shows_assignment(link) || hand_ins::done_by(self.app, &identity).await?.contains(&link.id) {
+                return Ok(None);
+            }
+            placeholders.push(("assignment", collection.title_of_assignment(link)));
+            ("mail-assignment-reminder", "mail-assignment-button")
+        } else {
+            ("mail-reminder", "mail-reminder-button")
+        };
+        let opening =
+            texts.text(opening, &placeholders.into_iter().map(|(name, text)| (name, text.into())).collect::<Vec<_>>());
+        let button = self.button(texts.text(label, &[]), &format!("/c/{id}"));
         mail.blocks.extend([Block::Text(opening), button]);
         self.with_unsubscribing(mail, &user).await
     }
@@ -130,7 +150,12 @@ impl Writer<'_> {
             }
         };
         for notice in notices {
-            mail.blocks.push(Block::Link { label: notice.text, url: self.url.join(&notice.path) });
+            // The address of an assignment can change. It also works without signing in, and such a hand-in counts for nobody.
+            let path = match notice.collection_id {
+                Some(id) if notice.assignment.is_some() => format!("/c/{id}"),
+                _ => notice.path,
+            };
+            mail.blocks.push(Block::Link { label: notice.text, url: self.url.join(&path) });
             mail.blocks.extend(notice.excerpt.map(Block::Quote));
         }
         self.with_unsubscribing(mail, &user).await

@@ -1,11 +1,11 @@
-//! Reminds the people who have not watched a collection.
+//! Reminds the people who have not watched a collection, or have not handed in.
 
 use std::collections::HashSet;
 
 use jiff::SignedDuration;
 use triton_accounts::{Action, Identity, mail::Letter, may_find, records::UserRecord};
 use triton_api::{
-    CollectionId, ProblemType, UserId, VideoId, clock,
+    CollectionId, LinkId, ProblemType, UserId, VideoId, clock,
     rest::{feature::Feature, mail::Reminded},
 };
 use triton_http::ApiError;
@@ -20,11 +20,12 @@ use crate::{
     library::{
         access::{no_collection, require_on_collection},
         collections::{expected, noted},
+        links::assignments::no_assignment,
     },
     teaching::statistics::attendance,
 };
 
-/// The shortest time between two reminders of a collection.
+/// The shortest time between two reminders of a collection, or of an assignment.
 const INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 /// The number of people in one commit. They take one notice, and up to 20 bundles of letters.
 const PEOPLE_PER_CHANGE: usize = 2_000;
@@ -48,6 +49,35 @@ pub(crate) async fn remind(
     let mut people = expected::people(app, caller, collection).await?;
     people.retain(|user| !finished.contains(&user.id) && Some(user.id) != caller.user_id());
     let people = without_waiting(app, people, collection, &playing).await?;
+    send(app, caller, collection.id, None, &people).await
+}
+
+pub(crate) async fn remind_to_hand_in(
+    app: &App,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    id: LinkId,
+) -> Result<Reminded, ApiError> {
+    if !collection.shows_assignment(collection.assignment(id).ok_or_else(no_assignment)?) {
+        let detail = "This assignment is closed, or the collection does not show it. Change that first.";
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    }
+    app.membership.require(Feature::Assignments)?;
+    let arrived = app.store.handed_in_through(id).await?;
+    let senders: HashSet<UserId> = arrived.iter().filter_map(|(_, sender, _)| *sender).collect();
+    let mut people = expected::people(app, caller, collection).await?;
+    people.retain(|user| !senders.contains(&user.id) && Some(user.id) != caller.user_id());
+    send(app, caller, collection.id, Some(id), &people).await
+}
+
+/// Without an assignment, the people are reminded to watch.
+async fn send(
+    app: &App,
+    caller: &Identity,
+    collection: CollectionId,
+    assignment: Option<LinkId>,
+    people: &[UserRecord],
+) -> Result<Reminded, ApiError> {
     let mails = people.iter().filter(|user| gets_mail(app, user)).count();
     if mails > 0 {
         app.accounts.require_mail().await?;
@@ -55,14 +85,14 @@ pub(crate) async fn remind(
     let mut parts = people.chunks(PEOPLE_PER_CHANGE);
     if let Some(first) = parts.next() {
         decide(&*app.journal, || async {
-            let change = with_time_of_reminder(app, caller, collection.id).await?;
-            Ok::<_, ApiError>(((), Some(with_reminders(app, change, caller, collection.id, first)?)))
+            let change = with_time_of_reminder(app, caller, collection, assignment).await?;
+            Ok::<_, ApiError>(((), Some(with_reminders(app, change, caller, collection, assignment, first)?)))
         })
         .await?;
         for part in parts {
-            app.journal.commit(with_reminders(app, Change::new(), caller, collection.id, part)?).await?;
+            app.journal.commit(with_reminders(app, Change::new(), caller, collection, assignment, part)?).await?;
         }
-        app.accounts.note(caller, vec![noted("reminder-sent", collection.id)]).await;
+        app.accounts.note(caller, vec![noted("reminder-sent", collection)]).await;
     }
     Ok(Reminded { people: people.len(), mails })
 }
@@ -108,14 +138,26 @@ fn gets_mail(app: &App, user: &UserRecord) -> bool {
 }
 
 /// Begins a change that notes the reminder in the collection. Returns an error if the last one is too recent.
-async fn with_time_of_reminder(app: &App, caller: &Identity, id: CollectionId) -> Result<Change, ApiError> {
+async fn with_time_of_reminder(
+    app: &App,
+    caller: &Identity,
+    id: CollectionId,
+    assignment: Option<LinkId>,
+) -> Result<Change, ApiError> {
     let before = app.store.collection(id).await?.ok_or_else(|| no_collection(id))?;
     let mut collection = before.value.clone();
     require_on_collection(caller, Action::Manage, &collection)?;
     let now = clock::now();
-    let wait = collection.reminded_at.replace(now).map(|last| INTERVAL.saturating_sub(last.duration_until(now)));
+    let (subject, reminded_at) = match assignment {
+        Some(id) => {
+            let link = collection.hand_in_links.iter_mut().find(|link| link.id == id).ok_or_else(no_assignment)?;
+            ("assignment", &mut link.reminded_at)
+        }
+        None => ("collection", &mut collection.reminded_at),
+    };
+    let wait = reminded_at.replace(now).map(|last| INTERVAL.saturating_sub(last.duration_until(now)));
     if let Some(wait) = wait.filter(SignedDuration::is_positive) {
-        let detail = "This collection has sent a reminder within the last 24 hours. Try again tomorrow.";
+        let detail = format!("This {subject} has sent a reminder within the last 24 hours. Try again tomorrow.");
         let seconds = u32::try_from(wait.as_secs()).unwrap_or(u32::MAX);
         return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds));
     }
@@ -127,14 +169,17 @@ fn with_reminders(
     mut change: Change,
     caller: &Identity,
     collection: CollectionId,
+    assignment: Option<LinkId>,
     people: &[UserRecord],
 ) -> Result<Change, JournalError> {
     let by = caller.user_id();
     let mailed = people.iter().filter(|user| gets_mail(app, user));
-    let letters: Vec<Letter> = mailed.map(|user| Letter::Reminder { person: user.id, collection, by }).collect();
+    let letters: Vec<Letter> =
+        mailed.map(|user| Letter::Reminder { person: user.id, collection, assignment, by }).collect();
     for letters in letters.chunks(Letter::BUNDLED_MAX) {
         change = change.with_message(&Letter::Bundle { letters: letters.to_vec() }.record())?;
     }
-    let notice = NoticeEntry::new(NoticeKind::Reminder, people.iter().map(|user| Recipient::Person(user.id)));
-    change.with_notices(vec![NoticeEntry { by, collection: Some(collection), ..notice }])
+    let kind = if assignment.is_some() { NoticeKind::AssignmentReminder } else { NoticeKind::Reminder };
+    let notice = NoticeEntry::new(kind, people.iter().map(|user| Recipient::Person(user.id)));
+    change.with_notices(vec![NoticeEntry { by, collection: Some(collection), assignment, ..notice }])
 }

@@ -141,10 +141,13 @@ impl Round {
     /// A reminder has a mail of its own.
     fn kinds(self) -> Vec<NoticeKind> {
         use NoticeKind::{
-            Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo, Question, Reply, Shared, Warning,
+            Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo, Question, Reply,
+            Shared, Warning,
         };
         match self {
-            Self::Urgent => vec![Broadcast, Question, Reply, Feedback, Due, Deletion, Warning],
+            Self::Urgent => {
+                vec![Broadcast, Question, Reply, Feedback, Due, Assignment, AssignmentDue, Deletion, Warning]
+            }
             Self::Videos => vec![NewVideo, Shared, HandIn, Failed],
             Self::Daily => [Self::Urgent.kinds(), Self::Videos.kinds()].concat(),
         }

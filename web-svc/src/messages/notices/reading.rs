@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_collection, may_find};
 use triton_api::{
-    CollectionId, CommentId, UserId, VideoId, clock,
+    CollectionId, CommentId, LinkId, UserId, VideoId, clock,
     rest::{
         notice::{NOTICES_MAX, Notice},
         video::VideoState,
@@ -16,7 +16,12 @@ use triton_metadata::store::{NoticeMark, NoticeReader, NoticeWindow};
 use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, Within, audience};
 
 use super::{texts, warnings};
-use crate::{app::App, base::catalogue::Catalogue, library::collections::entries, teaching::comments};
+use crate::{
+    app::App,
+    base::catalogue::Catalogue,
+    library::{collections::entries, links::hand_ins},
+    teaching::comments,
+};
 
 /// The number of videos and comments that one list looks at.
 const SUBJECTS_MAX: u32 = 500;
@@ -54,8 +59,16 @@ pub(crate) async fn within(
         NoticeReader { id, groups: &names, courses, pinned: &saved.pinned, is_admin: caller.is_admin(), viewer };
     let floor = user.as_ref().map_or(window.floor, |user| user.created_at.max(window.floor));
     let found = app.store.notices_for(reader, &NoticeWindow { floor, ..window.clone() }, SUBJECTS_MAX).await?;
-    let mut list =
-        List { app, caller, id, groups, collections: HashMap::new(), notices: Vec::new(), seen: HashSet::new() };
+    let mut list = List {
+        app,
+        caller,
+        id,
+        groups,
+        collections: HashMap::new(),
+        notices: Vec::new(),
+        seen: HashSet::new(),
+        done: None,
+    };
     let mut subjects = Vec::new();
     for entry in found.iter().filter(|entry| entry.by != Some(id)) {
         subjects.extend(entry.videos.iter().rev().map(|video| (entry, Some(*video))));
@@ -87,8 +100,15 @@ struct Topic {
 }
 
 /// Something that the list mentions only once, although it may have been announced twice.
-type Subject =
-    (NoticeKind, Option<CollectionId>, Option<VideoId>, Option<CommentId>, Option<Timestamp>, Option<String>);
+type Subject = (
+    NoticeKind,
+    Option<CollectionId>,
+    Option<VideoId>,
+    Option<CommentId>,
+    Option<LinkId>,
+    Option<Timestamp>,
+    Option<String>,
+);
 
 struct List<'a> {
     app: &'a App,
@@ -99,6 +119,8 @@ struct List<'a> {
     collections: HashMap<CollectionId, Option<CollectionRecord>>,
     notices: Vec<(Topic, Notice)>,
     seen: HashSet<Subject>,
+    /// The assignments for which the caller has handed in. The first notice that needs them reads them.
+    done: Option<HashSet<LinkId>>,
 }
 
 impl List<'_> {
@@ -108,6 +130,7 @@ impl List<'_> {
             entry.collection,
             video,
             entry.comment,
+            entry.assignment,
             entry.deadline,
             entry.finding.clone(),
         )) {
@@ -126,6 +149,9 @@ impl List<'_> {
         };
         if let Some((_, same)) = self.notices.iter_mut().find(|(known, _)| *known == topic) {
             same.count += 1;
+            if entry.assignment.is_some() {
+                same.deadline = same.deadline.min(notice.deadline);
+            }
             return Ok(());
         }
         let by = match entry.by {
@@ -150,6 +176,9 @@ impl List<'_> {
             if collection.is_none() && entry.comment.is_none() {
                 return Ok(None);
             }
+        }
+        if let Some((id, collection)) = entry.assignment.zip(collection.as_ref()) {
+            return Ok(self.of_assignment(entry, collection, id).await?.map(|notice| (entry.kind, notice)));
         }
         let mut notice = texts::blank(entry, collection.as_ref());
         let Some(id) = video else {
@@ -184,6 +213,31 @@ impl List<'_> {
         notice.by =
             video.hand_in.as_ref().filter(|_| kind == NoticeKind::HandIn).and_then(|hand_in| hand_in.from.clone());
         Ok(self.holds_for_video(kind, &video, collection.as_ref()).await?.then_some((kind, notice)))
+    }
+
+    /// The notices of an assignment last while the caller can hand in, and has not done so.
+    async fn of_assignment(
+        &mut self,
+        entry: &NoticeEntry,
+        collection: &CollectionRecord,
+        id: LinkId,
+    ) -> Result<Option<Notice>, ApiError> {
+        let Some(link) = collection.assignment(id) else { return Ok(None) };
+        if self.done.is_none() {
+            self.done = Some(hand_ins::done_by(self.app, self.caller).await?);
+        }
+        let holds = entry.kind != NoticeKind::Unknown
+            && collection.shows_assignment(link)
+            && entry.deadline.is_none_or(|date| link.expires_at == Some(date))
+            && self.done.as_ref().is_some_and(|done| !done.contains(&id))
+            && hand_ins::finds_links(self.caller, collection)
+            && !may_collection(self.caller, Action::Manage, collection);
+        Ok(holds.then(|| Notice {
+            assignment: Some(collection.title_of_assignment(link).to_owned()),
+            path: hand_ins::page_path(link),
+            deadline: link.expires_at,
+            ..texts::blank(entry, Some(collection))
+        }))
     }
 
     async fn holds_for_video(

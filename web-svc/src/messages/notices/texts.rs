@@ -24,6 +24,7 @@ pub(super) fn blank(entry: &NoticeEntry, collection: Option<&CollectionRecord>) 
         by: None,
         deadline: entry.deadline,
         finding: None,
+        assignment: None,
     }
 }
 
@@ -35,6 +36,7 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
                 within.into_iter().chain(notice.comment_id.map(|id| format!("comment={id}"))).collect();
             format!("/v/{video}{}{}", if query.is_empty() { "" } else { "?" }, query.join("&"))
         }
+        _ if notice.assignment.is_some() && notice.count == 1 => notice.path.clone(),
         (_, Some(collection)) => format!("/c/{collection}"),
         _ if kind == NoticeKind::Warning => "/machines".to_owned(),
         _ if kind == NoticeKind::Failed => "/studio".to_owned(),
@@ -56,6 +58,9 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue)
         NoticeKind::Reminder => "notice-reminder",
         NoticeKind::Deletion => "notice-deletion",
         NoticeKind::Failed => "notice-failed",
+        NoticeKind::Assignment => "notice-assignment",
+        NoticeKind::AssignmentDue => "notice-assignment-due",
+        NoticeKind::AssignmentReminder => "notice-assignment-reminder",
         NoticeKind::Warning | NoticeKind::Unknown => "notice-warning",
     };
     let by = notice.by.clone().unwrap_or_else(|| catalogue.text("notice-somebody", &[]));
@@ -64,6 +69,7 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue)
         ("video", notice.video_title.as_deref().unwrap_or_default().into()),
         ("collection", notice.collection_title.as_deref().unwrap_or_default().into()),
         ("by", by.into()),
+        ("assignment", notice.assignment.as_deref().unwrap_or_default().into()),
         ("count", notice.count.into()),
         ("days", notice.deadline.map_or(0, days_until).into()),
         ("finding", finding.unwrap_or_default().into()),

@@ -36,7 +36,14 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
     let history: Option<SpaceHistory> = read(app, RecordKey::space_history()).await?;
     let lost: Option<LostOriginals> = read(app, RecordKey::lost_originals()).await?;
     let mut unfinished = Vec::new();
-    for kind in [WorkKind::Restore, WorkKind::Import, WorkKind::YearEnd, WorkKind::Handover] {
+    for kind in [
+        WorkKind::Restore,
+        WorkKind::Import,
+        WorkKind::YearEnd,
+        WorkKind::Handover,
+        WorkKind::StoppedHandover,
+        WorkKind::GroupChange,
+    ] {
         unfinished.extend(app.store.unfinished(kind).await?.map(|mark| (kind, mark.began_at)));
     }
     Ok(Facts {

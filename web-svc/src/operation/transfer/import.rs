@@ -20,7 +20,7 @@ use triton_metadata::{
     journal::{Change, Expect, JournalError, decide},
     store::{Store, StoreError, check_record},
 };
-use triton_records::{CollectionRecord, Deflated, HistoryRecord, JobRecord, RecordKey, VideoRecord};
+use triton_records::{Assignments, CollectionRecord, Deflated, HistoryRecord, JobRecord, RecordKey, VideoRecord};
 
 use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
 use crate::{
@@ -160,8 +160,18 @@ fn is_tuned_plan(record: &MetadataRecord) -> bool {
     RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_tuned)
 }
 
+fn is_of_assignments(record: &MetadataRecord) -> bool {
+    let has_many = |collection: CollectionRecord| collection.hand_in_links.len() > Assignments::FORMER_MAX;
+    let kind = RecordKind::of(&record.key);
+    kind == RecordKind::Instructions
+        || (kind == RecordKind::Collection && serde_json::from_str(record.value.get()).is_ok_and(has_many))
+}
+
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_of_assignments(record) {
+        return Some(Feature::Assignments);
+    }
     if is_tuned_plan(record) {
         return Some(Feature::TunedEncoding);
     }

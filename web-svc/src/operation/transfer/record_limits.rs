@@ -10,7 +10,7 @@ use triton_api::{
     rest::{
         collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
         comment::{COMMENT_CHARS_MAX, MOMENT_MS_MAX},
-        hand_in::HAND_IN_LINKS_MAX,
+        hand_in::{HAND_IN_LINKS_MAX, INSTRUCTIONS_CHARS_MAX},
         loan::LOANS_MAX,
         lti::COURSES_MAX,
         share::LINKS_MAX,
@@ -21,8 +21,8 @@ use triton_api::{
 use triton_media::{EarlyPiece, Plan};
 use triton_metadata::store::{Store, StoreError};
 use triton_records::{
-    BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, JobRecord, RENDITIONS_MAX, RecordKey,
-    RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
+    BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, InstructionsRecord, JobRecord,
+    RENDITIONS_MAX, RecordKey, RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
 };
 
 use crate::{
@@ -56,6 +56,9 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
             collection.delete_on.map_or(Ok(()), |day| at_most(day.year(), deletion_day::YEAR_MAX))?;
             at_most(collection.hand_in_links.len(), HAND_IN_LINKS_MAX)
         }),
+        Kind::Instructions => {
+            read(json, |one: InstructionsRecord| at_most(one.text.chars().count(), INSTRUCTIONS_CHARS_MAX))
+        }
         Kind::Stream => read(json, |stream: StreamRecord| {
             check_key(key, &RecordKey::stream(stream.id))?;
             at_most(stream.links.len(), STREAM_LINKS_MAX)

@@ -1,7 +1,7 @@
 //! Decides in which discussions of a video a caller takes part, and which comments they read there.
 
 use serde::de::IgnoredAny;
-use triton_accounts::{Action, Identity, finds, is_sender, may, may_collection, may_discuss};
+use triton_accounts::{Action, Identity, finds, gets_feedback, is_visible, may, may_collection, may_discuss};
 use triton_api::{
     CollectionId, CommentId, UserId,
     rest::{account::Scope, comment::Discussion as DiscussionView, video::Visibility},
@@ -14,13 +14,16 @@ use triton_records::{
 
 use crate::app::App;
 
-/// A caller who is signed in, at a video that they may watch.
+/// A caller who is signed in, at a video that they may watch or have handed in.
 pub(super) struct Visit<'a> {
     pub(super) app: &'a App,
     pub(super) caller: &'a Identity,
     pub(super) person: UserId,
     pub(super) video: &'a VideoRecord,
     collections: &'a VideoCollections,
+    is_sender: bool,
+    /// False for a sender who only reads their feedback.
+    watches: bool,
 }
 
 /// A discussion in which the caller takes part.
@@ -62,7 +65,9 @@ impl<'a> Visit<'a> {
         video: &'a VideoRecord,
         collections: &'a VideoCollections,
     ) -> Result<Self, ApiError> {
-        Ok(Self { app, caller, person: reader_id(caller)?, video, collections })
+        let is_sender = gets_feedback(caller, video);
+        let watches = !is_sender || is_visible(caller, video, collections);
+        Ok(Self { app, caller, person: reader_id(caller)?, video, collections, is_sender, watches })
     }
 
     /// The discussion that a request names, or else the default one.
@@ -92,7 +97,7 @@ impl<'a> Visit<'a> {
     pub(super) fn choices(&self) -> Vec<Discussion> {
         let VideoRecord { visibility, access, .. } = self.video;
         let has_audience = *visibility != Visibility::Private || !access.users.is_empty() || !access.groups.is_empty();
-        let home = self.home().filter(|home| home.is_known || self.is_sender());
+        let home = self.home().filter(|home| home.is_known || self.is_sender);
         let own = self.own().filter(|own| (has_audience && own.access != ThreadAccess::Own) || home.is_none());
         let mut lent: Vec<Discussion> =
             self.collections.borrowers.iter().filter_map(|one| self.within(one)).filter(|one| one.is_known).collect();
@@ -104,19 +109,27 @@ impl<'a> Visit<'a> {
     pub(super) async fn find(&self, id: CommentId) -> Result<Option<Found>, StoreError> {
         let comment = self.app.store.get::<CommentRecord>(&CommentRecord::key(id)).await?;
         let Some(comment) = comment.filter(|comment| comment.value.video_id == self.video.id) else { return Ok(None) };
-        let Some(discussion) = self.named(comment.value.collection_id).await?.filter(|one| one.is_enabled) else {
-            return Ok(None);
-        };
+        let named = self.named(comment.value.collection_id).await?.filter(|one| one.is_enabled);
+        let Some(discussion) = named.or_else(|| self.with_feedback()) else { return Ok(None) };
         let thread = self.app.store.thread(self.reader(&discussion), comment.value.reply_to.unwrap_or(id)).await?;
         Ok(thread.map(|thread| Found { discussion, comment, thread }))
     }
 
     pub(super) fn reader(&self, discussion: &Discussion) -> ThreadReader<'a> {
-        ThreadReader { discussion: discussion.id, person: self.person, access: discussion.access, media: self.video }
+        let home = self.collections.home.as_ref().map(|home| home.id);
+        let gets_feedback = self.is_sender && discussion.id.collection_id == home;
+        ThreadReader {
+            discussion: discussion.id,
+            person: self.person,
+            access: discussion.access,
+            media: self.video,
+            gets_feedback,
+            watches: self.watches,
+        }
     }
 
     pub(super) async fn is_closed(&self, discussion: &Discussion) -> Result<bool, StoreError> {
-        Ok(self.app.store.get::<IgnoredAny>(&discussion.id.closing_key()).await?.is_some())
+        Ok(!self.watches || self.app.store.get::<IgnoredAny>(&discussion.id.closing_key()).await?.is_some())
     }
 
     /// Returns true if all new threads of the caller are private. So feedback on a hand-in stays private after its release.
@@ -141,6 +154,11 @@ impl<'a> Visit<'a> {
         self.choices().into_iter().next().or_else(|| self.home())
     }
 
+    /// The discussion in which the sender of a hand-in reads all its feedback.
+    fn with_feedback(&self) -> Option<Discussion> {
+        if self.is_sender { self.home().or_else(|| self.own()) } else { None }
+    }
+
     fn home(&self) -> Option<Discussion> {
         self.within(self.collections.home.as_ref()?)
     }
@@ -148,10 +166,11 @@ impl<'a> Visit<'a> {
     /// The discussion of the home, of a borrower, or of a collection with a shortcut.
     fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
         let (caller, video) = (self.caller, self.video);
-        let is_in_audience = may_discuss(caller, video, self.collections.home.as_ref(), Some(collection));
+        let is_in_audience =
+            self.watches && may_discuss(caller, video, self.collections.home.as_ref(), Some(collection));
         let is_home = video.collection == Some(collection.id);
-        let is_sender = is_home && self.is_sender();
-        let manages = may_collection(caller, Action::Manage, collection);
+        let is_sender = is_home && self.is_sender;
+        let manages = self.watches && may_collection(caller, Action::Manage, collection);
         let is_allowed = video.allow_comments || collection.allow_comments;
         let is_only_for_feedback = !is_allowed && is_home && video.hand_in.is_some() && (manages || is_sender);
         let access = access(manages, is_in_audience && !is_only_for_feedback, is_sender)?;
@@ -166,23 +185,18 @@ impl<'a> Visit<'a> {
     }
 
     fn own(&self) -> Option<Discussion> {
-        let is_in_audience = may_discuss(self.caller, self.video, None, None);
+        let is_in_audience = self.watches && may_discuss(self.caller, self.video, None, None);
+        let manages = may(self.caller, Action::Manage, self.video, self.collections);
+        let has_feedback = self.video.hand_in.is_some() && self.collections.home.is_none();
+        let is_only_for_feedback = !self.video.allow_comments && has_feedback && (manages || self.is_sender);
         Some(Discussion {
             id: DiscussionId { video_id: self.video.id, collection_id: None },
             collection: None,
-            access: access(self.manages_video(), is_in_audience, self.is_sender())?,
-            is_enabled: self.video.allow_comments,
-            is_only_for_feedback: false,
+            access: access(manages, is_in_audience && !is_only_for_feedback, self.is_sender)?,
+            is_enabled: self.video.allow_comments || is_only_for_feedback,
+            is_only_for_feedback,
             is_known: true,
         })
-    }
-
-    fn manages_video(&self) -> bool {
-        may(self.caller, Action::Manage, self.video, self.collections)
-    }
-
-    fn is_sender(&self) -> bool {
-        is_sender(self.caller, self.video)
     }
 }
 

@@ -12,9 +12,12 @@ use serde::Deserialize;
 use triton_accounts::Identity;
 use triton_api::{
     CommentId, Page, VideoId,
-    rest::comment::{
-        Comment, CommentPage, CommentPatch, CommentQuery, DiscussionPatch, NewComment, OpenQuestion, QuestionQuery,
-        route,
+    rest::{
+        comment::{
+            Comment, CommentPage, CommentPatch, CommentQuery, DiscussionPatch, NewComment, OpenQuestion, QuestionQuery,
+            route,
+        },
+        editing::VersionQuery,
     },
 };
 use triton_http::{
@@ -30,7 +33,7 @@ use super::{
 };
 use crate::{
     app::App,
-    library::access::{Authorized, Watch},
+    library::access::{Authorized, ReadComments, Watch},
 };
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
@@ -50,6 +53,8 @@ struct CommentPath {
 ///
 /// Each collection has its own discussion of a video, and so does the video's own audience. The list is empty while comments
 /// are off. To follow a broadcast, ask for the first page every second, with the last `ETag` in `If-None-Match`.
+///
+/// The sender of a hand-in gets its feedback even if they can no longer watch it.
 #[utoipa::path(
     get, path = route::COMMENTS, tag = "videos", operation_id = "listComments",
     params(("id" = VideoId, Path, description = "The id of the video."), CommentQuery),
@@ -63,7 +68,7 @@ struct CommentPath {
 )]
 async fn list(
     State(app): State<App>,
-    Authorized { video, collections, caller, .. }: Authorized<Watch>,
+    Authorized { video, collections, caller, .. }: Authorized<ReadComments>,
     query: Result<Query<CommentQuery>, ApiError>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -85,14 +90,14 @@ async fn list(
 /// scope `manage`.
 #[utoipa::path(
     post, path = route::COMMENTS, tag = "videos", operation_id = "createComment", request_body = NewComment,
-    params(("id" = VideoId, Path, description = "The id of the video.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     responses(
         (status = 201, description = "The new comment.", body = Comment,
          headers(("location" = String, description = "The path of the comment."))),
         (status = 401, description = "Nobody is signed in."),
         (status = 403, description = "Comments are off."),
         (status = 404, description = "The video, the discussion or the thread does not exist."),
-        (status = 409, description = "The discussion is closed or full."),
+        (status = 409, description = "The discussion is closed or full. Or `generation` is unknown, or belongs to another file."),
         (status = 422, description = "The text, the moment or the thread cannot be accepted."),
         (status = 429, description = "You are writing too fast."),
     )
@@ -100,10 +105,11 @@ async fn list(
 async fn create(
     State(app): State<App>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
+    version: Result<Query<VersionQuery>, ApiError>,
     new: Result<Json<NewComment>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let visit = Visit::new(&app, &caller, &video.value, &collections)?;
-    let comment = Box::pin(writing::create(&visit, &new?.0)).await?;
+    let comment = Box::pin(writing::create(&visit, &new?.0, version?.0.generation)).await?;
     let location = route::COMMENT.replace("{id}", &video.value.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location.replace("{comment_id}", &comment.id.to_string()))], Json(comment)))
 }
@@ -147,7 +153,7 @@ async fn edit(
 )]
 async fn delete(
     State(app): State<App>,
-    Authorized { video, collections, caller, .. }: Authorized<Watch>,
+    Authorized { video, collections, caller, .. }: Authorized<ReadComments>,
     Path(CommentPath { comment_id }): Path<CommentPath>,
 ) -> Result<StatusCode, ApiError> {
     let visit = Visit::new(&app, &caller, &video.value, &collections)?;

@@ -45,6 +45,7 @@ struct ListKey {
     access: ThreadAccess,
     /// Set if others with the same access read other threads.
     only_for: Option<UserId>,
+    watches: bool,
     window: Window,
 }
 
@@ -76,6 +77,7 @@ impl SharedThreads {
         let Some(version) = store.comments_version() else { return Ok(read.await?) };
         let versioned = (discussion.id, version);
         let is_personal = match discussion.access {
+            _ if visit.reader(discussion).gets_feedback => true,
             ThreadAccess::All => false,
             ThreadAccess::Own => true,
             ThreadAccess::Audience => {
@@ -84,7 +86,8 @@ impl SharedThreads {
             }
         };
         let only_for = is_personal.then_some(visit.person);
-        let key = ListKey { discussion: versioned, video, access: discussion.access, only_for, window };
+        let watches = visit.reader(discussion).watches;
+        let key = ListKey { discussion: versioned, video, access: discussion.access, only_for, watches, window };
         let list = self.0.lists.try_get_with(key, read).await?;
         // The person for whom the list was read may have begun a private thread meanwhile.
         if store.comments_version() != Some(version) {

@@ -2,7 +2,10 @@
 
 use triton_api::{
     CommentId, UserId,
-    rest::comment::{Comment, CommentMark},
+    rest::{
+        activity::REMOVED_PERSON,
+        comment::{Comment, CommentMark},
+    },
 };
 use triton_metadata::store::{ListedComment, StoreError};
 use triton_records::{CommentRecord, VideoRecord};
@@ -71,10 +74,13 @@ pub(super) async fn whole_thread(
 /// A comment without its replies. `thread` is the first comment of its thread.
 pub(super) fn view(video: &VideoRecord, reader: UserId, comment: &ListedComment, thread: &CommentRecord) -> Comment {
     let record = &comment.record;
+    let author_removed = comment.author_name.is_none() && record.author != UserId::LOCAL;
+    let nameless = if author_removed { REMOVED_PERSON } else { "Administrator" };
     Comment {
         id: comment.id,
         text: record.text.clone(),
-        author: comment.author_name.clone().unwrap_or_else(|| "Administrator".to_owned()),
+        author: comment.author_name.clone().unwrap_or_else(|| nameless.to_owned()),
+        author_removed,
         is_own: record.author == reader,
         by_manager: record.by_manager,
         created_at: record.created_at,
@@ -82,11 +88,20 @@ pub(super) fn view(video: &VideoRecord, reader: UserId, comment: &ListedComment,
         at_ms: record.shown_moment(video),
         reply_to: record.reply_to,
         private: thread.private,
-        hidden: thread.at_ms.is_some() && thread.shown_moment(video).is_none(),
+        hidden: thread.at_ms.is_some()
+            && thread.shown_moment(video).is_none()
+            && !is_on_replaced_hand_in(video, thread),
         pinned: record.pinned,
         answered: record.answered,
         replies: Vec::new(),
     }
+}
+
+/// Returns true for a private thread with the sender about their own file, after another file has replaced it.
+fn is_on_replaced_hand_in(video: &VideoRecord, thread: &CommentRecord) -> bool {
+    let sender = video.hand_in.as_ref().and_then(|hand_in| hand_in.sender);
+    let is_with_sender = thread.sender.is_some() || (thread.private && sender == Some(thread.author));
+    is_with_sender && thread.file.is_none() && CommentRecord::file_of(video).is_some()
 }
 
 /// Whole threads. The last ones are left out if there are too many replies.
@@ -96,7 +111,7 @@ async fn with_replies(
     firsts: Vec<ListedComment>,
 ) -> Result<Vec<Thread>, StoreError> {
     let ids: Vec<CommentId> = firsts.iter().map(|first| first.id).collect();
-    let replies = visit.app.store.replies(discussion.id, &ids, PAGE_REPLIES_MAX + 1).await?;
+    let replies = visit.app.store.replies(discussion.id.video_id, &ids, PAGE_REPLIES_MAX + 1).await?;
     let incomplete = replies.get(PAGE_REPLIES_MAX as usize).and_then(|reply| reply.record.reply_to);
     let count = ids.iter().position(|id| Some(*id) == incomplete).map_or(ids.len(), |count| count.max(1));
     let whole = |first: ListedComment| {

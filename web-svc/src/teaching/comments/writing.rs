@@ -3,7 +3,7 @@
 use serde_json::json;
 use triton_accounts::{Identity, NotedChange};
 use triton_api::{
-    CommentId, ProblemType, UserId,
+    CommentId, Generation, ProblemType, UserId,
     rest::{
         account::Scope,
         comment::{COMMENT_CHARS_MAX, Comment, CommentPatch, DiscussionPatch, MOMENT_MS_MAX, NewComment},
@@ -33,7 +33,11 @@ const DISCUSSION_COMMENTS_MAX: u32 = 20_000;
 /// The number of comments that one person writes in a discussion that they do not manage.
 const OWN_COMMENTS_MAX: u32 = 500;
 
-pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Comment, ApiError> {
+pub(super) async fn create(
+    visit: &Visit<'_>,
+    new: &NewComment,
+    generation: Option<Generation>,
+) -> Result<Comment, ApiError> {
     require_writing(visit.caller)?;
     let (id, text) = (CommentId::generate(), checked_text(&new.text)?);
     let discussion = match new.reply_to {
@@ -46,7 +50,7 @@ pub(super) async fn create(visit: &Visit<'_>, new: &NewComment) -> Result<Commen
     let mut record = CommentRecord::new(discussion.id, visit.person, text);
     (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
     if new.reply_to.is_none() {
-        begin_thread(visit, &discussion, new, &mut record).await?;
+        begin_thread(visit, &discussion, new, generation, &mut record).await?;
     }
     visit.app.comment_rates.spend(visit.person, discussion.is_managed()).await?;
     let comment = ListedComment { id, record, author_name: name_of(visit.caller) };
@@ -69,17 +73,21 @@ async fn begin_thread(
     visit: &Visit<'_>,
     discussion: &Discussion,
     new: &NewComment,
+    generation: Option<Generation>,
     record: &mut CommentRecord,
 ) -> Result<(), ApiError> {
     let video = visit.video;
     if let Some(at_ms) = new.at_ms {
-        let complete = video.published.as_ref().filter(|published| published.growing_since.is_none());
+        let version = video.version(generation)?;
+        let complete = video.published.as_ref().filter(|published| {
+            published.growing_since.is_none() && generation.is_none_or(|named| named == published.generation)
+        });
         if at_ms > complete.map_or(MOMENT_MS_MAX, |published| published.duration_ms) {
             return Err(ApiError::new(ProblemType::Unprocessable, "`at_ms` is after the end of the video."));
         }
-        let recorded_ms = Box::pin(live::recorded_ms(visit.app, video, at_ms)).await;
-        record.set_moment(video, recorded_ms);
-        record.live_at_ms = (recorded_ms != at_ms).then_some(at_ms);
+        let original_ms = Box::pin(live::original_ms(visit.app, video.id, version, at_ms)).await;
+        record.set_moment(video, original_ms);
+        record.live_at_ms = (video.plays_broadcast() && original_ms != at_ms).then_some(at_ms);
     }
     record.private = new.private || visit.is_only_private(discussion);
     let is_at_home = discussion.id.collection_id.is_none_or(|id| Some(id) == video.collection);
@@ -106,6 +114,10 @@ async fn continue_thread(
     let Found { discussion, comment: Stored { value: mut thread, revision }, .. } = find(visit, id).await?;
     let refusals = [
         (thread.reply_to.is_some(), "Replies have one level. Reply to the first comment of the thread."),
+        (
+            thread.discussion() != discussion.id,
+            "The hand-in has moved since this feedback. Write a new comment instead.",
+        ),
         (new.private && !thread.private, "Everybody in the discussion reads this thread. Begin a private one instead."),
         (
             new.collection.is_some_and(|named| Some(named) != thread.collection_id),
@@ -115,7 +127,7 @@ async fn continue_thread(
     if let Some((_, detail)) = refusals.into_iter().find(|(is_refused, _)| *is_refused) {
         return Err(ApiError::new(ProblemType::Unprocessable, detail));
     }
-    let replies = visit.app.store.replies(discussion.id, &[id], REPLIES_MAX).await?;
+    let replies = visit.app.store.replies(discussion.id.video_id, &[id], REPLIES_MAX).await?;
     if replies.len() >= REPLIES_MAX as usize {
         return Err(ApiError::new(
             ProblemType::Conflict,
@@ -221,7 +233,7 @@ pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiEr
     if author != visit.person {
         require_managing(visit, &discussion)?;
     }
-    let replies = app.store.replies(discussion.id, &[id], REPLIES_MAX).await?;
+    let replies = app.store.replies(discussion.id.video_id, &[id], REPLIES_MAX).await?;
     // The notices go too, so that writing and deleting cannot push others out of a teacher's list.
     for key_of in [NoticeRecord::key_of_comment, CommentRecord::key] {
         let keys = replies.iter().map(|reply| reply.id).chain([id]).map(key_of);

@@ -4,7 +4,7 @@
 
 use triton_accounts::{Identity, Person, launches::Launch};
 use triton_api::{
-    CollectionId, ProblemType, UserId, VideoId, clock,
+    CollectionId, Generation, ProblemType, UserId, VideoId, clock,
     rest::{
         lti::{CountedShare, GradeProgress},
         statistics::PlayReport,
@@ -108,12 +108,12 @@ impl<'a> Watching<'a> {
         !self.grades.is_empty()
     }
 
-    pub(crate) fn report(&self, report: &PlayReport) -> Result<(), ApiError> {
+    pub(crate) fn report(&self, report: &PlayReport, generation: Option<Generation>) -> Result<(), ApiError> {
         if !self.counts() {
             let detail = "Watching does not count. A learner has to open a graded link to this video first.";
             return Err(ApiError::new(ProblemType::Conflict, detail));
         }
-        grades::record(self.app, self.person.id, &self.grades, self.video, report)
+        grades::record(self.app, self.person.id, &self.grades, self.video, report, generation)
     }
 
     pub(crate) async fn progress(mut self) -> Result<GradeProgress, ApiError> {

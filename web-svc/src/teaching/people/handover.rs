@@ -1,6 +1,6 @@
 //! Lists the things that depend on a person's account, and gives them to others before the person leaves.
 //!
-//! A handover takes many commits. Each step can be repeated, so the leader finishes the work after a crash.
+//! A handover takes many commits. Each step can be repeated, so the service finishes the work after a crash.
 
 use triton_accounts::{Identity, NotedChange, records::UserRecord};
 use triton_api::{
@@ -98,20 +98,27 @@ impl<'a> Leaver<'a> {
     }
 
     pub(crate) async fn hand_over(&self, handover: Handover) -> Result<(), ApiError> {
+        // A mistake in the request must not leave a stopped task.
+        if let Some(name) = &handover.owner {
+            self.heir(name).await?;
+        } else if !handover.keep_links {
+            return Ok(());
+        }
+        tasks::run(self.app, self.caller, Task::Handover { person: self.id, handover }).await
+    }
+
+    /// Does the work of the task.
+    pub(super) async fn pass_everything(&self, handover: &Handover) -> Result<(), ApiError> {
         let Self { app, caller, id, .. } = *self;
         let heir = match &handover.owner {
             Some(name) => Some(self.heir(name).await?),
-            None if handover.keep_links => None,
-            None => return Ok(()),
+            None => None,
         };
-        let work = async {
-            let moved = Box::pin(self.move_belongings(heir.as_ref(), handover.keep_links)).await;
-            // After a failure, only the loans whose video or collection has moved get another lender.
-            let heirs = moved.is_err().then_some(id).into_iter().chain(heir.as_ref().map(|heir| heir.id));
-            let passed = loans::pass_on(app, caller, id, &heirs.collect::<Vec<_>>()).await;
-            moved.and(passed)
-        };
-        tasks::marked(app, caller, Task::Handover { person: id, handover: handover.clone() }, Box::pin(work)).await
+        let moved = Box::pin(self.move_belongings(heir.as_ref(), handover.keep_links)).await;
+        // After a failure, only the loans whose video or collection has moved get another lender.
+        let heirs = moved.is_err().then_some(id).into_iter().chain(heir.as_ref().map(|heir| heir.id));
+        let passed = loans::pass_on(app, caller, id, &heirs.collect::<Vec<_>>()).await;
+        moved.and(passed)
     }
 
     /// Checks that the person with this name can take everything.
@@ -167,7 +174,7 @@ impl<'a> Leaver<'a> {
         let Some(before) = self.app.store.collection(id).await? else { return Ok((None, None)) };
         let mut value = before.value.clone();
         let keepers = self.keepers([value.access.owner, None]).await?;
-        let keeper = self.pass(value.links.iter_mut().chain(&mut value.hand_in_links), &keepers, heir);
+        let keeper = self.pass(value.links.iter_mut().chain(value.hand_in_links.iter_mut()), &keepers, heir);
         let change = Change::new().put_collection(&self.app.store, &*self.app.journal, &before, &mut value).await?;
         Ok((keeper, keeper.is_some().then_some(change)))
     }

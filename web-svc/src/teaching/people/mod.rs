@@ -4,5 +4,6 @@ mod export;
 pub(crate) mod handover;
 mod removal;
 pub(crate) mod routes;
+pub(crate) mod task_marks;
 pub(crate) mod tasks;
 mod year_end;

@@ -1,10 +1,10 @@
 //! Removes a person, and on request puts their videos into the trash.
 //!
-//! The account is disabled first and deleted last. So the leader can finish an interrupted removal.
+//! The account is disabled first and deleted last. So the service can finish an interrupted removal.
 
 use triton_accounts::{Identity, NotedChange};
 use triton_api::{
-    UserId, VideoId,
+    ProblemType, UserId, VideoId,
     rest::{activity::ActivityKind, people::Removal},
 };
 use triton_http::ApiError;
@@ -23,12 +23,21 @@ use crate::{
 
 pub(crate) async fn remove(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
     caller.require_admin()?;
-    let work = Box::pin(disable_and_delete(app, caller, id, removal));
-    tasks::marked(app, caller, Task::Removal { person: id, removal }, work).await
+    tasks::run(app, caller, Task::Removal { person: id, removal }).await
 }
 
 /// The mark keeps the person's loans until the account is deleted, so that they can spare videos from the trash.
-async fn disable_and_delete(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
+pub(super) async fn disable_and_delete(
+    app: &App,
+    caller: &Identity,
+    id: UserId,
+    removal: Removal,
+) -> Result<(), ApiError> {
+    if removal.trash_videos && tasks::has_stopped_handover(app, id).await? {
+        let detail = "The handover of this person's videos could not finish. Hand them over again, or remove the person \
+                      without putting their videos into the trash.";
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    }
     let user = app.accounts.begin_removal(caller, id).await?;
     if removal.trash_videos {
         let mut has_trashed = false;

@@ -1,77 +1,156 @@
-//! Marks handovers, removals and the end of a year while they run, and finishes them after a crash.
+//! Runs handovers, removals, changes of groups and the end of a year.
+//!
+//! A task outlives its request. Each person has a queue of tasks, and so have the groups and the end of a year. Only the first
+//! task of a queue runs. After a crash or an outage, the next task or a round of any web service finishes it.
+//!
+//! If a person's task is refused midway, its mark leaves the queue and becomes a *stopped* one, which warns the administrators.
+//! A renaming and the end of a year show this in their own records.
 
-use std::{mem::discriminant, time::Duration};
+use std::{collections::BTreeSet, time::Duration};
 
-use futures_util::future::BoxFuture;
-use jiff::SignedDuration;
+use futures_util::{FutureExt as _, future::BoxFuture};
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
+use tracing::Instrument as _;
 use triton_accounts::Identity;
-use triton_api::{ProblemType, clock};
+use triton_api::{ProblemType, UserId, clock};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect},
-    store::{LoanScope, Stored},
+    store::{StoreError, wait_for_change},
 };
 use triton_records::{RecordKey, Task, TaskRecord};
-use uuid::Uuid;
 
-use super::{handover::Leaver, removal, year_end};
+use super::{
+    handover::Leaver,
+    removal,
+    task_marks::{HeldMark, in_order},
+    year_end,
+};
 use crate::app::App;
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(10);
-/// A process also drops a task when its client disconnects, or during an outage. Two runners at once do no harm.
-const TAKEN_OVER_AFTER: SignedDuration = SignedDuration::from_mins(10);
+/// The longest wait for earlier tasks.
+const WAIT_MAX: Duration = Duration::from_secs(10 * 60);
+/// No record changes when a runner dies, so waiting tasks also look at this interval.
+const RUNNER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const OPERATOR: Identity = Identity::Operator { is_signed: true };
 
-/// Runs `work` under the mark of its task.
-pub(super) async fn marked<T>(
-    app: &App,
-    caller: &Identity,
-    task: Task,
-    work: BoxFuture<'_, Result<T, ApiError>>,
-) -> Result<T, ApiError> {
-    // The mark must not revive loans that have lapsed before it.
-    end_lapsed_loans(app, &task).await?;
-    let key = RecordKey::task(task.leaver(), &Uuid::now_v7().simple().to_string());
-    let record =
-        TaskRecord { v: 1, began_at: clock::now(), task, by: caller.user_id(), process: app.process_id.to_string() };
-    let earlier = marks_like(app, &record.task).await?;
-    app.journal.commit(Change::new().put(key.clone(), Expect::Absent, &record)?).await?;
-    let result = work.await;
-    // A task that was refused must not happen later. Otherwise, this request takes the place of earlier ones.
-    let ended = match &result {
-        Ok(_) => [earlier, vec![key]].concat(),
-        Err(error) if is_outage(error) => earlier,
-        Err(_) => vec![key],
-    };
-    end(app, &record.task, ended).await?;
+/// Runs a task after the earlier ones of its queue. It continues if the future is dropped.
+pub(super) fn run(app: &App, caller: &Identity, task: Task) -> BoxFuture<'static, Result<(), ApiError>> {
+    let running = app.tasks.spawn(run_in_order(app.clone(), caller.clone(), task).in_current_span().boxed());
+    async { running.await.map_err(ApiError::internal)? }.boxed()
+}
+
+/// Returns true if the person may still have videos that were meant for an heir.
+pub(super) async fn has_stopped_handover(app: &App, person: UserId) -> Result<bool, StoreError> {
+    let stopped = app.store.get::<TaskRecord>(&RecordKey::stopped_task(person)).await?;
+    Ok(stopped.is_some_and(|stopped| matches!(stopped.value.task, Task::Handover { .. })))
+}
+
+async fn run_in_order(app: App, caller: Identity, task: Task) -> Result<(), ApiError> {
+    let is_repeated = in_order(&app, &task.queue()).await?.iter().any(|(_, mark)| mark.value.task == task);
+    let mark = HeldMark::add(&app, &caller, task).await?;
+    if let Err(error) = finish_earlier(&app, &mark).await {
+        mark.end(Change::new()).await?;
+        return Err(error);
+    }
+    match finish(&app, &caller, mark).await {
+        // The earlier request has removed the person, or freed the name of the group.
+        Err(error) if is_repeated && error.kind() == ProblemType::NotFound => Ok(()),
+        result => result,
+    }
+}
+
+/// Waits until this mark is the first of its queue, and runs the earlier tasks that have no runner.
+async fn finish_earlier(app: &App, own: &HeldMark<'_>) -> Result<(), ApiError> {
+    let queue = own.record.task.queue();
+    let mut changes = app.store.subscribe();
+    while let Some(first) = in_order(app, &queue).await?.into_iter().next() {
+        if first.0 == own.key && !first.1.value.is_resumed {
+            return Ok(());
+        }
+        if app.shutdown.is_cancelled() || clock::now() > own.record.began_at + WAIT_MAX {
+            break;
+        }
+        if let Some(earlier) = HeldMark::take_over(app, first, Duration::ZERO).await? {
+            resume(app, earlier).await?;
+        } else {
+            let change = wait_for_change(&mut changes, |key| key.as_str().starts_with(&queue));
+            timeout(RUNNER_CHECK_INTERVAL, change).await.ok();
+        }
+    }
+    Err(ApiError::new(ProblemType::Unavailable, "An earlier change has not finished yet. Try again in a while."))
+}
+
+/// Does the work, and ends the mark. After an outage, the mark stays for the next attempt.
+async fn finish(app: &App, caller: &Identity, mark: HeldMark<'_>) -> Result<(), ApiError> {
+    let TaskRecord { task, is_resumed, .. } = &mark.record;
+    let result = work(app, caller, task).boxed().await;
+    let mut change = Change::new();
+    match (&result, task.leaver()) {
+        (Err(error), _) if is_outage(error) => return result,
+        (Ok(()), Some(person)) if replaces_stopped(task) => {
+            change = change.delete(RecordKey::stopped_task(person), Expect::Anything);
+        }
+        (Err(error), Some(person)) if has_work_left(app, task).await? && !has_stopped_handover(app, person).await? => {
+            tracing::warn!(?task, ?error, "a task has stopped; an administrator has to repeat it");
+            change = change.put(RecordKey::stopped_task(person), Expect::Anything, &mark.record)?;
+        }
+        (Err(error), _) if *is_resumed => tracing::warn!(?task, ?error, "an interrupted task is no longer possible"),
+        _ => {}
+    }
+    mark.end(change).await?;
     result
 }
 
-/// The keys of the marks with the same kind of task for the same person.
-async fn marks_like(app: &App, task: &Task) -> Result<Vec<RecordKey>, ApiError> {
-    let marks = app.store.list::<TaskRecord>(&RecordKey::tasks_prefix(task.leaver()), u32::MAX).await?;
-    let alike = marks.into_iter().filter(|(_, mark)| discriminant(&mark.value.task) == discriminant(task));
-    Ok(alike.map(|(key, _)| key).collect())
+async fn work(app: &App, caller: &Identity, task: &Task) -> Result<(), ApiError> {
+    match task {
+        Task::Handover { person, handover } if caller.user_id() == Some(*person) && !caller.is_admin() => {
+            Leaver::oneself(app, caller, *person).pass_everything(handover).await
+        }
+        Task::Handover { person, handover } => {
+            Leaver::find(app, caller, *person).await?.pass_everything(handover).await
+        }
+        Task::Removal { person, removal } => removal::disable_and_delete(app, caller, *person, *removal).await,
+        Task::YearEnd => year_end::run_steps(app, caller).await,
+        Task::Group { name, change } => app.accounts.change_group(caller, name, change).await,
+    }
+}
+
+/// Acts with the rights that the caller has now. It fails only during an outage.
+async fn resume(app: &App, mark: HeldMark<'_>) -> Result<(), ApiError> {
+    let TaskRecord { task, by, .. } = &mark.record;
+    if !has_work_left(app, task).await? {
+        return mark.end(Change::new()).await;
+    }
+    tracing::info!(?task, "an interrupted task continues");
+    let caller = match (task, by) {
+        // Administrators who remove themselves have no rights left.
+        (Task::Removal { person, .. }, Some(by)) if by == person => OPERATOR,
+        (_, Some(by)) => app.accounts.identity_of(*by).await?.unwrap_or(Identity::ANYBODY),
+        (_, None) => OPERATOR,
+    };
+    finish(app, &caller, mark).await.or_else(|error| if is_outage(&error) { Err(error) } else { Ok(()) })
+}
+
+/// A removal counts only while the account is disabled. Otherwise it has not begun, or somebody has cancelled it.
+async fn has_work_left(app: &App, task: &Task) -> Result<bool, StoreError> {
+    let Some(person) = task.leaver() else { return Ok(true) };
+    let is_removal = matches!(task, Task::Removal { .. });
+    Ok(app.accounts.user(person).await?.is_some_and(|user| user.disabled || !is_removal))
+}
+
+/// A handover of links alone leaves the videos with the person.
+fn replaces_stopped(task: &Task) -> bool {
+    !matches!(task, Task::Handover { handover, .. } if handover.owner.is_none())
 }
 
 fn is_outage(error: &ApiError) -> bool {
     error.kind() == ProblemType::Unavailable
 }
 
-async fn end(app: &App, task: &Task, marks: Vec<RecordKey>) -> Result<(), ApiError> {
-    for key in marks {
-        app.journal.commit(Change::new().delete(key, Expect::Anything)).await?;
-    }
-    end_lapsed_loans(app, task).await
-}
-
-async fn end_lapsed_loans(app: &App, task: &Task) -> Result<(), ApiError> {
-    let Some(leaver) = task.leaver() else { return Ok(()) };
-    app.accounts.end_unentitled_loans(LoanScope::By(leaver)).await
-}
-
-/// Finishes the tasks that no process runs any more. Only the leader runs this.
+/// Finishes the tasks that have no runner. Every web service runs this, because only it knows which of its own have none.
 pub(crate) struct InterruptedTasks {
     app: App,
     has_started: bool,
@@ -100,45 +179,18 @@ impl InterruptedTasks {
 }
 
 async fn round(app: &App) -> Result<(), ApiError> {
-    for prefix in [RecordKey::LEAVERS_PREFIX, &RecordKey::tasks_prefix(None)] {
-        // The latest request comes first, and ends the earlier ones.
-        for (key, _) in app.store.list::<TaskRecord>(prefix, u32::MAX).await?.into_iter().rev() {
-            let Some(Stored { value: record, .. }) = app.store.get::<TaskRecord>(&key).await? else { continue };
-            if app.membership.is_live(&record.process) && clock::now() < record.began_at + TAKEN_OVER_AFTER {
-                continue;
-            }
-            match Box::pin(repeat(app, &record)).await {
-                Ok(()) => tracing::info!(task = ?record.task, "an interrupted task has ended"),
-                Err(error) if is_outage(&error) => return Err(error),
-                Err(error) => tracing::warn!(task = ?record.task, ?error, "an interrupted task is no longer possible"),
-            }
-            end(app, &record.task, vec![key]).await?;
+    for (key, stopped) in app.store.list::<TaskRecord>(RecordKey::STOPPED_TASKS_PREFIX, u32::MAX).await? {
+        if !has_work_left(app, &stopped.value.task).await? {
+            app.journal.commit(Change::new().delete(key, Expect::At(stopped.revision))).await?;
+        }
+    }
+    let marks = app.store.list::<TaskRecord>(RecordKey::TASKS_PREFIX, u32::MAX).await?;
+    let queues: BTreeSet<String> = marks.iter().map(|(_, mark)| mark.value.task.queue()).collect();
+    for queue in queues {
+        while let Some(first) = in_order(app, &queue).await?.into_iter().next() {
+            let Some(mark) = HeldMark::take_over(app, first, WAIT_MAX).await? else { break };
+            resume(app, mark).await?;
         }
     }
     Ok(())
-}
-
-/// Acts with the rights that the caller has now.
-async fn repeat(app: &App, record: &TaskRecord) -> Result<(), ApiError> {
-    let caller = match record.by {
-        Some(id) => app.accounts.identity_of(id).await?.unwrap_or(Identity::ANYBODY),
-        None => OPERATOR,
-    };
-    match record.task.clone() {
-        Task::Handover { person, handover } if record.by == Some(person) && !caller.is_admin() => {
-            Leaver::oneself(app, &caller, person).hand_over(handover).await
-        }
-        Task::Handover { person, handover } => Leaver::find(app, &caller, person).await?.hand_over(handover).await,
-        // The removal has not begun, or somebody has enabled the account again.
-        Task::Removal { person, .. } if app.accounts.user(person).await?.is_none_or(|user| !user.disabled) => Ok(()),
-        // Administrators who remove themselves have no rights left.
-        Task::Removal { person, removal } if record.by == Some(person) => {
-            removal::remove(app, &OPERATOR, person, removal).await
-        }
-        Task::Removal { person, removal } => removal::remove(app, &caller, person, removal).await,
-        Task::YearEnd => {
-            caller.require_admin()?;
-            year_end::finish(app, caller).await.map(drop)
-        }
-    }
 }

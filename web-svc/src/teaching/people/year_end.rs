@@ -25,12 +25,12 @@ const CONFLICTS_MAX: u32 = 3;
 
 /// Runs the remaining steps, also if the client disconnects.
 pub(crate) async fn finish(app: &App, caller: Identity) -> Result<YearRun, ApiError> {
-    let own = app.clone();
-    let work = async move { tasks::marked(&own, &caller, Task::YearEnd, Box::pin(run(&own, &caller))).await };
-    app.tasks.spawn(work).await.map_err(ApiError::internal)?
+    tasks::run(app, &caller, Task::YearEnd).await?;
+    Ok(last(app).await?.value.view())
 }
 
-async fn run(app: &App, caller: &Identity) -> Result<YearRun, ApiError> {
+pub(super) async fn run_steps(app: &App, caller: &Identity) -> Result<(), ApiError> {
+    caller.require_admin()?;
     let (mut run, mut conflicts) = (last(app).await?, 0);
     while let Some(step) = run.value.next_step() {
         if app.shutdown.is_cancelled() {
@@ -50,7 +50,7 @@ async fn run(app: &App, caller: &Identity) -> Result<YearRun, ApiError> {
         }
         run = now;
     }
-    Ok(run.value.view())
+    Ok(())
 }
 
 async fn last(app: &App) -> Result<Stored<YearRecord>, ApiError> {

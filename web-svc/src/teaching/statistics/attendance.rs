@@ -9,7 +9,7 @@ use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, ProblemType, RecordKind, UnknownFields, UserId, VideoId, clock,
+    CollectionId, Generation, ProblemType, RecordKind, UnknownFields, UserId, VideoId, clock,
     rest::statistics::{
         AttendancePage, AttendanceQuery, AttendedVideo, Attendee, FINISHED_PERCENT, MissingPerson, PlayReport,
     },
@@ -139,11 +139,12 @@ pub(crate) fn record(
     video: &VideoRecord,
     collection: Option<&CollectionRecord>,
     report: &PlayReport,
+    generation: Option<Generation>,
 ) -> Result<(), ApiError> {
     let Some((collection, since)) = collection.and_then(|one| Some((one.id, one.attendance_since?))) else {
         return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
     };
-    let played = Played::checked(video, report)?;
+    let played = Played::checked(video, report, generation)?;
     app.reports.pending.check_room()?;
     let bits = parts_of(&played);
     let finished = is_finished(bits).then(|| (video.id, clock::now().as_second())).into_iter().collect();

@@ -26,13 +26,13 @@ pub(super) struct Curve {
 
 impl Curve {
     pub(super) fn of_report(video: &VideoRecord, played: &Played, is_new_viewer: bool) -> Self {
-        let timeline = video.timeline();
+        let version = video.playing_version();
         // After a restore, a cut video may lack its uncut generation.
-        let last_kept_ms = || timeline.to_original(played.duration_ms).max(played.duration_ms);
+        let last_kept_ms = || version.original_ms(played.duration_ms).max(played.duration_ms);
         let duration_ms = video.uncut().ok().map_or_else(last_kept_ms, |uncut| uncut.duration_ms);
         let times_ms: Vec<u64> = (0..MOMENTS).map(|moment| middle_ms(moment, MOMENTS, duration_ms)).collect();
         let mut plays = vec![0; MOMENTS];
-        for range in played.ranges_ms.iter().flat_map(|range| timeline.original_ranges(range.clone())) {
+        for range in played.ranges_ms.iter().flat_map(|range| version.original_ranges(range.clone())) {
             let [first, end] = [range.start, range.end].map(|ms| times_ms.partition_point(|time_ms| *time_ms < ms));
             plays[first..end].iter_mut().for_each(|count| *count += 1);
         }

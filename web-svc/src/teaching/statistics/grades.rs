@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_accounts::launches::{Grading, Launch};
 use triton_api::{
-    CollectionId, PlatformId, UnknownFields, UserId, VideoId, clock,
+    CollectionId, Generation, PlatformId, UnknownFields, UserId, VideoId, clock,
     rest::statistics::{FINISHED_PERCENT, PlayReport},
 };
 use triton_http::ApiError;
@@ -158,8 +158,9 @@ pub(crate) fn record(
     grades: &[GradeRecord],
     video: &VideoRecord,
     report: &PlayReport,
+    generation: Option<Generation>,
 ) -> Result<(), ApiError> {
-    let parts = attendance::parts_of(&Played::checked(video, report)?);
+    let parts = attendance::parts_of(&Played::checked(video, report, generation)?);
     app.reports.pending.check_room()?;
     for grade in grades {
         let needs_check = report.begins_view && grade.grading.is_readable;

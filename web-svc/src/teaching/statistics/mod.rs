@@ -22,7 +22,7 @@ use std::{ops::Range, sync::Arc};
 
 use jiff::{civil::Date, tz::TimeZone};
 use triton_api::{
-    ProblemType, clock,
+    Generation, ProblemType, clock,
     rest::statistics::{PlayReport, REPORT_RANGES_MAX},
 };
 use triton_http::ApiError;
@@ -46,8 +46,9 @@ impl Reports {
         reporter: Reporter,
         video: &VideoRecord,
         report: &PlayReport,
+        generation: Option<Generation>,
     ) -> Result<(), ApiError> {
-        let played = Played::checked(video, report)?;
+        let played = Played::checked(video, report, generation)?;
         self.pending.check_room()?;
         let is_new_viewer = self.allowances.spend(reporter, video.id, &played).await?;
         self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today()));
@@ -65,7 +66,7 @@ struct Played {
 }
 
 impl Played {
-    fn checked(video: &VideoRecord, report: &PlayReport) -> Result<Self, ApiError> {
+    fn checked(video: &VideoRecord, report: &PlayReport, generation: Option<Generation>) -> Result<Self, ApiError> {
         let does_not_play = || ApiError::new(ProblemType::Conflict, "The video does not play yet.");
         let duration_ms = video.published.as_ref().ok_or_else(does_not_play)?.duration_ms;
         let PlayReport { begins_view, played } = report;
@@ -73,7 +74,9 @@ impl Played {
             let detail = format!("A report needs 1 to {REPORT_RANGES_MAX} ranges, and each must end after its start.");
             return Err(ApiError::new(ProblemType::Unprocessable, detail));
         }
-        let ranges_ms = played.iter().map(|part| part.start_ms.min(duration_ms)..part.end_ms.min(duration_ms));
+        let version = video.watched_version(generation);
+        let ranges_ms = played.iter().flat_map(|part| version.playing_ranges(part.start_ms..part.end_ms));
+        let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms));
         Ok(Self { begins_view: *begins_view, ranges_ms: ranges_ms.collect(), duration_ms })
     }
 

@@ -168,6 +168,8 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "downloadAttendance"
         | "remind"
         | "listHandInLinks"
+        | "showHandInLink"
+        | "remindToHandIn"
         | "listMissingHandIns"
         | "createHandInLink"
         | "editHandInLink"

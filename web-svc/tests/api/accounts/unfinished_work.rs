@@ -3,16 +3,17 @@
 use reqwest::Method;
 use serde_json::json;
 use triton_api::clock;
+use triton_metadata::store::wait_for_change;
 use triton_records::RecordKey;
-use triton_testkit::Work;
+use triton_testkit::{Work, eventually};
 
 use super::many_people::user_id;
 use crate::{
-    NO_ENCODING,
-    api::collections::{School, VIDEOS, loans::lend},
+    NO_ENCODING, SETTLE_DEADLINE,
+    api::collections::{School, VIDEOS, loans::lend, pending_edits::cut},
     support::{
         callers::{Caller, People},
-        test_app::{TestApp, pass_hours},
+        test_app::{TestApp, pass_hours, service_log},
     },
 };
 
@@ -24,10 +25,11 @@ async fn unfinished(admin: &Caller) -> Vec<String> {
     texts.filter(|text| text.ends_with("-unfinished")).collect()
 }
 
-/// Marks a task of the administrator as running in the present process. A restart then interrupts it.
-async fn mark(web: &TestApp, admin: &Caller, key: RecordKey, task: serde_json::Value) {
+/// Marks a task of the administrator as running in the present process, as version 0.4.0 does. A restart then interrupts it.
+async fn mark(web: &TestApp, admin: &Caller, task: serde_json::Value) {
     let process = admin.json("/api/v1/admin/cluster").await["leader"].take();
     let by = user_id(admin, "admin").await;
+    let key = RecordKey::task(&serde_json::from_value(task.clone()).unwrap(), "1");
     web.put_record(key, json!({"v": 1, "began_at": clock::now(), "task": task, "by": by, "process": process})).await;
 }
 
@@ -39,7 +41,7 @@ async fn interrupted_handover(heir: &str) -> (School, String) {
     lend(owner, &video, &school.course, 200).await;
     let person = user_id(admin, "owner").await;
     let task = json!({"kind": "handover", "person": person, "handover": {"owner": heir}});
-    mark(&school.web, admin, RecordKey::task(person.parse().ok(), "1"), task).await;
+    mark(&school.web, admin, task).await;
     admin.send(Method::PATCH, &format!("/api/v1/users/{person}"), json!({"disabled": true}), 200).await;
     school.web.round(Work::Tasks).await;
     let video = format!("{VIDEOS}/{video}");
@@ -53,7 +55,7 @@ async fn interrupted_handover(heir: &str) -> (School, String) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn leader_finishes_an_interrupted_handover() {
+async fn service_finishes_an_interrupted_handover() {
     let (school, video) = interrupted_handover("creator").await;
     assert_eq!(school.people.creator.json(&video).await["loans"][0]["lent_by"], "creator");
     assert_eq!(school.pupil.get(&video).await.0, 200);
@@ -66,7 +68,7 @@ async fn handover_that_cannot_finish_spares_no_loan() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn leader_finishes_an_interrupted_end_of_the_year() {
+async fn service_finishes_an_interrupted_end_of_the_year() {
     let mut web = TestApp::start(NO_ENCODING).await;
     let admin = People::of(&web).await.admin;
     admin.add_person("ben", "viewer", &["7b"]).await;
@@ -75,7 +77,7 @@ async fn leader_finishes_an_interrupted_end_of_the_year() {
         "steps_done": 0, "started_at": clock::now(),
     });
     web.put_record(RecordKey::year_end(), run).await;
-    mark(&web, &admin, RecordKey::task(None, "1"), json!({"kind": "year-end"})).await;
+    mark(&web, &admin, json!({"kind": "year-end"})).await;
     assert_eq!(unfinished(&admin).await, ["advice year-end-unfinished"]);
 
     web.restart().await;
@@ -105,7 +107,7 @@ async fn interrupted_removal_is_finished_only_while_the_account_is_disabled() {
     for (name, disabled) in [("owner", true), ("creator", false)] {
         let person = user_id(&admin, name).await;
         let task = json!({"kind": "removal", "person": person, "removal": {}});
-        mark(&web, &admin, RecordKey::task(person.parse().ok(), "1"), task).await;
+        mark(&web, &admin, task).await;
         let path = format!("/api/v1/users/{person}");
         admin.send(Method::PATCH, &path, json!({"disabled": disabled}), 200).await;
         paths.push(path);
@@ -117,12 +119,80 @@ async fn interrupted_removal_is_finished_only_while_the_account_is_disabled() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn later_handover_takes_the_place_of_an_interrupted_one() {
+async fn later_handover_leaves_no_mark_of_an_interrupted_one() {
     let web = TestApp::start(NO_ENCODING).await;
     let admin = People::of(&web).await.admin;
     let person = user_id(&admin, "owner").await;
     let task = json!({"kind": "handover", "person": person, "handover": {"owner": "creator"}});
-    mark(&web, &admin, RecordKey::task(person.parse().ok(), "1"), task).await;
+    mark(&web, &admin, task).await;
     admin.send(Method::PATCH, &format!("/api/v1/users/{person}/belongings"), json!({"owner": "admin"}), 200).await;
     assert!(unfinished(&admin).await.is_empty());
+}
+
+#[tokio::test]
+async fn removal_finishes_an_earlier_handover_first() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { admin, owner, creator, .. } = People::of(&web).await;
+    let video = web.video().of(&owner).visibility("private").create().await;
+    let person = user_id(&admin, "owner").await;
+    mark(&web, &admin, json!({"kind": "handover", "person": person, "handover": {"owner": "creator"}})).await;
+    assert_eq!(admin.status(Method::DELETE, &format!("/api/v1/users/{person}")).await, 204);
+    assert_eq!(creator.get(&format!("{VIDEOS}/{video}")).await.0, 200);
+}
+
+#[tokio::test]
+async fn handover_outlives_its_request() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { admin, owner, .. } = People::of(&web).await;
+    for _ in 0..20 {
+        owner.add_collection(json!({"title": "Course"})).await;
+    }
+    let path = format!("/api/v1/users/{}/belongings", user_id(&admin, "owner").await);
+    let mut changes = web.running().store().subscribe();
+    tokio::select! {
+        _ = admin.send(Method::PATCH, &path, json!({"owner": "creator"}), 200) => {}
+        () = wait_for_change(&mut changes, |key| key.collection_id().is_some()) => {}
+    }
+    eventually(SETTLE_DEADLINE, async || admin.json(&path).await["collections"] == 0).await;
+    assert!(!service_log().contains("an interrupted task continues"));
+}
+
+#[tokio::test]
+async fn stopped_handover_warns_and_spares_the_videos_until_it_is_repeated() {
+    let (school, _) = interrupted_handover("viewer").await;
+    let admin = &school.people.admin;
+    let person = format!("/api/v1/users/{}", user_id(admin, "owner").await);
+    let warns = async || admin.json("/api/v1/admin/health").await.to_string().contains("handover-stopped");
+    admin.send(Method::POST, &format!("{person}/removal"), json!({"trash_videos": true}), 409).await;
+    assert!(warns().await);
+    admin.send(Method::PATCH, &format!("{person}/belongings"), json!({"owner": "creator"}), 200).await;
+    assert!(!warns().await);
+}
+
+#[tokio::test]
+async fn interrupted_renaming_is_finished_without_letting_the_class_wait() {
+    let mut school = School::at(TestApp::start(NO_ENCODING).await).await;
+    let admin = &school.people.admin;
+    let video = school.lecture("Mitosis").await;
+    cut(&school, &video).await;
+    admin.send(Method::PATCH, "/api/v1/groups?name=7b", json!({"name": "8b"}), 200).await;
+    // The state after a crash before the last step.
+    let key = RecordKey::group(&blake3::hash(b"7b").to_hex());
+    school.web.put_record(key, json!({"v": 1, "name": "7b", "renamed_to": "8b"})).await;
+    assert_eq!(unfinished(admin).await, ["warning group-change-unfinished"]);
+    mark(&school.web, admin, json!({"kind": "group", "name": "7b", "change": {"rename": {"to": "8b"}}})).await;
+
+    school.web.restart().await;
+    school.web.round(Work::Tasks).await;
+    assert!(unfinished(admin).await.is_empty());
+    assert_eq!(school.pupil.get(&format!("{VIDEOS}/{video}")).await.0, 200);
+}
+
+#[tokio::test]
+async fn request_that_repeats_an_interrupted_one_succeeds() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let admin = People::of(&web).await.admin;
+    admin.send(Method::POST, "/api/v1/groups", json!({"name": "7b"}), 201).await;
+    mark(&web, &admin, json!({"kind": "group", "name": "7b", "change": "delete"})).await;
+    assert_eq!(admin.status(Method::DELETE, "/api/v1/groups?name=7b").await, 204);
 }

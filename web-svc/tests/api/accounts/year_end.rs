@@ -97,6 +97,8 @@ impl School {
              BEGIN SELECT RAISE(ABORT, 'crash'); END",
             "CREATE TRIGGER IF NOT EXISTS marked AFTER INSERT ON records WHEN NEW.key LIKE 'cluster/task/%'
              BEGIN UPDATE allowed SET revision = revision + 1; END",
+            "CREATE TRIGGER IF NOT EXISTS resumed AFTER UPDATE ON records WHEN NEW.key LIKE 'cluster/task/%'
+             BEGIN UPDATE allowed SET revision = revision + 1; END",
             "CREATE TRIGGER IF NOT EXISTS unmarked AFTER DELETE ON records WHEN OLD.key LIKE 'cluster/task/%'
              BEGIN UPDATE allowed SET revision = revision + 1; END",
         ] {

@@ -36,7 +36,7 @@ pub(crate) async fn hand_in(school: &School, sender: &Caller) -> String {
     send_clip(school, sender, &link).await
 }
 
-async fn send_clip(school: &School, sender: &Caller, link: &str) -> String {
+pub(super) async fn send_clip(school: &School, sender: &Caller, link: &str) -> String {
     let file = std::fs::read(&school.clip).unwrap();
     let upload = begin(sender, link, file.len()).await.unwrap();
     assert_eq!(append(sender, &upload, link, &file).await, 204);
@@ -247,21 +247,4 @@ async fn later_date_opens_an_expired_link_again_but_no_ended_one() {
 
     assert_eq!(editor.status(Method::DELETE, &link).await, 204);
     editor.send(Method::PATCH, &link, later, 404).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn ended_link_makes_room_before_an_expired_one() {
-    let school = School::start(NO_ENCODING).await;
-    let editor = &school.editor;
-    let links = collection(&school.course, "/hand-in-links");
-    let in_an_hour = triton_api::clock::now() + jiff::SignedDuration::from_hours(1);
-    let expiring = editor.send(Method::POST, &links, json!({"expires_at": in_an_hour}), 201).await;
-    let mut last = Value::Null;
-    for _ in 1..triton_api::rest::hand_in::HAND_IN_LINKS_MAX {
-        last = editor.send(Method::POST, &links, json!({}), 201).await;
-    }
-    pass_hours(2);
-    assert_eq!(editor.status(Method::DELETE, &format!("{links}/{}", id(&last))).await, 204);
-    editor.send(Method::POST, &links, json!({}), 201).await;
-    assert_eq!(editor.json(&format!("{links}?expired=true")).await["items"][0]["id"], expiring["id"]);
 }

@@ -55,7 +55,7 @@ async fn links_end_when_their_maker_loses_the_right() {
     let school = School::start(NO_ENCODING).await;
     let School { people, editor, course, .. } = &school;
     let video = school.lecture("Mitosis").await;
-    let lists = [format!("{VIDEOS}/{video}/links"), collection(course, "/links"), collection(course, "/hand-in-links")];
+    let lists = [format!("{VIDEOS}/{video}/links"), collection(course, "/links")];
     let make = async || {
         for list in &lists {
             editor.send(Method::POST, list, json!({}), 201).await;
@@ -70,23 +70,26 @@ async fn links_end_when_their_maker_loses_the_right() {
     };
     make().await;
     school.edit_person(editor, json!({"groups": ["teachers", "staff"]})).await;
-    assert_eq!(live().await, [1, 1, 1]);
+    assert_eq!(live().await, [1, 1]);
     school.edit_person(editor, json!({"groups": []})).await;
-    assert_eq!(live().await, [0, 0, 0]);
+    assert_eq!(live().await, [0, 0]);
 
     school.edit_course(json!({"editors": {"users": ["editor"]}})).await;
     make().await;
     school.edit(&video, json!({"collection": null})).await;
-    assert_eq!(live().await, [0, 1, 1]);
+    assert_eq!(live().await, [0, 1]);
     school.edit_course(json!({"editors": {}})).await;
-    assert_eq!(live().await, [0, 0, 0]);
+    assert_eq!(live().await, [0, 0]);
 
     people.owner.send(Method::POST, &lists[0], json!({}), 201).await;
     school.edit(&video, json!({"owner": "creator"})).await;
-    assert_eq!(live().await, [0, 0, 0]);
+    assert_eq!(live().await, [0, 0]);
     let activity = people.admin.json("/api/v1/activity").await;
     let events: Vec<&str> =
         activity["items"].as_array().unwrap().iter().filter_map(|item| item["event"].as_str()).collect();
-    assert_eq!(events[..4], ["owner-changed", "collection-editors-changed", "video-moved-out", "hand-in-link-created"]);
-    assert!(events.contains(&"collection-audience-changed") && events.contains(&"collection-link-created"));
+    assert_eq!(
+        events[..4],
+        ["owner-changed", "collection-editors-changed", "video-moved-out", "collection-link-created"]
+    );
+    assert!(events.contains(&"collection-audience-changed"));
 }

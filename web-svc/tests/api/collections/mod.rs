@@ -1,6 +1,7 @@
 //! Collections: every way to reach a video through one, and what their editors can do.
 
 mod arranging;
+mod assignments;
 mod audiences;
 mod deletion_day;
 pub(crate) mod hand_ins;
@@ -9,7 +10,7 @@ mod links;
 pub(crate) mod loans;
 mod many_videos;
 mod notices;
-mod pending_edits;
+pub(crate) mod pending_edits;
 mod podcasts;
 mod unbroken_rights;
 pub(crate) mod ways_to_watch;

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{NO_ENCODING, READY_DEADLINE, api::videos::replacements::replace, support::callers::Caller};
 
-pub(super) async fn cut(school: &School, video: &str) {
+pub(crate) async fn cut(school: &School, video: &str) {
     let keep = json!({"keep": [{"start_ms": 400, "end_ms": 1000}]});
     let request = school.people.owner.request(Method::PUT, &format!("{VIDEOS}/{video}/cuts")).json(&keep);
     request.send().await.unwrap().error_for_status().unwrap();

@@ -2,6 +2,7 @@
 
 mod audiences;
 mod ends;
+mod feedback;
 mod polls;
 mod threads;
 

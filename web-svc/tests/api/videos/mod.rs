@@ -6,6 +6,7 @@ mod chosen_posters;
 pub(crate) mod cross_site_requests;
 mod descriptions;
 mod etag_edits;
+mod former_versions;
 mod other_sites;
 mod recording_times;
 pub(crate) mod replacements;

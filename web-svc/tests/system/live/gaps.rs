@@ -73,6 +73,11 @@ async fn manifests_grow_and_keep_their_start_while_the_sender_is_away() {
     let key = RecordKey::from_stored(format!("comment/{}", comment["id"].as_str().unwrap()));
     let stored = web.running().store().get::<CommentRecord>(&key).await.unwrap().unwrap().value;
     assert!(stored.at_ms.unwrap().abs_diff(5000) < 300, "{stored:?}");
+
+    // The record learns the same gap, for chapters and captions.
+    room.wait(&path, |video| video["download"].is_string()).await;
+    let record = web.running().store().video(stored.video_id).await.unwrap().unwrap().value;
+    assert!(record.playing_version().original_ms(shown_ms as u64).abs_diff(stored.at_ms.unwrap()) <= 2, "{record:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

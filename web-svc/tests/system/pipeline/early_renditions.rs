@@ -5,7 +5,10 @@ use std::path::{Path, PathBuf};
 use futures_util::{StreamExt as _, future::join_all, stream};
 use triton_api::{
     VideoId,
-    rest::editing::{NewCuts, TimeRange},
+    rest::{
+        editing::{NewCuts, TimeRange},
+        video::PosterTime,
+    },
 };
 use triton_media::segment_file;
 use triton_testkit::{PausableProgram, Site, WebService, clips, eventually};
@@ -140,6 +143,32 @@ async fn listed_renditions_answer_as_soon_as_the_ladder_begins() {
     };
     let (playlist, segment, ()) = tokio::join!(held.get(&playlist), held.get(&segment), resume);
     assert_eq!([playlist.status(), segment.status()], [200, 200]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn frame_of_an_early_rendition_becomes_the_poster() {
+    let held = Held::start().await;
+    let video = held.web.client().put_poster_at(held.id, PosterTime { time_ms: 90_000 }).await.unwrap();
+    assert!(video.playback.unwrap().poster_chosen);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn waiting_requests_get_nothing_after_their_viewer_has_lost_access() {
+    let held = Held::start().await;
+    let name = held.web.client().video(held.id).await.unwrap().renditions.remove(0).name;
+    held.ladder.pause_everything();
+    let status = async |rendition: &str, number| {
+        let url = format!("{}/media/{}/1/{rendition}/{}", held.web.origin, held.id, segment_file(number));
+        // With a range, the head waits for the segment.
+        reqwest::Client::new().get(url).header("range", "bytes=0-9").send().await.unwrap().status()
+    };
+    let withdraw = async {
+        eventually(READY_DEADLINE, async || pieces(&held.web).await.len() == 2).await;
+        held.web.client().delete(held.id).await.unwrap();
+        held.ladder.resume();
+    };
+    let (of_ladder, early, ()) = tokio::join!(status(&name, 1), status("early", 40), withdraw);
+    assert_eq!([of_ladder, early], [404, 404]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -23,7 +23,7 @@ use super::{
     schema::Name,
     transcription::Transcription,
 };
-use crate::{CollectionId, VideoId};
+use crate::{CollectionId, Generation, VideoId};
 
 /// Paths of the video API and of the media.
 pub mod route {
@@ -147,6 +147,10 @@ pub struct Rendition {
 /// The playback paths of a video on the web service.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Playback {
+    /// The version that plays. Send it as `generation` with times, so that they stay right if the video is cut meanwhile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<u32>)]
+    pub generation: Option<Generation>,
     /// The MPEG-DASH manifest.
     pub dash: String,
     /// The HLS master playlist.

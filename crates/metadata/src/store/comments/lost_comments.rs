@@ -1,18 +1,21 @@
 //! Finds the records of comments that have to be deleted.
 
-use sqlx::Row as _;
+use sqlx::{AssertSqlSafe, Row as _};
 use triton_api::{CollectionId, UserId};
 use triton_records::{DiscussionId, RecordKey};
 
+use super::OUTLIVES_AUTHOR;
 use crate::store::{During, Store, StoreError};
 
 impl Store {
-    /// The discussions whose video or collection no longer exists.
+    /// The discussions whose video or collection no longer exists. Feedback outlives the collection while its sender can read it.
     pub async fn lost_discussions(&self) -> Result<Vec<DiscussionId>, StoreError> {
         let query = sqlx::query(
             "SELECT video, collection FROM discussions d
              WHERE NOT EXISTS (SELECT 1 FROM records WHERE key = 'video/' || d.video)
-                OR (collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection))",
+                OR (collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection)
+                    AND NOT EXISTS (SELECT 1 FROM comments c CROSS JOIN records u ON u.key = 'user/' || c.sender
+                                    WHERE c.discussion = d.row_id))",
         );
         let rows = query.fetch_all(&self.readers).await.during("looking for lost discussions")?;
         Ok(rows.iter().filter_map(super::thread_queries::discussion_in).collect())
@@ -37,17 +40,29 @@ impl Store {
         Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).chain([id.closing_key()]).collect())
     }
 
-    /// The keys of comments whose author or thread no longer exists, at most `limit`.
+    /// The keys of the comments that the removal of their author deletes.
+    pub(crate) async fn comments_going_with(&self, author: UserId) -> Result<Vec<RecordKey>, StoreError> {
+        let sql = format!("SELECT 'comment/' || id FROM comments c WHERE author = ? AND NOT {OUTLIVES_AUTHOR}");
+        let rows = sqlx::query(AssertSqlSafe(sql)).bind(author.to_string()).fetch_all(&self.readers).await;
+        Ok(rows.during("listing a person's comments")?.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
+    }
+
+    /// The keys of comments that have ended with their author, their collection or their thread, at most `limit`.
     pub async fn lost_comments(&self, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
-        let query = sqlx::query(
-            "SELECT 'comment/' || id FROM comments WHERE author IN
+        let query = sqlx::query(AssertSqlSafe(format!(
+            "SELECT 'comment/' || id FROM comments c WHERE author IN
                  (SELECT author FROM (SELECT DISTINCT author FROM comments) a
                   WHERE author <> ? AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'user/' || a.author))
+                 AND NOT {OUTLIVES_AUTHOR}
+             UNION
+             SELECT 'comment/' || c.id FROM discussions d CROSS JOIN comments c ON c.discussion = d.row_id
+             WHERE d.collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection)
+                 AND c.thread IS NULL AND c.sender IS NULL
              UNION
              SELECT 'comment/' || id FROM comments c
              WHERE thread IS NOT NULL AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'comment/' || c.thread)
              LIMIT ?",
-        );
+        )));
         let rows = query.bind(UserId::LOCAL.to_string()).bind(limit).fetch_all(&self.readers).await;
         Ok(rows.during("looking for lost comments")?.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
     }

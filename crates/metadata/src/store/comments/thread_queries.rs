@@ -4,10 +4,10 @@ use std::{collections::HashSet, ops::Range};
 
 use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, sqlite::SqliteRow};
-use triton_api::{CollectionId, CommentId, UserId};
+use triton_api::{CollectionId, CommentId, UserId, VideoId};
 use triton_records::{CommentRecord, DiscussionId, Media};
 
-use super::{collection_column, position};
+use super::{OUTLIVES_AUTHOR, collection_column, position};
 use crate::store::{During, ListViewer, Store, StoreError, library::json_list};
 
 /// The threads of a discussion that a person may read, from the most to the fewest.
@@ -27,14 +27,18 @@ pub struct ThreadReader<'a> {
     pub person: UserId,
     pub access: ThreadAccess,
     pub media: &'a Media,
+    /// True for the sender of a hand-in. They also get the feedback from its former homes, and that on their replaced file.
+    pub gets_feedback: bool,
+    /// False for a sender who can no longer watch. They get no thread about a moment of a replacing file.
+    pub watches: bool,
 }
 
-/// A comment whose author still has an account.
+/// A comment whose author still has an account, or feedback.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListedComment {
     pub id: CommentId,
     pub record: CommentRecord,
-    /// `None` for the built-in administrator.
+    /// `None` for the built-in administrator, and for a removed person.
     pub author_name: Option<String>,
 }
 
@@ -66,14 +70,14 @@ impl Store {
     /// The replies to these threads, in the order of the threads and then the oldest first, at most `limit`.
     pub async fn replies(
         &self,
-        discussion: DiscussionId,
+        video: VideoId,
         threads: &[CommentId],
         limit: u32,
     ) -> Result<Vec<ListedComment>, StoreError> {
         let mut query = QueryBuilder::new("WITH t AS (SELECT key AS place, value AS id FROM json_each(");
         query.push_bind(json_list(threads)).push(")) ");
         push_select(&mut query, "t CROSS JOIN comments c INDEXED BY comments_in_order");
-        push_discussion(query.push(" AND c.thread = t.id"), discussion);
+        push_video(query.push(" AND c.thread = t.id"), video);
         query.push(" ORDER BY t.place, c.position, c.id LIMIT ").push_bind(limit);
         self.listed_comments(query).await
     }
@@ -101,7 +105,7 @@ impl Store {
         let mut query = QueryBuilder::new(
             "SELECT DISTINCT c.author, c.sender FROM comments c WHERE c.thread IS NULL AND c.is_private",
         );
-        push_discussion(&mut query, id);
+        push_discussion(query.push(" AND "), id);
         let rows = query.build().fetch_all(&self.readers).await.during("looking for private threads")?;
         let people = rows.iter().flat_map(|row| [row.get::<Option<&str>, _>(0), row.get(1)]);
         Ok(people.filter_map(|id| id?.parse().ok()).collect())
@@ -187,20 +191,40 @@ impl Store {
 impl ThreadReader<'_> {
     /// Adds the conditions for the threads that the person may read to a query over `comments c`.
     fn restrict(&self, query: &mut QueryBuilder<Sqlite>) {
-        push_discussion(query.push(" AND c.thread IS NULL"), self.discussion);
+        query.push(" AND c.thread IS NULL");
+        if self.gets_feedback {
+            push_video(query, self.discussion.video_id);
+            query.push(" AND (c.sender = ").push_bind(self.person.to_string());
+            push_discussion(query.push(" OR "), self.discussion);
+            query.push(")");
+        } else {
+            push_discussion(query.push(" AND "), self.discussion);
+        }
         if self.access == ThreadAccess::All {
             return;
         }
         query.push(" AND (").push_bind(self.person.to_string()).push(" IN (c.author, c.sender)");
         query.push(if self.access == ThreadAccess::Audience { " OR NOT c.is_private)" } else { ")" });
-        query.push(" AND (c.at_ms IS NULL OR (c.file IS ").push_bind(self.file());
+        query.push(" AND (c.at_ms IS NULL");
+        let is_replaced = self.file().is_some();
+        if is_replaced && self.gets_feedback {
+            query.push(" OR (c.file IS NULL AND c.is_private)");
+        }
+        if self.watches || !is_replaced {
+            self.push_shown_moment(query.push(" OR "));
+        }
+        query.push(")");
+    }
+
+    fn push_shown_moment(&self, query: &mut QueryBuilder<Sqlite>) {
+        query.push("(c.file IS ").push_bind(self.file());
         let timeline = self.media.timeline();
         if timeline.is_cut() {
             let kept: Value = timeline.0.iter().map(|part| json!([part.start_ms, part.end_ms])).collect();
             query.push(" AND EXISTS (SELECT 1 FROM json_each(").push_bind(kept.to_string());
             query.push(") k WHERE c.at_ms >= k.value ->> 0 AND c.at_ms < k.value ->> 1)");
         }
-        query.push("))");
+        query.push(")");
     }
 
     fn file(&self) -> Option<String> {
@@ -219,13 +243,18 @@ fn push_select(query: &mut QueryBuilder<Sqlite>, tables: &'static str) {
     query.push(format_args!(
         "SELECT c.id, r.value, u.value ->> 'display_name' FROM {tables}
          CROSS JOIN records r ON r.key = 'comment/' || c.id LEFT JOIN records u ON u.key = 'user/' || c.author
-         WHERE (u.key IS NOT NULL OR c.author = '{}')",
+         WHERE (u.key IS NOT NULL OR c.author = '{}' OR {OUTLIVES_AUTHOR})",
         UserId::LOCAL
     ));
 }
 
+fn push_video(query: &mut QueryBuilder<Sqlite>, video: VideoId) {
+    query.push(" AND c.discussion IN (SELECT row_id FROM discussions WHERE video = ");
+    query.push_bind(video.to_string()).push(")");
+}
+
 fn push_discussion(query: &mut QueryBuilder<Sqlite>, id: DiscussionId) {
-    query.push(" AND c.discussion = (SELECT row_id FROM discussions WHERE video = ").push_bind(id.video_id.to_string());
+    query.push("c.discussion = (SELECT row_id FROM discussions WHERE video = ").push_bind(id.video_id.to_string());
     query.push(" AND collection = ").push_bind(collection_column(id)).push(")");
 }
 

@@ -233,32 +233,4 @@ impl Store {
         let rows = query.bind(person.to_string()).fetch_all(&self.readers).await.during("looking for attendance")?;
         Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
     }
-
-    /// The videos that have arrived through a hand-in link, with the account and the name of their senders, the earliest
-    /// first. Unfinished, failed and deleted ones do not count.
-    pub async fn handed_in_through(
-        &self,
-        link: LinkId,
-    ) -> Result<Vec<(VideoId, Option<UserId>, Option<String>)>, StoreError> {
-        let mut query = QueryBuilder::new(
-            "SELECT json_group_array(json_array(v.id, r.value ->> '$.hand_in.sender', r.value ->> '$.hand_in.from'))
-             FROM videos v JOIN records r ON r.key = v.record_key WHERE v.hand_in_link = ",
-        );
-        query.push_bind(link.to_string()).push(" AND +v.state NOT IN ('uploading', 'failed', ");
-        query.push_bind(DELETED).push(")");
-        let mut videos: Vec<(VideoId, Option<UserId>, Option<String>)> =
-            self.json_rows(query, "listing handed-in videos").await?;
-        videos.sort_unstable_by_key(|video| video.0);
-        Ok(videos)
-    }
-
-    /// The size of the files that have arrived or are arriving through a hand-in link, in bytes.
-    pub async fn handed_in_bytes(&self, link: LinkId) -> Result<u64, StoreError> {
-        let query = sqlx::query(
-            "SELECT ifnull(sum(r.value ->> '$.hand_in.len_bytes'), 0) FROM videos v JOIN records r ON r.key = v.record_key
-             WHERE v.hand_in_link = ? AND +v.state <> ?",
-        );
-        let row = query.bind(link.to_string()).bind(DELETED).fetch_one(&self.readers).await;
-        Ok(row.during("adding up the sizes of handed-in videos")?.get::<i64, _>(0).unsigned_abs())
-    }
 }

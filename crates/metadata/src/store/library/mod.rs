@@ -3,6 +3,7 @@
 pub(super) mod audience_rows;
 pub(super) mod collection_queries;
 mod edit_queries;
+pub(super) mod hand_in_queries;
 pub(super) mod list_viewer;
 pub(super) mod loan_queries;
 mod managers;

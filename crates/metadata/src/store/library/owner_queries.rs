@@ -65,8 +65,7 @@ impl Store {
         let query = sqlx::query(
             "SELECT id FROM videos WHERE owner = ?1 AND +hand_in_link IS NULL AND +state != ?2
              UNION ALL
-             SELECT v.id FROM videos v INDEXED BY videos_by_hand_in CROSS JOIN records r ON r.key = v.record_key
-             WHERE v.hand_in_link IS NOT NULL AND v.state != ?2 AND r.value ->> '$.hand_in.sender' = ?1",
+             SELECT id FROM videos WHERE hand_in_sender = ?1 AND +state != ?2",
         );
         let rows = query.bind(user.to_string()).bind(DELETED).fetch_all(&self.readers).await;
         Ok(ids(&rows.during("looking for the videos that a person has made")?))
@@ -93,13 +92,11 @@ impl Store {
         Ok(rows.iter().map(|row| (RecordKey::from_stored(row.get(0)), value(row.get::<&str, _>(1)))).collect())
     }
 
-    /// The keys of a person's own records of a kind: their comments, or the records whose key has their id.
+    /// The keys of a person's own records of a kind: their comments except feedback, or the records whose key has their id.
     pub async fn records_of(&self, kind: RecordKind, user: UserId) -> Result<Vec<RecordKey>, StoreError> {
         let query = match kind {
             RecordKind::Attendance => return self.attendance_of(user).await,
-            RecordKind::Comment => {
-                sqlx::query("SELECT 'comment/' || id FROM comments WHERE author = ?").bind(user.to_string())
-            }
+            RecordKind::Comment => return self.comments_going_with(user).await,
             _ => {
                 let prefix = format!("{}/{user}", kind.name());
                 sqlx::query("SELECT key FROM records WHERE key >= ?1 AND key < ?1 || '0'").bind(prefix)

@@ -47,12 +47,14 @@ fn video_after(events: impl IntoIterator<Item = BroadcastEvent>) -> VideoRecord 
 }
 
 impl World {
+    /// The live generation has a gap after its first part, as long as one part.
     pub(super) fn broadcast(&mut self, len_bytes: u64) {
         let (id, live) = (self.video.id, BroadcastRecord::GENERATION);
         self.plans.insert(live, (id, WHOLE));
         self.store(BlobSet::Slices, word(id, WHOLE));
         self.store(BlobSet::Generation(live), word(id, WHOLE));
-        for event in three_runs().into_iter().chain(ending()) {
+        let gap = BroadcastEvent::Measured(ranges(0b10));
+        for event in three_runs().into_iter().chain(ending()).chain([gap]) {
             assert!(self.commit(Event::Broadcast(event), Vec::new()));
         }
         let joined = BroadcastEvent::Joined { len_bytes, file_name: "a.flv".to_owned() };

@@ -130,6 +130,7 @@ impl World {
         self.plans.retain(|generation, _| owned.contains(&BlobSet::Generation(*generation)));
         self.jobs.extend(self.video.new_jobs(&before));
         self.outcomes.clear();
+        self.pages.iter_mut().for_each(|page| page.may_be_forgotten = true);
         assert_eq!(self.video.slides_hidden, before.slides_hidden);
     }
 

@@ -7,6 +7,7 @@ mod broadcasts;
 mod checks;
 mod disasters;
 mod earlier_release;
+mod open_pages;
 mod steps;
 mod world;
 
@@ -16,7 +17,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 35;
+const KINDS_OF_EVENTS: usize = 37;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -56,6 +57,8 @@ fn kind(event: &Event<'_>) -> usize {
         Event::Broadcast(..) => 32,
         Event::EarlyExpired(..) => 33,
         Event::SoundChosen { .. } => 34,
+        Event::VersionCaptioned(..) => 35,
+        Event::VersionDescribed(..) => 36,
     }
 }
 
@@ -66,6 +69,7 @@ fn run(seeds: Range<u64>) {
         for _ in 0..STEPS {
             world.step();
             world.check();
+            world.open_page();
         }
         world.check_that_work_ends();
         world.check_that_nothing_outlives_the_video();

@@ -43,7 +43,8 @@ impl World {
     pub(super) fn step(&mut self) {
         match self.rng.random_range(0..100) {
             0..22 => self.edit_files(),
-            22..46 => self.edit_details(),
+            22..41 => self.edit_details(),
+            41..46 => self.write_in_open_page(),
             46..70 => {
                 for _ in 0..3 {
                     self.work();
@@ -117,8 +118,10 @@ impl World {
         let part = *parts(shown).collect::<Vec<_>>().choose(&mut self.rng).unwrap();
         let event = match self.rng.random_range(0..24) {
             _ if self.video.needs_review && !self.truth.is_guessed => Event::Reviewed,
+            // A restore cannot move captions out of the time of a live generation.
+            0..4 if self.video.plays_broadcast() => return,
             number @ 0..4 => {
-                let text = self.captions(if number == 0 { 1 << part } else { shown });
+                let text = self.playing_page().captions(if number == 0 { 1 << part } else { shown });
                 let record = record.with_text(&text);
                 blobs.push((BlobSet::Caption(record.file.clone()), text));
                 Event::Captioned(record)
@@ -131,15 +134,7 @@ impl World {
                 Event::PosterChosen(file, name)
             }
             9 => Event::PosterReset,
-            10..13 => {
-                // A chapter has no end, so it also stands for the removed parts beside it.
-                let span = |part| {
-                    let start = parts(shown).filter(|other| *other < part).last().map_or(0, |before| before + 1);
-                    (start..parts(shown).find(|other| *other > part).unwrap_or(4)).map(|one| 1_u8 << one).sum()
-                };
-                let line = |(at, part)| format!("0:0{} {}", 2 * at, word(file, span(part)));
-                Event::Described(parts(shown).enumerate().map(line).collect::<Vec<_>>().join("\n"))
-            }
+            10..13 => Event::Described(self.playing_page().chapters()),
             13 => Event::Described("Monday".to_owned()),
             14 => Event::Described(format!("Hello\n{}", self.video.description)),
             15..18 => Event::TranscriptionRequested(Occasion::Request, None),
@@ -150,15 +145,6 @@ impl World {
             _ => Event::Deleted,
         };
         self.commit(event, blobs);
-    }
-
-    /// Captions for some parts of the video as it plays.
-    fn captions(&mut self, set: u8) -> String {
-        let (file, shown) = (self.truth.playing, self.file().shown);
-        let cue =
-            |(at, part)| format!("00:0{}.200 --> 00:0{}.800\n{}\n\n", 2 * at, 2 * at + 1, word(file, 1_u8 << part));
-        let cues: String = parts(shown).enumerate().filter(|(_, part)| set & (1 << part) != 0).map(cue).collect();
-        format!("WEBVTT\n\n{cues}")
     }
 
     fn move_captions(&self, set: u8) -> (Vec<MovedCaptions>, Vec<(BlobSet, String)>) {
@@ -212,7 +198,7 @@ impl World {
             (VideoState::Ready, _) if self.has_job(JobRules::SPEECH) => {
                 let mut transcription = self.video.transcription.clone().unwrap();
                 transcription.add_piece(1, true, 2);
-                Outcome::Heard(generation, transcription, self.captions(WHOLE))
+                Outcome::Heard(generation, transcription, self.playing_page().captions(WHOLE))
             }
             (VideoState::Ready, _) if self.has_job(JobRules::SLIDES) => Outcome::Read(
                 self.video.slides.clone().unwrap(),
@@ -264,7 +250,8 @@ impl World {
                 self.commit(Event::Transcribed(generation, transcription, Some(vec![record])), vec![blob]);
             }
             Outcome::Encoded(generation, set) => {
-                let (captions, blobs) = if set == WHOLE { Default::default() } else { self.move_captions(set) };
+                let moves = set != WHOLE || self.video.playing_version().has_gaps();
+                let (captions, blobs) = if moves { self.move_captions(set) } else { Default::default() };
                 if let Some(next) = self.truth.replacement {
                     let written = self.written_words();
                     self.truth.files.get_mut(&next).unwrap().inherited.extend(written);

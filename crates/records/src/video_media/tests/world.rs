@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
 use triton_api::{Generation, VideoId, rest::editing::TimeRange};
 
-use super::{disasters::Saved, kind, steps::Outcome};
+use super::{disasters::Saved, kind, open_pages::OpenPage, steps::Outcome};
 use crate::{BlobSet, Event, JobRecord, VideoRecord};
 
 pub(super) const PART_MS: u64 = 2000;
@@ -80,6 +80,8 @@ pub(super) struct World {
     pub(super) jobs: Vec<JobRecord>,
     /// Results that can arrive at any later time, and any number of times.
     pub(super) outcomes: Vec<Outcome>,
+    /// The versions that people have watched, the latest last.
+    pub(super) pages: Vec<OpenPage>,
     pub(super) copy: Option<Saved>,
     pub(super) backups: Vec<Saved>,
     /// The content of each address and of each name in a backup. Caches and backups outlive the installation.
@@ -102,6 +104,7 @@ impl World {
             keeps_sound: BTreeMap::new(),
             jobs: Vec::new(),
             outcomes: Vec::new(),
+            pages: Vec::new(),
             copy: None,
             backups: Vec::new(),
             names: BTreeMap::new(),

@@ -81,6 +81,7 @@ async fn captions(
     let number: u32 = number.filter(|number| *number > 0).ok_or_else(missing)?;
     // Captions are stored first. So those of a segment that exists before they are read can no longer appear.
     let is_listed = number <= app.live.audience(playable.id()).await.segments(app, broadcast).await;
+    let playable = &playable.renewed(app).await?;
     if broadcast.has_captions() {
         let meta = ContentMeta { media_type: WEBVTT_TYPE, cache_control: playable.cache_control(Freshness::Immutable) };
         match serve_cached(app, playable, &broadcast.captions(playable.id(), number), meta, headers).await {

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use triton_accounts::Identity;
+use triton_accounts::{Identity, links::token_hash};
 use triton_api::{
     ProblemType, UnknownFields, UserId, VideoId, clock,
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
@@ -94,6 +94,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
         client: Some(client),
         owner,
         hand_in_link: new.hand_in.as_ref().map(|open| open.link.id),
+        hand_in_token_hash: new.hand_in.as_ref().map(|open| token_hash(&open.link.token)),
         metadata: metadata.returned_pairs,
         pieces: new.pieces,
         touched_at: now,

@@ -225,6 +225,7 @@ mod tests {
             reason: None,
             refusal: None,
             hand_in_link: None,
+            hand_in_token_hash: None,
             len_bytes: 10,
             is_length_deferred: false,
             offset_bytes,

@@ -67,6 +67,10 @@ pub(super) async fn list(
         ..EntryListing::default()
     };
     let mut videos = entries::listed(&app, &caller, &collection, filter).await?;
+    if query.without_assignment {
+        let assigned = app.store.assigned_videos(&collection).await?;
+        videos.retain(|video| !assigned.contains(&video.id));
+    }
     if let Some(after) = query.after {
         videos.drain(..videos.iter().position(|video| video.id == after).map_or(videos.len(), |at| at + 1));
     }

@@ -6,9 +6,12 @@ use jiff::Timestamp;
 use triton_accounts::{Identity, finds};
 use triton_api::{
     CollectionId, LinkId, Page, clock,
-    rest::hand_in::{
-        HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink,
-        route,
+    rest::{
+        hand_in::{
+            HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink,
+            route,
+        },
+        mail::Reminded,
     },
 };
 use triton_http::{
@@ -16,6 +19,7 @@ use triton_http::{
     public_url::page_address,
     request::extract::{Json, Path, Query},
 };
+use triton_metadata::store::HandInTotals;
 use triton_records::LinkRecord;
 
 use super::share_links::LinkPath;
@@ -24,22 +28,30 @@ use crate::{
     ingest::uploads::bytes_left_for_hand_in,
     library::{
         access::{AuthorizedCollection, Manage},
-        links::{Links, hand_ins},
+        links::{assignments, hand_ins},
     },
+    messages::mail::reminders,
 };
 
 async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
-    Ok(HandInLink {
+    let summary = summary(app, headers, link, app.store.hand_in_totals_of(link.id).await?);
+    Ok(HandInLink { instructions: assignments::instructions(app, link.id).await?, ..summary })
+}
+
+fn summary(app: &App, headers: &HeaderMap, link: &LinkRecord, totals: HandInTotals) -> HandInLink {
+    HandInLink {
         id: link.id,
         name: link.name.clone(),
         url: page_address(app.public_url.as_deref(), headers, &hand_ins::page_path(link)),
         expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
         quota_bytes: link.quota_bytes.unwrap_or_default(),
-        used_bytes: app.store.handed_in_bytes(link.id).await?,
+        used_bytes: totals.used_bytes,
         allow_download: Some(!link.downloads_off),
         listed: link.is_listed,
         created_at: link.created_at,
-    })
+        video_count: Some(totals.video_count),
+        instructions: None,
+    }
 }
 
 /// List the hand-in links of a collection.
@@ -58,13 +70,29 @@ pub(super) async fn list(
     Query(query): Query<HandInLinkQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Page<HandInLink>>, ApiError> {
-    let mut items = Vec::new();
-    for link in &collection.hand_in_links {
-        if link.is_live(clock::now()) || (query.expired && link.ended_at.is_none()) {
-            items.push(view(&app, &headers, link).await?);
-        }
-    }
-    Ok(Json(Page { items, next_cursor: None }))
+    let links: Vec<_> = collection.assignments().filter(|link| query.expired || link.is_live(clock::now())).collect();
+    let ids: Vec<LinkId> = links.iter().map(|link| link.id).collect();
+    let totals = app.store.hand_in_totals(&ids).await?;
+    let item = |link: &LinkRecord| summary(&app, &headers, link, totals.get(&link.id).copied().unwrap_or_default());
+    Ok(Json(Page { items: links.into_iter().map(item).collect(), next_cursor: None }))
+}
+
+/// Show a hand-in link with its instructions.
+#[utoipa::path(
+    get, path = route::LINK, tag = "collections", operation_id = "showHandInLink", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
+    responses(
+        (status = 200, description = "The link. It may have expired.", body = HandInLink),
+        (status = 404, description = "The collection or the link does not exist, or somebody has ended the link."),
+    )
+)]
+pub(super) async fn show(
+    State(app): State<App>,
+    AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+    headers: HeaderMap,
+) -> Result<Json<HandInLink>, ApiError> {
+    let link = collection.assignment(link_id).ok_or_else(assignments::no_assignment)?;
+    view(&app, &headers, link).await.map(Json)
 }
 
 /// Create a hand-in link.
@@ -79,7 +107,7 @@ pub(super) async fn list(
          headers(("location" = String, description = "The path of the link."))),
         (status = 404, description = "The collection does not exist."),
         (status = 409, description = "The collection has too many hand-in links, or a service is too old for them."),
-        (status = 422, description = "The name, the end or the quota is not allowed."),
+        (status = 422, description = "The name, the instructions, the end or the quota is not allowed."),
     )
 )]
 pub(super) async fn create(
@@ -88,7 +116,7 @@ pub(super) async fn create(
     headers: HeaderMap,
     Json(new): Json<NewHandInLink>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let link = hand_ins::create(&app, &caller, collection.id, new).await?;
+    let link = assignments::create(&app, &caller, collection.id, new).await?;
     let location = route::LINK.replace("{id}", &collection.id.to_string()).replace("{link_id}", &link.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &headers, &link).await?)))
 }
@@ -102,8 +130,8 @@ pub(super) async fn create(
     responses(
         (status = 200, description = "The changed link.", body = HandInLink),
         (status = 404, description = "The collection or the link does not exist, or somebody has ended the link."),
-        (status = 409, description = "The link would work again, but the collection is archived or has ended."),
-        (status = 422, description = "The name, the end or the quota is not allowed."),
+        (status = 409, description = "The link would work again, but the collection is archived or has ended. Or a service is too old for instructions."),
+        (status = 422, description = "The name, the instructions, the end or the quota is not allowed."),
     )
 )]
 pub(super) async fn edit(
@@ -113,7 +141,7 @@ pub(super) async fn edit(
     headers: HeaderMap,
     Json(patch): Json<HandInLinkPatch>,
 ) -> Result<Json<HandInLink>, ApiError> {
-    let link = hand_ins::edit(&app, &caller, collection.id, link_id, patch).await?;
+    let link = assignments::edit(&app, &caller, collection.id, link_id, patch).await?;
     view(&app, &headers, &link).await.map(Json)
 }
 
@@ -132,7 +160,7 @@ pub(super) async fn delete(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
-    Links::HandIn(collection.id).set_ended(&app, &caller, link_id, true).await?;
+    assignments::end(&app, &caller, collection.id, link_id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -157,6 +185,26 @@ pub(super) async fn missing(
     hand_ins::missing(&app, &caller, &collection, link_id, group).await.map(Json)
 }
 
+/// Remind the people who have not handed in.
+///
+/// They get a notice, and a mail unless they have unsubscribed. Each link can send one reminder a day.
+#[utoipa::path(
+    post, path = route::REMINDERS, tag = "collections", operation_id = "remindToHandIn", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
+    responses(
+        (status = 200, description = "The people are reminded.", body = Reminded),
+        (status = 404, description = "The collection or the link does not exist, or somebody has ended the link."),
+        (status = 409, description = "The link is closed or not listed, or a service is too old for such reminders."),
+        (status = 429, description = "The last reminder is less than a day old."),
+    )
+)]
+pub(super) async fn remind(
+    State(app): State<App>,
+    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    Path(LinkPath { link_id }): Path<LinkPath>,
+) -> Result<Json<Reminded>, ApiError> {
+    Box::pin(reminders::remind_to_hand_in(&app, &caller, &collection, link_id)).await.map(Json)
+}
+
 /// Open a hand-in link.
 ///
 /// To hand in a file, send a resumable upload whose requests have the token in the header `Hand-In-Token`.
@@ -174,7 +222,7 @@ pub(super) async fn open(
     Path(token): Path<String>,
 ) -> Result<Json<OpenHandInLink>, ApiError> {
     let open = hand_ins::open(&app, &token).await?;
-    let own_hand_ins = hand_ins::sent_by(&app, &caller, std::slice::from_ref(&open.link)).await?;
+    let own_hand_ins = hand_ins::sent_by(&app, &caller, &open.collection, Some(open.link.id)).await?;
     let owner = match open.collection.access.owner {
         Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
         None => None,
@@ -191,5 +239,6 @@ pub(super) async fn open(
         bytes_left,
         allow_download,
         own_hand_ins,
+        instructions: assignments::instructions(&app, open.link.id).await?,
     }))
 }

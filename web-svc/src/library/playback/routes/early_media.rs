@@ -37,11 +37,7 @@ pub(super) async fn file(
     (generation, track, file): (Generation, EarlyTrack, &str),
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    // Another web service may have published the video a moment ago.
-    let may_be_new = playable.publication() == Publication::Unpublished && !playable.hides_other_generations();
-    if playable.publication() != Publication::Playing(generation) && !may_be_new {
-        return Err(ApiError::not_found("The video has changed. Load it again."));
-    }
+    check_playing(playable, generation)?;
     if file == PLAYLIST_FILE {
         return playlist(app, playable, generation, track, headers).await;
     }
@@ -57,6 +53,15 @@ pub(super) async fn file(
     timeout(HEAD_WAIT_MAX, &mut answer).await.unwrap_or_else(|_| Ok(head_first(track, answer)))
 }
 
+fn check_playing(playable: &Playable, generation: Generation) -> Result<(), ApiError> {
+    // Another web service may have published the video a moment ago.
+    let may_be_new = playable.publication() == Publication::Unpublished && !playable.hides_other_generations();
+    if playable.publication() != Publication::Playing(generation) && !may_be_new {
+        return Err(ApiError::not_found("The video has changed. Load it again."));
+    }
+    Ok(())
+}
+
 async fn segment(
     app: App,
     playable: Playable,
@@ -67,6 +72,8 @@ async fn segment(
     let began = Instant::now();
     let rendition = rendition_with(&app, wanted).await?;
     let waited = began.elapsed();
+    let playable = playable.renewed(&app).await?;
+    check_playing(&playable, wanted.generation)?;
 
     let key =
         VideoRecord::media_file(wanted.id, wanted.generation, rendition.as_str(), &file).ok_or_else(not_a_file)?;

@@ -118,6 +118,7 @@ pub(super) async fn poster(
     };
     if let Some(broadcast) = playable.playing_broadcast().filter(|_| playable.chosen_poster().is_none()) {
         let picture = app.live.audience(playable.id()).await.poster(&app, broadcast).await.ok_or_else(not_playable)?;
+        playable.renewed(&app).await?;
         return answer(small.then(|| small_poster(&picture)).flatten().unwrap_or(picture));
     }
     let key = match (playable.chosen_poster(), playable.publication()) {
@@ -209,7 +210,7 @@ pub(super) async fn file(
     let answer = final_file(&app, &playable, &path, &uri, &headers).await;
     let is_missing = answer.as_ref().is_err_and(|error| error.kind() == ProblemType::NotFound);
     if is_missing && Box::pin(wait_for_beginning(&app, playable.id(), &path.rendition)).await? {
-        return final_file(&app, &playable, &path, &uri, &headers).await;
+        return final_file(&app, &playable.renewed(&app).await?, &path, &uri, &headers).await;
     }
     answer
 }

@@ -3,7 +3,7 @@
 use jiff::{Timestamp, tz::TimeZone};
 use triton_accounts::{AuditDetail, Identity, NotedChange};
 use triton_api::{
-    ProblemType, Refusal, UserId,
+    Generation, ProblemType, Refusal, UserId,
     rest::{feature::Feature, video::VideoPatch},
 };
 use triton_http::ApiError;
@@ -20,6 +20,8 @@ use crate::{
 /// A patch whose names have been looked up.
 pub(super) struct CheckedPatch {
     patch: VideoPatch,
+    /// The version whose times the chapters have.
+    pub(super) generation: Option<Generation>,
     shared_with: Option<People>,
     home: Option<CollectionRecord>,
     owner: Option<UserId>,
@@ -64,7 +66,7 @@ impl CheckedPatch {
             Some(name) => Some(new_owner(app, caller, name, videos).await?),
             None => None,
         };
-        Ok(Self { patch, shared_with, home, owner })
+        Ok(Self { patch, generation: None, shared_with, home, owner })
     }
 
     pub(super) fn new_home(&self) -> Option<&CollectionRecord> {
@@ -101,7 +103,11 @@ impl CheckedPatch {
         let patch = self.patch.clone();
         video.title = patch.title.unwrap_or_else(|| video.title.clone());
         let reviewed = (patch.released == Some(true)).then_some(Event::Reviewed);
-        patch.description.map(Event::Described).into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
+        let described = patch.description.map(|description| match self.generation {
+            Some(generation) => Event::VersionDescribed(generation, description),
+            None => Event::Described(description),
+        });
+        described.into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
         if let Some(is_hidden) = patch.slides_hidden {
             video.apply(Event::SlidesHidden(is_hidden))?;
         }

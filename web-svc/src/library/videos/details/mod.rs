@@ -6,7 +6,7 @@ use std::collections::HashSet;
 
 use triton_accounts::{Action, Identity, NotedChange, reaches_further};
 use triton_api::{
-    ProblemType, VideoId,
+    Generation, ProblemType, VideoId,
     rest::{library::SELECTION_MAX, video::VideoPatch},
 };
 use triton_http::ApiError;
@@ -71,6 +71,12 @@ impl<'a> Edit<'a> {
             planned.push(patch.apply(app, caller, video).await?.0);
         }
         Ok(Self { app, caller, patch, planned })
+    }
+
+    /// Names the version whose times the chapters of the description have. The commit converts or refuses them.
+    pub(crate) fn for_version(mut self, generation: Option<Generation>) -> Self {
+        self.patch.generation = generation;
+        self
     }
 
     /// If the edit names a home: the videos whose own audience reaches further than the home's.

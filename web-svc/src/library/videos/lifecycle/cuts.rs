@@ -1,7 +1,7 @@
 //! Sets and undoes the cuts of a video.
 
 use triton_api::{
-    Refusal, VideoId,
+    Generation, Refusal, VideoId,
     rest::{editing::TimeRange, feature::Feature},
 };
 use triton_http::ApiError;
@@ -27,9 +27,12 @@ pub(crate) async fn set(
     app: &App,
     permit: &Permit<Manage>,
     keep: &[TimeRange],
+    generation: Option<Generation>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     app.membership.require(Feature::EditedVideos)?;
     edit(app, permit.id(), async |Stored { value: before, .. }| {
+        // The parts have the time of the original, so only the file has to be the same.
+        before.version(generation)?;
         let mut video = before.clone();
         video.apply(Event::Cut(keep.to_vec()))?;
         let uncut = before.uncut()?;

@@ -8,7 +8,10 @@ use jiff::Timestamp;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
     Page, VideoId,
-    rest::viewing::{HistoryQuery, NewPosition, WatchedVideo, route},
+    rest::{
+        editing::VersionQuery,
+        viewing::{HistoryQuery, NewPosition, WatchedVideo, route},
+    },
 };
 use triton_http::{
     ApiError,
@@ -27,7 +30,7 @@ use crate::{
 
 /// Save the position at which you stopped watching.
 #[utoipa::path(
-    put, path = route::POSITION, tag = "videos", operation_id = "putPosition", params(("id" = VideoId, Path, description = "The id of the video.")),
+    put, path = route::POSITION, tag = "videos", operation_id = "putPosition", params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     request_body = NewPosition,
     responses(
         (status = 204, description = "The position is saved."),
@@ -39,9 +42,10 @@ pub(crate) async fn put(
     State(app): State<App>,
     Authorized { video, .. }: Authorized<Watch>,
     Viewer(person): Viewer,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     Json(NewPosition { position_ms }): Json<NewPosition>,
 ) -> Result<impl IntoResponse, ApiError> {
-    watch_positions::save(&app, person, &video.value, position_ms).await?;
+    watch_positions::save(&app, person, &video.value, position_ms, generation).await?;
     // The audit log is about changes that concern others.
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

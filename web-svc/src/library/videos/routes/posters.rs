@@ -9,13 +9,17 @@ use tokio::time::timeout;
 use triton_api::{
     ProblemType, VideoId,
     rest::{
+        editing::VersionQuery,
         schema::Binary,
         video::{POSTER_BYTES_MAX, PosterTime, Video, route},
     },
 };
 use triton_http::{
     ApiError,
-    request::{extract::Json, unread_body},
+    request::{
+        extract::{Json, Query},
+        unread_body,
+    },
 };
 use triton_records::Event;
 
@@ -43,14 +47,14 @@ static REQUESTS: FairPermits = FairPermits::new(16);
 /// It stays when the video is processed again.
 #[utoipa::path(
     put, path = route::CHOSEN_POSTER, tag = "videos", operation_id = "putPoster",
-    params(("id" = VideoId, Path, description = "The id of the video.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     request_body(content((PosterTime = "application/json"), (Binary = "image/jpeg"), (Binary = "image/png"), (Binary = "image/webp"))),
     responses(
         (status = 200, description = "The video with its new preview image.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
         (status = 400, description = "The picture did not arrive completely, or the JSON is malformed."),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video, or this part of it, cannot be played yet."),
+        (status = 409, description = "The video, or this part of it, cannot be played yet, or the frame has been cut out. Or `generation` is unknown, or belongs to another file."),
         (status = 413, description = "The picture is too large."),
         (status = 415, description = "The body is neither JSON nor a JPEG, PNG or WebP picture."),
         (status = 422, description = "The file is not a picture, or the video ends before this time."),
@@ -59,6 +63,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
 pub(super) async fn put(
     State(app): State<App>,
     Authorized { permit, caller, video, .. }: Authorized<Manage>,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     request: Request,
 ) -> Result<Tagged, ApiError> {
     if let Err(refusal) = posters::check_playable(&video.value) {
@@ -71,7 +76,7 @@ pub(super) async fn put(
         return Err(ApiError::new(ProblemType::Unavailable, detail));
     };
     let choice = read_choice(request).await?;
-    let video = posters::choose(&app, &permit, choice).await?;
+    let video = posters::choose(&app, &permit, choice, generation).await?;
     tagged(&app, &caller, &video).await
 }
 

@@ -8,7 +8,10 @@ use http::{StatusCode, header};
 use triton_accounts::Identity;
 use triton_api::{
     VideoId,
-    rest::video::{DeleteQuery, ShowQuery, UploadQuery, Video, VideoForm, VideoPatch, route},
+    rest::{
+        editing::VersionQuery,
+        video::{DeleteQuery, ShowQuery, UploadQuery, Video, VideoForm, VideoPatch, route},
+    },
 };
 use triton_http::{
     ApiError, ClientAddress,
@@ -164,7 +167,7 @@ pub(super) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRec
 #[utoipa::path(
     patch, path = route::VIDEO, tag = "videos", operation_id = "editVideo",
     params(
-        ("id" = VideoId, Path, description = "The id of the video."),
+        ("id" = VideoId, Path, description = "The id of the video."), VersionQuery,
         ("if-match" = Option<String>, Header, description = "The ETag of the version that you want to change. A list of ETags and `*` are allowed, too."),
     ),
     request_body = VideoPatch,
@@ -172,7 +175,7 @@ pub(super) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRec
         (status = 200, description = "The changed video.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "A form is still uploading the video, too many clients are changing it, or a service is too old for this change."),
+        (status = 409, description = "A form is still uploading the video, too many clients are changing it, or a service is too old for this change. Or `generation` is unknown, or belongs to another file."),
         (status = 412, description = "The video has a newer version. Get it again before you repeat the change."),
         (status = 507, description = "The video does not fit into the quota of its new owner."),
     )
@@ -181,9 +184,10 @@ pub(super) async fn edit(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     precondition: Precondition,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     Json(patch): Json<VideoPatch>,
 ) -> Result<Tagged, ApiError> {
-    let edit = Edit::check(&app, &caller, &[permit.id()], patch).await?;
+    let edit = Edit::check(&app, &caller, &[permit.id()], patch).await?.for_version(generation);
     edit.commit(|revision| precondition.check(revision)).await?;
     tagged(&app, &caller, &videos::find(&app, permit.id()).await?).await
 }

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 
 use jiff::Timestamp;
 use triton_accounts::Identity;
-use triton_api::{ProblemType, UserId, VideoId, clock};
+use triton_api::{Generation, ProblemType, UserId, VideoId, clock};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, decide},
@@ -58,12 +58,19 @@ fn place(position: &PositionRecord, id: VideoId) -> Place {
 }
 
 /// Saves the position at which a person stopped, and forgets those above the limit.
-pub(crate) async fn save(app: &App, person: UserId, video: &VideoRecord, position_ms: u64) -> Result<(), ApiError> {
-    let published = video.published.as_ref().ok_or_else(|| {
+pub(crate) async fn save(
+    app: &App,
+    person: UserId,
+    video: &VideoRecord,
+    position_ms: u64,
+    generation: Option<Generation>,
+) -> Result<(), ApiError> {
+    let version = video.watched_version(generation);
+    let duration_ms = version.duration_ms().ok_or_else(|| {
         ApiError::new(ProblemType::Conflict, "The video does not play yet, so there is no position to save.")
     })?;
     // Players can report a time shortly after the end.
-    let position_ms = video.timeline().to_original(position_ms.min(published.duration_ms));
+    let position_ms = version.original_ms(position_ms.min(duration_ms));
     let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
     app.position_writer.save(&app.tasks, NewPosition { person, video: video.id, position }).await
 }

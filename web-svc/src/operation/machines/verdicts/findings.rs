@@ -231,6 +231,16 @@ fn marked_work(kind: WorkKind, began_at: Option<Timestamp>, now: Timestamp) -> F
             "A handover or the removal of a person has not finished",
             "The service continues it by itself. If this lasts, the log has the cause.",
         ),
+        WorkKind::StoppedHandover => (
+            "handover-stopped",
+            "A handover or the removal of a person cannot continue",
+            "The log has the person's id and the cause. Repeat it under People, if necessary with another new owner.",
+        ),
+        WorkKind::GroupChange => (
+            "group-change-unfinished",
+            "The renaming or deletion of a group has not finished",
+            "If this lasts, repeat it under People, Groups.",
+        ),
         WorkKind::YearEnd => (
             "year-end-unfinished",
             "The end of the year has not finished",
@@ -247,7 +257,7 @@ fn marked_work(kind: WorkKind, began_at: Option<Timestamp>, now: Timestamp) -> F
             "If it has stopped, run `tritonctl backup restore` again with the same backup. Cleaning up waits for it.",
         ),
     };
-    finding(if is_recent { Advice } else { Warning }, code, text, advice)
+    finding(if is_recent && kind != WorkKind::StoppedHandover { Advice } else { Warning }, code, text, advice)
 }
 
 fn unfinished_work(facts: &Facts) -> Vec<Finding> {

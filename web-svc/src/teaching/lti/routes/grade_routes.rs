@@ -6,11 +6,15 @@ use triton_accounts::{Identity, Unaudited};
 use triton_api::{
     ProblemType, VideoId,
     rest::{
+        editing::VersionQuery,
         lti::{GradeProgress, route},
         statistics::PlayReport,
     },
 };
-use triton_http::{ApiError, request::extract::Json};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
 
 use crate::{
     app::App,
@@ -42,7 +46,7 @@ pub(super) async fn show_grade(
 /// Send this only after you have told the person.
 #[utoipa::path(
     post, path = route::GRADE, tag = "lti", operation_id = "reportGrade", request_body = PlayReport,
-    params(("id" = VideoId, Path, description = "The id of the video.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     responses(
         (status = 200, description = "The new share. The platform gets it within a few minutes.", body = GradeProgress),
         (status = 403, description = "Only people with an account get grades."),
@@ -54,10 +58,11 @@ pub(super) async fn show_grade(
 pub(super) async fn report_grade(
     State(app): State<App>,
     Authorized { video, caller, .. }: Authorized<Watch>,
+    version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let watching = Watching::of(&app, &caller, &video.value).await?;
-    watching.report(&report?.0)?;
+    watching.report(&report?.0, version?.0.generation)?;
     Ok((Extension(Unaudited), Json(watching.progress().await?)))
 }
 
@@ -65,7 +70,7 @@ pub(super) async fn report_grade(
 ///
 /// It concerns the video of the launch. Send this only after you have told the person. The reports of instructors are ignored.
 #[utoipa::path(
-    post, path = route::PROGRESS, tag = "lti", operation_id = "reportProgress", request_body = PlayReport,
+    post, path = route::PROGRESS, tag = "lti", operation_id = "reportProgress", params(VersionQuery), request_body = PlayReport,
     responses(
         (status = 204, description = "The report is recorded. The platform gets the share within a few minutes."),
         (status = 403, description = "The request has no token of a launch."),
@@ -75,6 +80,7 @@ pub(super) async fn report_grade(
 pub(super) async fn report_progress(
     State(app): State<App>,
     caller: Identity,
+    version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let launch = app.accounts.launch_of(&caller).await?;
@@ -84,7 +90,7 @@ pub(super) async fn report_progress(
     let video = Authorized::<Watch>::of(&app, &caller, id).await?.video.value;
     let watching = Watching::of(&app, &caller, &video).await?;
     if watching.counts() {
-        watching.report(&report?.0)?;
+        watching.report(&report?.0, version?.0.generation)?;
     }
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

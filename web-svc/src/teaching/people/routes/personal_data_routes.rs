@@ -11,6 +11,7 @@ use triton_accounts::{Identity, NotedChange, Unaudited};
 use triton_api::{
     ProblemType, UserId,
     rest::{
+        account,
         activity::ActivityKind,
         people::{Removal, route},
         schema::Binary,
@@ -25,7 +26,7 @@ use crate::{
     app::App,
     base::http::fair_permits::FairPermits,
     library::{
-        access::Downloader,
+        access::{Administrator, Downloader},
         playback::routes::{
             zip_routes::answer,
             zip_stream::{plain_name, zip_with_documents},
@@ -91,7 +92,7 @@ pub(super) async fn export(
 /// Remove a person, with more of their data.
 ///
 /// This deletes the person like `DELETE /api/v1/users/{id}`, after the steps that you choose. If the request is
-/// interrupted, the account is disabled, and the service finishes the removal by itself.
+/// interrupted, the account is disabled, and the service finishes the removal by itself. An unfinished handover comes first.
 #[utoipa::path(
     post, path = route::REMOVAL, tag = "accounts", operation_id = "removeUser",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Removal,
@@ -99,7 +100,7 @@ pub(super) async fn export(
         (status = 204, description = "The person is deleted."),
         (status = 403, description = "Only administrators can do this."),
         (status = 404, description = "The person does not exist."),
-        (status = 409, description = "This is the only administrator. Nothing has changed."),
+        (status = 409, description = "This is the only administrator, or `trash_videos` is set although a handover has stopped. Nothing has changed."),
     )
 )]
 pub(super) async fn remove(
@@ -110,5 +111,27 @@ pub(super) async fn remove(
 ) -> Result<impl IntoResponse, ApiError> {
     caller.require_admin()?;
     Box::pin(removal::remove(&app, &caller, id, steps?.0)).await?;
+    Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
+}
+
+/// Delete a person.
+///
+/// Their sessions, API tokens and share links end, and their watch history is deleted. Their videos stay and belong to the
+/// administrators.
+#[utoipa::path(
+    delete, path = account::route::USER, tag = "accounts", operation_id = "deleteUser",
+    params(("id" = UserId, Path, description = "The id of the person.")),
+    responses(
+        (status = 204, description = "The person is deleted."),
+        (status = 404, description = "The person does not exist."),
+        (status = 409, description = "This is the only administrator."),
+    )
+)]
+pub(super) async fn delete(
+    State(app): State<App>,
+    Administrator(caller): Administrator,
+    Path(id): Path<UserId>,
+) -> Result<impl IntoResponse, ApiError> {
+    removal::remove(&app, &caller, id, Removal::default()).await?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

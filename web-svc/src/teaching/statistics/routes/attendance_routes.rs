@@ -10,6 +10,7 @@ use triton_accounts::Unaudited;
 use triton_api::{
     CollectionId, VideoId,
     rest::{
+        editing::VersionQuery,
         mail::{self, Reminded},
         statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
         video::ShowQuery,
@@ -36,7 +37,7 @@ use crate::{
 /// Take the path from the video's `attendance`, and send this only after you have told the person. Without `collection`, the
 /// report is for the video's home. It does not count for the statistics, and `begins_view` is ignored.
 #[utoipa::path(
-    post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video."), ShowQuery),
+    post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery, ShowQuery),
     request_body = PlayReport,
     responses(
         (status = 204, description = "The report is recorded. The list shows it after the next batch."),
@@ -50,12 +51,13 @@ pub(super) async fn attend(
     State(app): State<App>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
+    version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let refusal = || caller.refusal("Only people with an account can attend. An API token needs the scope `read`.");
     let person = caller.user_id().and(caller.viewer_id()).ok_or_else(refusal)?;
     let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection);
-    attendance::record(&app, person, &video.value, collection, &report?.0)?;
+    attendance::record(&app, person, &video.value, collection, &report?.0, version?.0.generation)?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 

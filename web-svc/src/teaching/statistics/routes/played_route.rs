@@ -5,11 +5,17 @@ use http::StatusCode;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
     VideoId,
-    rest::statistics::{PlayReport, route},
+    rest::{
+        editing::VersionQuery,
+        statistics::{PlayReport, route},
+    },
 };
 use triton_http::{
     ApiError,
-    request::{client_address::ClientAddress, extract::Json},
+    request::{
+        client_address::ClientAddress,
+        extract::{Json, Query},
+    },
 };
 
 use crate::{
@@ -26,7 +32,7 @@ use crate::{
 /// Take the path from the video's `playback.played`: like the other media, a restricted video needs its grant. Only counters
 /// are stored. A session or an API token only decides which limit applies.
 #[utoipa::path(
-    post, path = route::PLAYED, tag = "media", operation_id = "reportPlayed", params(("id" = VideoId, Path, description = "The id of the video.")),
+    post, path = route::PLAYED, tag = "media", operation_id = "reportPlayed", params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     request_body = PlayReport,
     responses(
         (status = 204, description = "The report is counted. The statistics show it after the next batch."),
@@ -41,6 +47,7 @@ pub(super) async fn report(
     playable: Playable,
     caller: Identity,
     address: ClientAddress,
+    version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let video = videos::find(&app, playable.id()).await?.value;
@@ -53,7 +60,7 @@ pub(super) async fn report(
         app.live.audience(video.id).await.viewers().add_report(report.begins_view);
     }
     let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
-    app.reports.count(reporter, &video, &report).await?;
+    app.reports.count(reporter, &video, &report, version?.0.generation).await?;
     // The audit log must not tell who has watched what.
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

@@ -4,7 +4,10 @@ use axum::extract::{Request, State};
 use http::StatusCode;
 use triton_api::{
     Language, ProblemType, VideoId,
-    rest::caption::{Caption, CaptionQuery, route},
+    rest::{
+        caption::{Caption, CaptionQuery, route},
+        editing::VersionQuery,
+    },
 };
 use triton_http::{
     ApiError,
@@ -33,11 +36,11 @@ const LANGUAGE_CHARS_MAX: usize = 24;
 ///
 /// Each cue says what the video shows at its time. The page speaks the cues for people who cannot see the video. The formats
 /// and the limits are those of captions. The video lists them in `descriptions`, and neither its manifests nor the search
-/// contain them.
+/// contain them. They belong to the file, so a new file begins without them.
 #[utoipa::path(
     put, path = route::DESCRIPTIONS, tag = "videos", operation_id = "putDescriptions",
     params(
-        ("id" = VideoId, Path, description = "The id of the video."),
+        ("id" = VideoId, Path, description = "The id of the video."), VersionQuery,
         ("language" = inline(ShortLanguage), Path, description = "A BCP 47 tag, such as `en` or `pt-BR`."),
         ("if-match" = Option<String>, Header, description = "The `etag` of the descriptions that you want to change. A list of ETags and `*` are allowed, too."),
     ),
@@ -47,7 +50,7 @@ const LANGUAGE_CHARS_MAX: usize = 24;
         (status = 201, description = "The descriptions are the first ones in this language.", body = Caption),
         (status = 400, description = "The language tag is invalid."),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video is still being uploaded or has too many captions, or an older web service is running."),
+        (status = 409, description = "The video is still being uploaded or has too many captions, or an older web service is running. Or `generation` is unknown, or belongs to another file."),
         (status = 412, description = "The descriptions have a newer version."),
         (status = 413, description = "The file is too large."),
         (status = 422, description = "The language tag is too long, or the file contains no readable cues."),
@@ -57,6 +60,7 @@ pub(crate) async fn put(
     app: State<App>,
     authorized: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
+    version: Query<VersionQuery>,
     precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
@@ -68,7 +72,7 @@ pub(crate) async fn put(
     };
     let path = Path(CaptionPath { language: CaptionRecord::descriptions_tag(&language).ok_or_else(too_long)? });
     let query = Query(CaptionQuery::default());
-    let (status, Json(stored)) = super::put(app, authorized, path, query, precondition, request).await?;
+    let (status, Json(stored)) = super::put(app, authorized, path, query, version, precondition, request).await?;
     Ok((status, Json(Caption { language, ..stored })))
 }
 

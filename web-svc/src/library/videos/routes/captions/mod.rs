@@ -11,7 +11,10 @@ use http::StatusCode;
 use serde::Deserialize;
 use triton_api::{
     BlobHash, Language, Page, ProblemType, VideoId,
-    rest::caption::{Caption, CaptionForm, CaptionQuery, LABEL_CHARS_MAX, route},
+    rest::{
+        caption::{Caption, CaptionForm, CaptionQuery, LABEL_CHARS_MAX, route},
+        editing::VersionQuery,
+    },
 };
 use triton_http::{
     ApiError,
@@ -70,10 +73,12 @@ pub(super) async fn list(
 ///
 /// Earlier uploaded or automatic captions in the same language are replaced, and a transcription in this language ends.
 /// Uploading the same captions again changes nothing.
+///
+/// Captions for an earlier `generation` move with the cuts. If these leave no cue, the video lists the captions only after an undo.
 #[utoipa::path(
     put, path = route::CAPTION, tag = "videos", operation_id = "putCaption",
     params(
-        ("id" = VideoId, Path, description = "The id of the video."),
+        ("id" = VideoId, Path, description = "The id of the video."), VersionQuery,
         ("language" = Language, Path, description = "A BCP 47 tag, such as `en`, `pt-BR` or `zh-Hant`."),
         CaptionQuery,
         ("if-match" = Option<String>, Header, description = "The `etag` of the captions that you want to change. A list of ETags and `*` are allowed, too."),
@@ -84,7 +89,7 @@ pub(super) async fn list(
         (status = 201, description = "The captions are the first ones in this language.", body = Caption),
         (status = 400, description = "The language tag is invalid, or the form is incomplete."),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video is still being uploaded, or has too many captions."),
+        (status = 409, description = "The video is still being uploaded, or has too many captions. Or `generation` is unknown, or belongs to another file."),
         (status = 412, description = "The captions have a newer version."),
         (status = 413, description = "The file is too large."),
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
@@ -95,6 +100,7 @@ pub(super) async fn put(
     Authorized { permit, video, collections, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     Query(query): Query<CaptionQuery>,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
@@ -103,16 +109,23 @@ pub(super) async fn put(
     let ReceivedFile { file, charset, query } = ReceivedFile::read(request, query).await?;
     let label = label(query.label.as_deref())?;
     let written_in = language.clone();
-    let duration_ms = video.value.published.as_ref().map(|published| published.duration_ms);
+    let duration_ms = video.value.version(generation)?.duration_ms();
     let converted =
         tokio::task::spawn_blocking(move || to_webvtt_for_video(&file, charset.as_deref(), &written_in, duration_ms));
     let Converted { text, warnings, warning_details } =
         converted.await.map_err(ApiError::internal)?.map_err(|error| unreadable(&error))?;
     let text = Bytes::from(text);
-    let new = NewCaption { language, label, kind: query.kind.unwrap_or_default(), blake3: BlobHash::of(&text), text };
+    let new = NewCaption {
+        language,
+        label,
+        kind: query.kind.unwrap_or_default(),
+        blake3: BlobHash::of(&text),
+        text,
+        generation,
+    };
     let (is_first, record) = new.save(&app, &permit, |tag| precondition.check_captions(tag)).await?;
     let status = if is_first { StatusCode::CREATED } else { StatusCode::OK };
-    let caption = record.text_tracks().into_iter().find(|available| available.record.language == new.language);
+    let caption = record.written_captions(&new.language);
     let caption = caption.ok_or_else(|| ApiError::internal("the caption is not in the record that was committed"))?;
     let prefix = media_prefix(&app, &caller, &record, &collections, None).await?;
     Ok((status, Json(Caption { warnings, warning_details, ..caption.view(record.id, &prefix) })))
@@ -125,7 +138,7 @@ pub(super) async fn put(
 #[utoipa::path(
     post, path = route::CAPTION, tag = "videos", operation_id = "postCaption",
     params(
-        ("id" = VideoId, Path, description = "The id of the video."),
+        ("id" = VideoId, Path, description = "The id of the video."), VersionQuery,
         ("language" = Language, Path, description = "A BCP 47 tag, such as `en`, `pt-BR` or `zh-Hant`."),
         CaptionQuery,
         ("if-match" = Option<String>, Header, description = "The `etag` of the captions that you want to change. A list of ETags and `*` are allowed, too."),
@@ -136,7 +149,7 @@ pub(super) async fn put(
         (status = 201, description = "The captions are the first ones in this language.", body = Caption),
         (status = 400, description = "The language tag is invalid, or the form is incomplete."),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video is still being uploaded, or has too many captions."),
+        (status = 409, description = "The video is still being uploaded, or has too many captions. Or `generation` is unknown, or belongs to another file."),
         (status = 412, description = "The captions have a newer version."),
         (status = 413, description = "The file is too large."),
         (status = 422, description = "The file contains no readable captions. The detail names the first invalid line."),
@@ -147,10 +160,11 @@ pub(super) async fn post(
     authorized: Authorized<Manage>,
     path: Path<CaptionPath>,
     query: Query<CaptionQuery>,
+    version: Query<VersionQuery>,
     precondition: Precondition,
     request: Request,
 ) -> Result<(StatusCode, Json<Caption>), ApiError> {
-    put(app, authorized, path, query, precondition, request).await
+    put(app, authorized, path, query, version, precondition, request).await
 }
 
 /// Delete uploaded or automatic captions.

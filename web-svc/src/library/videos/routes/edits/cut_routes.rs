@@ -5,11 +5,14 @@ use http::StatusCode;
 use triton_api::{
     VideoId,
     rest::{
-        editing::{NewCuts, route},
+        editing::{NewCuts, VersionQuery, route},
         video::Video,
     },
 };
-use triton_http::{ApiError, request::extract::Json};
+use triton_http::{
+    ApiError,
+    request::extract::{Json, Query},
+};
 
 use crate::{
     app::App,
@@ -26,13 +29,15 @@ use crate::{
 /// The parts replace earlier cuts. The original never changes. Viewers get the former version until `cuts.pending` is false, and
 /// can no longer reach the removed parts afterwards. People who gain access meanwhile wait.
 /// Shared caches keep the segments of public videos for five more minutes.
+///
+/// The parts always have the time of the original. `generation` only makes sure that the file is still the same.
 #[utoipa::path(
-    put, path = route::CUTS, tag = "videos", operation_id = "putCuts", params(("id" = VideoId, Path, description = "The id of the video.")),
+    put, path = route::CUTS, tag = "videos", operation_id = "putCuts", params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
     request_body = NewCuts,
     responses(
         (status = 202, description = "The cuts are queued.", body = Video),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video is not completely processed, its file is being replaced, or a service is too old for cuts."),
+        (status = 409, description = "The video is not completely processed, its file is being replaced, or a service is too old for cuts. Or `generation` is unknown, or belongs to another file."),
         (status = 422, description = "The parts are empty, overlap, are out of order, or are too many."),
         (status = 429, description = "Too many of the person's videos are waiting for processing."),
     )
@@ -40,10 +45,11 @@ use crate::{
 pub(super) async fn put(
     State(app): State<App>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     Json(NewCuts { keep }): Json<NewCuts>,
 ) -> Result<(StatusCode, Tagged), ApiError> {
     check_queue(&app, &caller).await?;
-    let video = Box::pin(cuts::set(&app, &permit, &keep)).await?;
+    let video = Box::pin(cuts::set(&app, &permit, &keep, generation)).await?;
     Ok((StatusCode::ACCEPTED, tagged(&app, &caller, &video).await?))
 }
 

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use triton_api::{
     Generation, Language, VideoId,
     rest::{
-        editing::{Uncut, UncutCaption, WAVEFORM_PIECE_MS, Waveform, WaveformQuery, route},
+        editing::{Uncut, UncutCaption, VersionQuery, WAVEFORM_PIECE_MS, Waveform, WaveformQuery, route},
         schema::Binary,
     },
 };
@@ -89,19 +89,21 @@ pub(super) async fn show(
     params(
         ("id" = VideoId, Path, description = "The id of the video."),
         ("file" = String, Path, description = "`manifest.mpd`, `master.m3u8`, `storyboard.vtt`, `storyboard.jpg`, or a language followed by `.vtt`."),
+        ("generation" = Option<u32>, Query, description = "Get captions with the cuts and the times of this `playback.generation` instead."),
     ),
     responses(
         (status = 200, description = "The file.",
          content((String = "application/dash+xml"), (String = "application/vnd.apple.mpegurl"), (String = "text/vtt"), (Binary = "image/jpeg"))),
         (status = 304, description = "The client already has the file."),
         (status = 404, description = "The video or the file does not exist."),
-        (status = 409, description = "The video is not completely processed yet."),
+        (status = 409, description = "The video is not completely processed yet. Or `generation` is unknown, or belongs to another file."),
     )
 )]
 pub(super) async fn file(
     State(app): State<App>,
     Authorized { video, .. }: Authorized<Manage>,
     Path(UncutFile { file }): Path<UncutFile>,
+    Query(VersionQuery { generation }): Query<VersionQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (video, (uncut, presentation)) = (&video.value, presentation_of(&app, &video.value).await?);
@@ -113,7 +115,9 @@ pub(super) async fn file(
         SPRITE => relay(&app, &still(SPRITE), meta("image/jpeg"), &headers).await,
         other => {
             let language = other.strip_suffix(".vtt").and_then(|tag| tag.parse().ok()).ok_or_else(no_file)?;
-            text(captions(&app, video, uncut, &language).await?, WEBVTT_TYPE, &headers)
+            let version = video.version(generation.or(Some(uncut.generation)))?;
+            let complete = captions(&app, video, uncut, &language).await?;
+            text(version.captions_of(&complete).ok_or_else(no_file)?, WEBVTT_TYPE, &headers)
         }
     }
 }
