@@ -121,7 +121,8 @@ async fn guest_link_that_waits_says_so() {
     let link = school.people.owner.send(Method::POST, &format!("{VIDEOS}/{video}/links"), json!({}), 201).await;
     let path = format!("/api/v1/links/{}", token(&link));
     let problem = school.people.anonymous.send(Method::POST, &path, json!({}), 404).await;
-    assert!(problem["detail"].as_str().unwrap().contains("being edited"), "{problem}");
+    // The page recognises this beginning.
+    assert!(problem["detail"].as_str().unwrap().starts_with("This video is being edited."), "{problem}");
 }
 
 #[tokio::test]

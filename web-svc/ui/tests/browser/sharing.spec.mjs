@@ -282,3 +282,29 @@ test('the choice of the audience needs a confirmation after arrow keys, and name
     await expect(page.getByRole('option', { name: ADMIN.name })).toBeVisible();
   });
 });
+
+test('a new guest waits for a file that never arrives, until the owner discards it', async ({ shared, openSession }) => {
+  const { video, owner } = shared;
+  const { request } = owner.context;
+  const tus = { 'Tus-Resumable': '1.0.0' };
+  const created = await request.post(`${owner.base}/api/v1/uploads`, {
+    headers: { ...tus, 'Upload-Length': '100', 'Upload-Metadata': `replaces ${btoa(video)}` },
+  });
+  const link = await owner.send('POST', `/videos/${video}/links`, {});
+  const refused = await request.patch(new URL(created.headers().location, owner.base).href, {
+    headers: { ...tus, 'Upload-Offset': '0', 'Content-Type': 'application/offset+octet-stream' },
+    data: Buffer.alloc(100),
+  });
+  expect(refused.status()).toBe(422);
+
+  const guest = await openSession();
+  await guest.page.goto(link.url);
+  await expect(heading(guest.page, 'This video is being edited')).toBeVisible();
+  await guest.picture('guest-waits');
+
+  await owner.visit(`/v/${video}`);
+  await expect(owner.page.getByText('The new file has not arrived')).toBeVisible();
+  await owner.picture('missed-file');
+  await button(owner.page, 'Discard the new file').click();
+  await expect(heading(guest.page, TITLE)).toBeVisible();
+});

@@ -17,6 +17,7 @@
   // svelte-ignore state_referenced_locally
   const guest = new GuestVideo(token);
   const message = $derived.by(() => {
+    if (guest.waits) return m.guest_embed_soon();
     if (guest.ended) return m.guest_embed_ended();
     return guest.error ? `${guest.error.what}. ${guest.error.todo}` : null;
   });

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Link2Off, RotateCw } from 'lucide';
+  import { Hourglass, Link2Off, RotateCw } from 'lucide';
   import { onMount, type Snippet } from 'svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -36,6 +36,8 @@
       <a class="button primary" href="/">{m.shell_go_home()}</a>
     {/if}
   </EmptyState>
+{:else if guest.waits}
+  <EmptyState title={m.guest_waits()} icon={Hourglass}><p>{m.guest_waits_hint()}</p></EmptyState>
 {:else if guest.locked}
   <LinkPassword {guest} title={lockedTitle} />
 {:else if guest.error}

@@ -8,6 +8,8 @@ import { isActive, isTranscribing, type Video } from '../../api/video';
 const POLL_MS = 4_000;
 /** Captions can take hours, and the server checks the link's password for every request. */
 const CAPTIONS_POLL_MS = 15_000;
+/** Programs know the status 404 for a link that waits, so only the text tells it from one that has ended. */
+const WAITING_DETAIL = 'This video is being edited.';
 
 export abstract class GuestLink<Content> {
   content: Content | null = $state.raw(null);
@@ -15,6 +17,8 @@ export abstract class GuestLink<Content> {
   locked: boolean = $state(false);
   /** The link has expired, was ended, or never existed. */
   ended: boolean = $state(false);
+  /** The link works as soon as a cut or a new file is ready. */
+  waits: boolean = $state(false);
   error: Explanation | null = $state.raw(null);
 
   /** True if the page also asks while its tab is hidden. */
@@ -49,7 +53,7 @@ export abstract class GuestLink<Content> {
       await this.#open(password);
     } catch (error) {
       if (statusOf(error) !== 404) throw error;
-      this.ended = true;
+      this.#understand(error);
     }
   }
 
@@ -73,13 +77,14 @@ export abstract class GuestLink<Content> {
     this.content = await this.request(password, this.#abort.signal);
     this.#password = password;
     this.locked = false;
+    this.waits = false;
     this.#pollLater();
   }
 
   #pollLater(): void {
     clearTimeout(this.#timer);
-    if (this.#abort.signal.aborted || !this.content) return;
-    const pause_ms = this.pause_ms(this.content, this.#password !== null);
+    if (this.#abort.signal.aborted || (!this.content && !this.waits)) return;
+    const pause_ms = this.content ? this.pause_ms(this.content, this.#password !== null) : POLL_MS;
     if (pause_ms !== null) this.#timer = setTimeout(() => void this.#poll(), pause_ms);
   }
 
@@ -94,7 +99,9 @@ export abstract class GuestLink<Content> {
     if (status !== 401 && status !== 404) return false;
     this.content = null;
     this.locked = status === 401;
-    this.ended = status === 404;
+    this.waits = error instanceof Error && error.message.startsWith(WAITING_DETAIL);
+    this.ended = status === 404 && !this.waits;
+    this.#pollLater();
     return true;
   }
 }

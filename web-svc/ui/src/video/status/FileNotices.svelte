@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Info, MapPin } from 'lucide';
   import { changeVideo } from '../../api/client';
-  import { chooseSound } from '../../api/library/editing';
+  import { cancelReplacement, chooseSound } from '../../api/library/editing';
   import { isMendedSound, noticesOf, pendingEdit, type Video } from '../../api/video';
   import StopReason from './StopReason.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -33,6 +33,7 @@
     recovered: m.watch_notice_recovered,
     waiting: m.watch_notice_waiting,
     'failed-edit': m.watch_notice_failed_edit,
+    'missed-file': m.watch_notice_missed_file,
   };
 
   const attempt = new Attempt();
@@ -55,6 +56,11 @@
     onChange?.(latest);
   }
 
+  async function discardFile(): Promise<void> {
+    latest = await cancelReplacement(video.id);
+    onChange?.(latest);
+  }
+
   async function turnDownloadsOff(): Promise<void> {
     const changed = await changeVideo(video.id, { allow_download: false }, null);
     allowsDownload = false;
@@ -72,7 +78,7 @@
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, message] (kind)}
-      <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'stopped'].includes(kind) }]}>
+      <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'missed-file', 'stopped'].includes(kind) }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>
           {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.() ?? message}{/if}
@@ -84,6 +90,10 @@
         {:else if (kind === lastMended || kind === 'sound-as-recorded') && pendingEdit(video) !== 'file'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(changeSound)}>
             {kind === lastMended ? m.watch_sound_undo() : m.watch_sound_mend()}
+          </button>
+        {:else if kind === 'missed-file'}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(discardFile)}>
+            {m.watch_discard_file()}
           </button>
         {:else if kind === 'recovered' && pendingEdit(video)}
           <div>{m.collections_release_later()}</div>
