@@ -5,7 +5,7 @@ import { captionWarnings } from './captions/caption-warnings';
 import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
-import { textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
+import { generationOf, textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
 
 /** Metadata requests are small: one that takes longer than this counts as unanswered. */
 const TIMEOUT_MS = 20_000;
@@ -17,6 +17,11 @@ export const VIDEOS = '/api/v1/videos';
 export function videoUrl(id: string, action?: 'events' | 'retry' | 'restore'): string {
   const url = `${VIDEOS}/${encodeURIComponent(id)}`;
   return action ? `${url}/${action}` : url;
+}
+
+/** Names the version of the video that the times of a request mean. The server converts them. */
+export function forVersion(url: string, generation: number | undefined): string {
+  return generation ? `${url}${url.includes('?') ? '&' : '?'}generation=${generation}` : url;
 }
 
 export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promise<VideoPage> {
@@ -59,10 +64,10 @@ export async function getVideo(id: string, signal?: AbortSignal, collection?: st
 }
 
 /** Changes the state that the tag stands for; fails with status 412 where there is another one by now. */
-export async function changeVideo(id: string, changes: VideoPatch, tag: string | null): Promise<TaggedVideo> {
+export async function changeVideo(id: string, changes: VideoPatch, tag: string | null, generation?: number): Promise<TaggedVideo> {
   const headers: Record<string, string> = { 'content-type': 'application/json' };
   if (tag) headers['if-match'] = tag;
-  const changed = await tagged(await request(videoUrl(id), { method: 'PATCH', headers, body: JSON.stringify(changes) }));
+  const changed = await tagged(await request(forVersion(videoUrl(id), generation), { method: 'PATCH', headers, body: JSON.stringify(changes) }));
   announce(changed.video);
   return changed;
 }
@@ -92,8 +97,8 @@ const PICTURE_TIMEOUT_MS = 345_000;
 export type PosterChoice = Blob | components['schemas']['PosterTime'];
 
 /** Chooses the picture that people see before they play the video. Null stands for the automatic one. */
-export async function choosePoster(id: string, choice: PosterChoice | null): Promise<Video> {
-  const url = `${videoUrl(id)}/poster`;
+export async function choosePoster(id: string, choice: PosterChoice | null, generation?: number): Promise<Video> {
+  const url = forVersion(`${videoUrl(id)}/poster`, generation);
   const isPicture = choice instanceof Blob;
   const headers = { 'content-type': isPicture ? choice.type : 'application/json' };
   const body = isPicture ? choice : JSON.stringify(choice);
@@ -146,6 +151,8 @@ export interface NewCaption {
   label?: string | null;
   kind?: Caption['kind'];
   file: Blob;
+  /** The version of the video whose times the file has. */
+  generation?: number;
 }
 
 /**
@@ -157,7 +164,7 @@ export async function putCaption(id: string, caption: NewCaption, etag?: string)
   const params = new URLSearchParams({ kind });
   if (label) params.set('label', label);
   const url = captionUrl(id, language, of) + (of === 'captions' ? `?${params}` : '');
-  const response = await request(url, { method: 'PUT', headers: ifMatch(etag), body: caption.file });
+  const response = await request(forVersion(url, caption.generation), { method: 'PUT', headers: ifMatch(etag), body: caption.file });
   return captionWarnings((await response.json()) as Caption);
 }
 
@@ -168,12 +175,14 @@ export interface CaptionVersion {
   caption: Caption | undefined;
   /** The WebVTT file. It is never older than `caption.etag`. */
   file: string;
+  /** The version of the video whose times the file has. */
+  generation: number | undefined;
 }
 
 export async function getCaptionVersion(id: string, language: string, of: TextKind = 'captions'): Promise<CaptionVersion> {
   const { video } = await getVideo(id);
   const caption = textsOf(video, of).find((one) => one.language === language);
-  return { video, caption, file: caption ? await (await request(caption.url, {})).text() : '' };
+  return { video, caption, generation: generationOf(video), file: caption ? await (await request(caption.url, {})).text() : '' };
 }
 
 export async function deleteCaption(id: string, language: string, etag?: string, of: TextKind = 'captions'): Promise<void> {

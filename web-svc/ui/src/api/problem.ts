@@ -81,6 +81,10 @@ export function isOutdated(error: unknown): boolean {
   return error instanceof RequestFailed && error.problem.status === 412;
 }
 
+export function isConflict(error: unknown): boolean {
+  return error instanceof RequestFailed && error.problem.status === 409;
+}
+
 export function explain(error: unknown): Explanation {
   if (error instanceof RequestFailed) {
     const { type, title, detail, status, instance } = error.problem;

@@ -137,3 +137,11 @@ export function titleFromFileName(name: string): string {
   const words = stem.replace(/[_.]+/g, ' ').replace(/\s+/g, ' ').trim();
   return [...words].slice(0, TITLE_CHARS_MAX).join('') || m.shell_untitled();
 }
+
+/** The version that plays. During an upgrade, an older web service may answer, which names none. */
+export function generationOf(video: Video): number | undefined {
+  return video.playback?.generation ?? undefined;
+}
+
+/** The version that each element has loaded. The page can already know a newer one, such as the recording of a broadcast. */
+export const loadedGenerations: WeakMap<HTMLMediaElement, number | undefined> = new WeakMap();

@@ -63,6 +63,7 @@ test('a teacher sets an assignment in three clicks, and sees who is missing in o
       await page.getByRole('menuitem', { name: /^Assignment/ }).click();
       await expect(page.getByLabel('Title')).toBeFocused();
       await page.keyboard.type(`Poem on a ${device}`);
+      await page.getByLabel('Instructions').fill('Read a poem aloud.\nSay why you chose it.');
       await page.getByLabel('Hand in by').fill('2199-01-15T12:00');
       await teacher.screenshot(`assignment-form-${device}`);
       await button(page, 'Set the assignment').click();
@@ -79,6 +80,7 @@ test('a teacher sets an assignment in three clicks, and sees who is missing in o
     await expect(heading(ada.page, 'Poem on a desktop')).toBeVisible();
     await ada.picture('home-due');
     await heading(ada.page, 'Poem on a phone').click();
+    await expect(ada.page.getByText('Say why you chose it.')).toBeVisible();
     await ada.page.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
     await button(ada.page, 'Hand in 1 video').click();
     await expect(ada.page.getByText('Your video has arrived')).toBeVisible();
@@ -107,9 +109,16 @@ test('a teacher sets an assignment in three clicks, and sees who is missing in o
   await teacher.picture('assignments');
   await teacher.audit('assignments');
 
+  await test.step('the missing pupil is reminded', async () => {
+    await button(poem, 'Remind').click();
+    await button(page, 'Send the reminder').click();
+    await expect(poem.getByText('Reminded: 1 person.')).toBeVisible();
+  });
+
   await test.step('the class gets more time', async () => {
     await button(poem, 'More: Poem on a phone').click();
     await page.getByRole('menuitem', { name: 'Edit the assignment' }).click();
+    await expect(page.getByLabel('Instructions')).toHaveValue(/^Read a poem/);
     await page.getByLabel('Hand in by').fill('2199-02-20T12:00');
     await button(page, 'Save').click();
     await expect(poem).toContainText(/Hand in by 20 Feb.* 2199/);
@@ -195,6 +204,18 @@ test('feedback stays private when its hand-in is shown to the class', async ({ c
     await expect(page.getByText('Speak up')).toBeAttached();
     await expect(page.getByText('Speak up')).not.toBeInViewport();
   });
+});
+
+test('a pupil reads the feedback on a hand-in that she can no longer watch', async ({ course: { teacher, id }, ada }) => {
+  const link = await teacher.send('POST', `/collections/${id}/hand-in-links`, { name: 'Poem' });
+  const video = await handIn(ada.page.request, link, 'Autumn');
+  await teacher.send('POST', `/videos/${video}/comments`, { text: 'Speak up', at_ms: 500 });
+  await teacher.send('PATCH', `/videos/${video}`, { available_until: new Date(Date.now() - 1000).toISOString() });
+  await ada.visit(`/v/${video}`);
+  await expect(heading(ada.page, 'Feedback on your hand-in')).toBeVisible();
+  await expect(ada.page.getByText('Speak up')).toBeVisible();
+  await expect(button(ada.page, 'Reply')).toHaveCount(0);
+  await ada.picture('kept-feedback');
 });
 
 test('a collection has its own questions, and says what its deletion takes along', async ({ course, ada }) => {

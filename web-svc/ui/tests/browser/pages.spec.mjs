@@ -137,7 +137,7 @@ test('after the way back, the row of begun videos is up to date, and the keyboar
   await expectCards(begun);
   await expect(page.getByRole('button', { name: 'Scroll on' })).toBeVisible();
 
-  await page.route(/\/position$/, (route) => route.fulfill({ status: 204 }));
+  await page.route(/\/position(\?|$)/, (route) => route.fulfill({ status: 204 }));
   await cards.first().getByRole('button').focus();
   for (const removed of [1, 2]) {
     await page.keyboard.press('Enter');

@@ -106,7 +106,7 @@ test('the form saves on every way out, and the way back does not lead to it agai
     await session.visit(`/v/${id}/edit`);
     await page.getByRole('textbox', { name: 'Description' }).fill('Saved on the way');
     const left = page.waitForURL(list);
-    await page.route(`**/api/v1/videos/${id}`, (route) => left.then(() => route.continue()));
+    await page.route(`**/api/v1/videos/${id}?*`, (route) => left.then(() => route.continue()));
     await save.click();
     await page.getByRole('link', { name: 'Videos', exact: true }).click();
     await expect(saved).toBeVisible();

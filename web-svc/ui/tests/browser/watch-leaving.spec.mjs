@@ -62,7 +62,7 @@ test('on a phone, the way back leads to the page before, where the video continu
   await page.addInitScript(() => Object.defineProperty(window, 'navigation', { value: undefined }));
   await page.setViewportSize(WIDTHS.phone);
   // On a distant line, the position arrives after the requests of the next page.
-  await page.route(/\/position$/, (route) => sleep(300).then(() => route.continue()));
+  await page.route(/\/position(\?|$)/, (route) => sleep(300).then(() => route.continue()));
   await session.visit('/');
   await expect(link).toBeVisible();
   const finger = await openTouchScreen(session);

@@ -115,7 +115,7 @@ test('a video continues in another browser, and can start over', async ({ viewer
 
   const { time_s } = await test.step('a pause saves the position', async () => {
     await open('?t=8');
-    const saved = page.waitForResponse((answer) => answer.url().endsWith('/position'));
+    const saved = page.waitForResponse((answer) => answer.url().includes('/position?generation='));
     await Promise.all([pauseAfter(page, 8.5), page.keyboard.press('k')]);
     expect((await saved).status()).toBe(204);
     return playing(page);

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { loadedGenerations } from '../../src/api/video';
 import { barsOf } from '../../src/library/statistics/figures';
 import { reportPlayed } from '../../src/video/player/network/played-reports';
 
@@ -38,6 +39,17 @@ it('a glance is no view, however far somebody seeks', async () => {
   await play(1);
   stop();
   expect(reports).toEqual([]);
+});
+
+it('each report has the times of one version, and names it', async () => {
+  const fetch = vi.spyOn(globalThis, 'fetch');
+  loadedGenerations.set(media, 1);
+  await play(4);
+  loadedGenerations.set(media, 4);
+  await play(1);
+  stop();
+  expect(reports.map(([, ranges]) => ranges)).toEqual(['0-3000', '3000-4000', '4000-5000']);
+  expect(fetch.mock.calls.map(([url]) => url)).toEqual([1, 1, 4].map((generation) => `/media/a/played?generation=${generation}`));
 });
 
 it('skipped parts are left out, and repeated ones are reported twice', async () => {

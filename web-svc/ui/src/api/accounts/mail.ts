@@ -34,6 +34,12 @@ export async function unsubscribe(token: string): Promise<void> {
   await api.POST('/api/v1/unsubscriptions/{token}', { params: { path: { token } } });
 }
 
+export function remindToHandIn(id: string, link_id: string): Promise<Reminded> {
+  return bodyOf(
+    api.POST('/api/v1/collections/{id}/hand-in-links/{link_id}/reminders', { params: { path: { id, link_id } }, fetch: patiently }),
+  );
+}
+
 export function remind(id: string): Promise<Reminded> {
   return bodyOf(api.POST('/api/v1/collections/{id}/reminders', { params: { path: { id } }, fetch: patiently }));
 }

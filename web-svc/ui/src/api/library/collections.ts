@@ -123,6 +123,11 @@ export async function listHandInLinks(id: string): Promise<HandInLink[]> {
   return (await bodyOf(api.GET('/api/v1/collections/{id}/hand-in-links', { params: { path: { id }, query: { expired: true } } }))).items;
 }
 
+/** Unlike the list, it has the instructions. */
+export function getHandInLink(id: string, link_id: string): Promise<HandInLink> {
+  return bodyOf(api.GET('/api/v1/collections/{id}/hand-in-links/{link_id}', { params: { path: { id, link_id } } }));
+}
+
 export function listMissingHandIns(id: string, link_id: string, group?: string): Promise<MissingHandIns> {
   return bodyOf(
     api.GET('/api/v1/collections/{id}/hand-in-links/{link_id}/missing', { params: { path: { id, link_id }, query: { group } } }),
@@ -137,9 +142,9 @@ export function changeHandInLink(id: string, link_id: string, body: Schemas['Han
   return bodyOf(api.PATCH('/api/v1/collections/{id}/hand-in-links/{link_id}', { params: { path: { id, link_id } }, body }));
 }
 
-/** The videos that have arrived through a link. Without a link, all that wait for their release. */
+/** The videos that have arrived through a link. Without a link, the waiting ones whose assignment is gone. */
 export async function listHandIns(id: string, link?: string): Promise<Video[]> {
-  const filter = link ? { hand_in_link: link } : { unreleased: true };
+  const filter = link ? { hand_in_link: link } : { unreleased: true, without_assignment: true };
   const videos = await listAll((cursor) => listCollectionVideos(id, { ...filter, cursor }));
   // An older web service ignores the filter.
   return videos.filter(({ hand_in }) => hand_in && (!link || hand_in.link === link));

@@ -24,8 +24,8 @@ export function listComments(id: string, query: CommentQuery): Promise<CommentPa
   return bodyOf(api.GET('/api/v1/videos/{id}/comments', { params: { path: { id }, query }, fetch: revalidating }));
 }
 
-export function addComment(id: string, body: NewComment): Promise<Comment> {
-  return bodyOf(api.POST('/api/v1/videos/{id}/comments', { params: { path: { id } }, body }));
+export function addComment(id: string, body: NewComment, generation?: number): Promise<Comment> {
+  return bodyOf(api.POST('/api/v1/videos/{id}/comments', { params: { path: { id }, query: { generation } }, body }));
 }
 
 export function changeComment(id: string, comment_id: string, body: Schemas['CommentPatch']): Promise<Comment> {

@@ -25,8 +25,8 @@ export function getWaveform(id: string, piece: number, signal: AbortSignal): Pro
   return bodyOf(api.GET('/api/v1/videos/{id}/waveform', { params: { path: { id }, query: { piece } }, fetch }));
 }
 
-export function saveCuts(id: string, keep: TimeRange[]): Promise<Video> {
-  return changed(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id } }, body: { keep } }));
+export function saveCuts(id: string, keep: TimeRange[], generation: number | undefined): Promise<Video> {
+  return changed(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id }, query: { generation } }, body: { keep } }));
 }
 
 export function undoCuts(id: string): Promise<Video> {

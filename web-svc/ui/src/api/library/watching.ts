@@ -1,6 +1,6 @@
 /** Watch positions, and the search. */
 
-import { request, VIDEOS } from '../client';
+import { forVersion, request, VIDEOS } from '../client';
 import { api, bodyOf } from '../operations';
 import type { components, paths } from '../schema';
 
@@ -44,11 +44,11 @@ export function searchVideos(query: SearchQuery, signal?: AbortSignal): Promise<
   return bodyOf(api.GET('/api/v1/search', { params: { query: { ...query, match: 'best' } }, signal }));
 }
 
-export async function savePosition(id: string, position_ms: number): Promise<void> {
+export async function savePosition(id: string, position_ms: number, generation?: number): Promise<void> {
   const headers = { 'content-type': 'application/json' };
   const body = JSON.stringify({ position_ms: Math.round(position_ms) } satisfies Schemas['NewPosition']);
   // The browser finishes the request when somebody leaves the page.
-  const saved = request(`${VIDEOS}/${encodeURIComponent(id)}/position`, { method: 'PUT', headers, body, keepalive: true });
+  const saved = request(forVersion(`${VIDEOS}/${encodeURIComponent(id)}/position`, generation), { method: 'PUT', headers, body, keepalive: true });
   saving = saved.catch(() => undefined);
   await saved;
 }

@@ -3,7 +3,7 @@
   import { ChevronLeft, Scissors } from 'lucide';
   import { untrack } from 'svelte';
   import { saveCuts, undoCuts } from '../../api/library/editing';
-  import type { Video } from '../../api/video';
+  import { generationOf, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import LeaveQuestion from '../../components/LeaveQuestion.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -41,7 +41,7 @@
   function save(): Promise<boolean> {
     const sent = draft.keep;
     return saving.run(async () => {
-      watched.replace(await saveCuts(video.id, frames.toRanges(sent)));
+      watched.replace(await saveCuts(video.id, frames.toRanges(sent), generationOf(video)));
       // The server may have moved an edge.
       if (draft.keep === sent) draft.change(saved);
     });

@@ -59,7 +59,7 @@
       <a class="icon-button" href={watchPath(id)} aria-label={m.edit_back()}><Icon icon={ChevronLeft} /></a>
       <h1>{m.edit_title()}</h1>
     </div>
-    {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice) => watched.choosePoster(choice)} />{/if}
+    {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice, generation) => watched.choosePoster(choice, generation)} />{/if}
     <EditForm {start} latest={watched.video} onDone={leave} />
     {#if watched.video.files && watched.video.state !== 'uploading' && !watched.video.live}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />

@@ -2,7 +2,7 @@
   import { onMount, untrack } from 'svelte';
   import { audienceName } from '../../api/library/audiences';
   import type { TaggedVideo } from '../../api/client';
-  import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video } from '../../api/video';
+  import { DESCRIPTION_CHARS_MAX, generationOf, TITLE_CHARS_MAX, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
   import { launch } from '../../lib/routing/launch';
   import { navigation } from '../../lib/routing/navigation.svelte';
@@ -28,8 +28,9 @@
   let first: HTMLInputElement | undefined = $state();
 
   const lastFormerFile = $derived(latest.files?.former[0]?.id);
+  const generation = $derived(generationOf(latest));
   $effect(() => {
-    if (lastFormerFile) untrack(() => form.followDescription(latest.description));
+    if ([lastFormerFile, generation].some(Boolean)) untrack(() => form.followDescription(latest));
   });
 
   onMount(() => {

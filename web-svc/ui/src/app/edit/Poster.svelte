@@ -11,7 +11,7 @@
   interface Props {
     video: Video;
     /** Null stands for the automatic picture. */
-    onChoose(choice: PosterChoice | null): Promise<void>;
+    onChoose(choice: PosterChoice | null, generation?: number): Promise<void>;
   }
   const { video, onChoose }: Props = $props();
 

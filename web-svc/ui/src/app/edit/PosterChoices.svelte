@@ -1,8 +1,9 @@
 <script lang="ts">
   import { Upload } from 'lucide';
+  import { untrack } from 'svelte';
   import type { PosterChoice } from '../../api/client';
   import { explain, RequestFailed, type Explanation } from '../../api/problem';
-  import type { Video } from '../../api/video';
+  import { generationOf, type Video } from '../../api/video';
   import { followStoryboard, spreadFrames, type Storyboard } from '../../video/cards/storyboard';
   import StoryboardFrame from '../../video/cards/StoryboardFrame.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -15,7 +16,7 @@
 
   interface Props {
     video: Video;
-    onChoose(choice: PosterChoice | null): Promise<void>;
+    onChoose(choice: PosterChoice | null, generation?: number): Promise<void>;
     onDone(): void;
   }
   const { video, onChoose, onDone }: Props = $props();
@@ -24,13 +25,18 @@
 
   let storyboard: Storyboard | null = $state.raw(null);
   const address = $derived(video.playback?.storyboard);
+  /** The version that the frames show. */
+  let generation: number | undefined;
   const saving = new Attempt();
   let fileInput: HTMLInputElement | undefined = $state();
 
-  $effect(() => (address ? followStoryboard(address, (loaded) => (storyboard = loaded)) : undefined));
+  $effect(() => {
+    generation = untrack(() => generationOf(video));
+    return address ? followStoryboard(address, (loaded) => (storyboard = loaded)) : undefined;
+  });
 
   async function choose(choice: PosterChoice | null): Promise<void> {
-    if (!(await saving.run(() => onChoose(choice), explainPicture))) return;
+    if (!(await saving.run(() => onChoose(choice, generation), explainPicture))) return;
     toaster.show(m.edit_text_saved());
     onDone();
   }

@@ -2,8 +2,8 @@
 
 import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
 import { changeVideo, getVideo, type TaggedVideo } from '../../api/client';
-import { isOutdated } from '../../api/problem';
-import type { Video, VideoPatch } from '../../api/video';
+import { explain, isConflict, isOutdated, type Explanation } from '../../api/problem';
+import { generationOf, type Video, type VideoPatch } from '../../api/video';
 import { Attempt } from '../../api/attempt.svelte';
 import { toaster } from '../../lib/toast.svelte';
 import { m } from '../../paraglide/messages';
@@ -31,6 +31,8 @@ export class DetailsForm {
 
   /** The video as it was loaded. Later changes of the video must not overwrite what somebody types. */
   #base: TaggedVideo;
+  /** The version of the video whose times the typed chapters have. */
+  #generation: number | undefined;
   #running: Promise<boolean> | null = null;
   /** True if the person has seen why the form could not be saved. */
   #isExplained = false;
@@ -57,10 +59,12 @@ export class DetailsForm {
     return !isSame(this.#typed, this.#base.video);
   }
 
-  /** Takes the chapters of a file that was brought back. If somebody has typed a description, saving shows the conflict instead. */
-  followDescription(description: string): void {
+  /** Takes the chapters of a new version, such as a cut. If somebody has typed a description, saving shows the conflict instead. */
+  followDescription(latest: Video): void {
+    const { description, playback } = latest;
     if (this.description !== this.#base.video.description) return;
-    this.#base = { ...this.#base, video: { ...this.#base.video, description } };
+    this.#base = { ...this.#base, video: { ...this.#base.video, description, playback } };
+    this.#generation = generationOf(latest);
     this.description = description;
   }
 
@@ -69,6 +73,7 @@ export class DetailsForm {
     const { video } = this.#base;
     this.title = video.title;
     this.description = video.description;
+    this.#generation = generationOf(video);
     this.audience = audienceOf(video);
     this.facts = factsOf(video);
     this.newer = null;
@@ -110,10 +115,18 @@ export class DetailsForm {
 
   async #saveOnce(): Promise<boolean> {
     this.newer = null;
-    const isSaved = (await this.saving.run(() => this.#saveUnlessOutdated())) && !this.newer;
+    const isSaved = (await this.saving.run(() => this.#saveUnlessOutdated(), (failure) => this.#explain(failure))) && !this.newer;
     this.#isExplained = !isSaved;
     if (isSaved) toaster.show(m.edit_saved());
     return isSaved;
+  }
+
+  /** The server cannot move chapters to another file. The person checks them, and the next attempt is for that file. */
+  #explain(failure: unknown): Explanation {
+    const latest = generationOf(this.#base.video);
+    if (!isConflict(failure) || !this.#generation || latest === this.#generation) return explain(failure);
+    this.#generation = latest;
+    return { what: m.edit_other_file(), why: null, todo: m.edit_other_file_hint(), reference: null };
   }
 
   /** If somebody else has changed the texts in the meantime, the page shows them and keeps what was typed. */
@@ -122,14 +135,16 @@ export class DetailsForm {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const sent = this.#typed;
-        const { tag } = await changeVideo(id, patchOf(sent, this.#base.video), this.#base.tag);
+        const { tag } = await changeVideo(id, patchOf(sent, this.#base.video), this.#base.tag, this.#generation);
         this.#base = { video: { ...this.#base.video, ...sent }, tag };
         return;
       } catch (failure) {
         if (!isOutdated(failure) || attempt >= TRIES_MAX) throw failure;
       }
+      const latest = await getVideo(id);
+      if (generationOf(latest.video) !== this.#generation) this.followDescription(latest.video);
       const before = this.#base;
-      this.#base = await getVideo(id);
+      this.#base = latest;
       // Processing finds the time of the recording. That is no conflict, and must not replace a typed time.
       const { recorded_at } = this.#base.video;
       if (this.facts.recorded_at === factsOf(before.video).recorded_at) this.facts = factsOf({ ...this.facts, recorded_at });

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { listCollections, type Collection, type CollectionQuery, type ListedHandInLink } from '../../api/library/collections';
+  import { byDate } from '../../library/assignments/assignment-texts';
   import AssignmentCard from '../../library/assignments/AssignmentCard.svelte';
   import CollectionCard from '../../library/collections/CollectionCard.svelte';
   import NearDeletions from '../../library/collections/ends/NearDeletions.svelte';
@@ -16,6 +17,8 @@
   }
 
   const PAGE_SIZE = 100;
+  /** A collection that is planned for a year must leave room for the others. */
+  const ASSIGNMENTS_EACH_MAX = 10;
 
   let all: Due[] = $state.raw([]);
 
@@ -38,7 +41,8 @@
   function assignmentsOf(collection: Collection): Due[] {
     if (collection.can_manage) return [];
     const open = (collection.listed_hand_in_links ?? []).filter((assignment) => !assignment.has_own_hand_in);
-    return open.map((assignment) => ({ time: assignment.expires_at, collection, assignment }));
+    const next = open.sort(byDate).slice(0, ASSIGNMENTS_EACH_MAX);
+    return next.map((assignment) => ({ time: assignment.expires_at, collection, assignment }));
   }
 </script>
 

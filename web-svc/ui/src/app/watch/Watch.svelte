@@ -78,6 +78,8 @@
   let wantsComments = $derived(Boolean(comment) || (isForFeedback && !q));
   let discussion: HTMLElement | undefined = $state();
   let hasComments = $state(false);
+  let isOwnHandIn = $state(false);
+  const goneTitle = $derived(isOwnHandIn ? m.comments_kept_title() : m.watch_gone());
   let side: HTMLElement | undefined = $state();
   let asked_s = untrack(() => start_s);
 
@@ -114,8 +116,8 @@
     return loaded;
   }
 
-  function save(position_s: number): void {
-    if (watched.video) storePosition(watched.video, session.user !== null, position_s);
+  function save(position_s: number, generation?: number): void {
+    if (watched.video) storePosition(watched.video, session.user !== null, position_s, generation);
   }
 
   function toggleTheatre(): void {
@@ -143,26 +145,38 @@
 </script>
 
 <svelte:head>
-  <title>{pageTitle(watched.gone ? m.watch_gone() : video?.title || m.shell_untitled())}</title>
+  <title>{pageTitle(watched.gone ? goneTitle : video?.title || m.shell_untitled())}</title>
 </svelte:head>
 
-{#if watched.gone && missing}
-  {@render missing()}
-{:else if watched.gone && watched.isLost && !session.signedOut}
-  <div role="alert">
-    <EmptyState title={m.ends_lost()} icon={VideoOff}>
-      <p>{m.ends_lost_hint()}</p>
-      <a class="button primary" href="/">{m.shell_go_home()}</a>
+{#snippet gone()}
+  {#if missing}
+    {@render missing()}
+  {:else if watched.isLost && !session.signedOut}
+    <div role="alert">
+      <EmptyState title={m.ends_lost()} icon={VideoOff}>
+        <p>{m.ends_lost_hint()}</p>
+        <a class="button primary" href="/">{m.shell_go_home()}</a>
+      </EmptyState>
+    </div>
+  {:else}
+    <!-- The server does not tell strangers whether a video exists. -->
+    <EmptyState title={session.signedOut ? m.watch_gone_signed_out() : m.watch_gone()} icon={session.signedOut ? Lock : VideoOff}>
+      <p>{session.signedOut ? m.watch_gone_sign_in() : m.watch_gone_hint()}</p>
+      {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
+      <a class="button" class:primary={!session.signedOut} href="/">{m.shell_go_home()}</a>
+      {#if session.mayUpload}<a href="/trash">{m.watch_gone_trash()}</a>{/if}
     </EmptyState>
-  </div>
+  {/if}
+{/snippet}
+
+{#if watched.gone && session.hasAccount}
+  {#await import('../../library/comments/KeptFeedback.svelte') then { default: KeptFeedback }}
+    <KeptFeedback {id} otherwise={gone} onFound={() => (isOwnHandIn = true)} />
+  {:catch}
+    {@render gone()}
+  {/await}
 {:else if watched.gone}
-  <!-- The server does not tell strangers whether a video exists. -->
-  <EmptyState title={session.signedOut ? m.watch_gone_signed_out() : m.watch_gone()} icon={session.signedOut ? Lock : VideoOff}>
-    <p>{session.signedOut ? m.watch_gone_sign_in() : m.watch_gone_hint()}</p>
-    {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
-    <a class="button" class:primary={!session.signedOut} href="/">{m.shell_go_home()}</a>
-    {#if session.mayUpload}<a href="/trash">{m.watch_gone_trash()}</a>{/if}
-  </EmptyState>
+  {@render gone()}
 {:else if watched.error}
   <Notice error={watched.error}>
     <button class="button" type="button" onclick={() => void watched.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>

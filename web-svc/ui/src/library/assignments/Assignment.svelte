@@ -1,7 +1,8 @@
 <script lang="ts">
   import { ChevronDown, ChevronRight, Ellipsis, Link2Off, Pencil, QrCode as QrIcon } from 'lucide';
   import { untrack } from 'svelte';
-  import { endHandInLink, type Collection, type HandInLink } from '../../api/library/collections';
+  import { endHandInLink, getHandInLink, type Collection, type HandInLink } from '../../api/library/collections';
+  import { hasStatus } from '../../api/accounts/mail';
   import { isAhead } from '../../api/video';
   import type { OpenCollection } from '../collections/open-collection.svelte';
   import CopyField from '../../components/fields/CopyField.svelte';
@@ -18,33 +19,57 @@
   import { describeDate, titleOf } from './assignment-texts';
   import AssignmentForm from './AssignmentForm.svelte';
   import HandIns from './HandIns.svelte';
+  import Instructions from './Instructions.svelte';
+  import { LatestAnswer } from './latest-answer.svelte';
   import WhoIsMissing from './WhoIsMissing.svelte';
 
   interface Props {
     assignment: HandInLink;
     collection: Collection;
     page: OpenCollection;
-    /** Earlier assignments begin folded. */
+    /** The others begin folded. */
     isRecent: boolean;
   }
   const { assignment, collection, page, isRecent }: Props = $props();
 
   const headingId = $props.id();
+  const opening = new Attempt();
   const ending = new Attempt();
   let isUnfolded = $state(untrack(() => isRecent));
   // Without the link, nobody would find an assignment that the collection does not show.
-  let showsLink = $state(untrack(() => !assignment.listed && assignment.used_bytes === 0));
-  let isChanging = $state(false);
+  let showsLink = $state(
+    untrack(() => !assignment.listed && assignment.used_bytes === 0 && (isRecent || assignment === page.assignments.at(-1))),
+  );
+  let edited: HandInLink | null = $state.raw(null);
   let isAsking = $state(false);
 
+  const linkId = $derived(assignment.id);
   const title = $derived(titleOf(assignment));
   const isOpen = $derived(isAhead(assignment.expires_at));
   const entries: MenuEntry[] = $derived([
-    { label: m.desk_change(), icon: Pencil, onSelect: () => (isChanging = true) },
+    { label: m.desk_change(), icon: Pencil, onSelect: () => void opening.run(edit) },
     { label: m.desk_remove(), icon: Link2Off, onSelect: () => (isAsking = true), danger: true },
   ]);
 
-  async function showSaved(): Promise<void> {
+  // A refresh of the page does not load the instructions again.
+  const details = new LatestAnswer<HandInLink | null>(async () => (isUnfolded ? untrack(withInstructions) : null));
+
+  async function withInstructions(): Promise<HandInLink> {
+    try {
+      return await getHandInLink(collection.id, assignment.id);
+    } catch (error) {
+      // An older web service has no instructions.
+      if (hasStatus(error, 405)) return assignment;
+      throw error;
+    }
+  }
+
+  async function edit(): Promise<void> {
+    edited = await withInstructions();
+  }
+
+  async function showSaved(saved: HandInLink): Promise<void> {
+    details.value = saved;
     await page.load();
     toaster.show(m.desk_saved());
   }
@@ -66,7 +91,10 @@
           <Icon icon={isUnfolded ? ChevronDown : ChevronRight} />{title}
         </button>
       </h2>
-      <p class="muted">{describeDate(assignment)}</p>
+      <p class="muted">
+        {describeDate(assignment)}
+        {#if assignment.video_count}· {m.desk_hand_in_count({ count: assignment.video_count })}{/if}
+      </p>
     </div>
     {#if isOpen}
       <button class="button" type="button" aria-expanded={showsLink} onclick={() => (showsLink = !showsLink)}>
@@ -75,6 +103,7 @@
     {/if}
     <Menu label={m.shell_more_about({ title })} {entries}><Icon icon={Ellipsis} /></Menu>
   </header>
+  {#if opening.error}<Notice error={opening.error} />{/if}
   {#if isOpen && showsLink}
     <div class="panel">
       <CopyField label={m.desk_link_field()} value={assignment.url} />
@@ -83,12 +112,14 @@
     </div>
   {/if}
   {#if isUnfolded}
-    {#if !session.open}<WhoIsMissing {collection} linkId={assignment.id} />{/if}
+    {#if details.error}<Notice error={details.error} />{/if}
+    {#if details.value?.instructions}<Instructions text={details.value.instructions} lines={3} />{/if}
+    {#if !session.open}<WhoIsMissing {collection} {linkId} canRemind={isOpen && Boolean(assignment.listed) && !collection.archived} />{/if}
     <HandIns {assignment} {collection} {page} />
   {/if}
 </section>
 
-{#if isChanging}<AssignmentForm {collection} {assignment} onSave={showSaved} onClose={() => (isChanging = false)} />{/if}
+{#if edited}<AssignmentForm {collection} assignment={edited} onSave={showSaved} onClose={() => (edited = null)} />{/if}
 
 {#if isAsking}
   <Dialog title={m.desk_remove_title({ title })} bind:open={isAsking}>
@@ -109,7 +140,7 @@
     gap: var(--space-4);
   }
 
-  section + :global(section) {
+  section ~ :global(section) {
     padding-top: var(--space-6);
     border-top: 1px solid var(--line);
   }

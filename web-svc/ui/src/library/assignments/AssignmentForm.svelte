@@ -23,8 +23,9 @@
   }
   const { collection, assignment, existing = [], onSave, onClose }: Props = $props();
 
-  /** The server's limit. */
-  const ASSIGNMENTS_MAX = 10;
+  /** The server's limits. */
+  const ASSIGNMENTS_MAX = 366;
+  const INSTRUCTIONS_CHARS_MAX = 10_000;
   const DAYS_DEFAULT = 14;
   const QUOTA_GB_DEFAULT = 20;
 
@@ -32,6 +33,7 @@
   const attempt = new Attempt();
   const first = untrack(() => ({
     name: assignment?.name ?? '',
+    instructions: assignment?.instructions ?? '',
     due: toFieldTime(assignment?.expires_at ?? defaultDate()),
     quota_gb: assignment ? bytesToGigabytes(assignment.quota_bytes) : QUOTA_GB_DEFAULT,
     listed: assignment ? Boolean(assignment.listed) : isClass(collection),
@@ -59,6 +61,7 @@
   function save(): Promise<HandInLink> {
     const details = {
       name: draft.name.trim(),
+      instructions: draft.instructions === first.instructions ? undefined : draft.instructions,
       expires_at: keepsDate ? undefined : fromFieldTime(draft.due),
       quota_bytes: assignment && draft.quota_gb === first.quota_gb ? undefined : gigabytesToBytes(draft.quota_gb),
       listed: draft.listed,
@@ -84,6 +87,10 @@
     <label class="field">
       {m.edit_name()}
       <input class="input" required pattern=".*\S.*" autocomplete="off" maxlength={NAME_CHARS_MAX} bind:value={draft.name} />
+    </label>
+    <label class="field">
+      {m.desk_instructions()}
+      <textarea class="input" rows="4" dir="auto" maxlength={INSTRUCTIONS_CHARS_MAX} bind:value={draft.instructions}></textarea>
     </label>
     <label class="field">
       {m.desk_date()}

@@ -24,7 +24,9 @@
   const { assignment, collection, page }: Props = $props();
 
   const releasing = new Attempt();
-  const answer = new LatestAnswer<Video[]>(() => listHandIns(collection.id, assignment?.id));
+  // A refresh replaces the assignment and then the collection. Only the second step should repeat the request.
+  const linkId = $derived(assignment?.id);
+  const answer = new LatestAnswer<Video[]>(() => listHandIns(collection.id, linkId));
 
   const videos = $derived((answer.value ?? []).filter(belongsHere));
   // A recovered hand-in is withheld for another reason, and somebody has to check it by itself.

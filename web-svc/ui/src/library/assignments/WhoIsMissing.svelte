@@ -6,9 +6,10 @@
   import { formatList } from '../../lib/format';
   import { m } from '../../paraglide/messages';
   import MissingPeople from '../statistics/attendance/MissingPeople.svelte';
+  import Remind from '../statistics/attendance/Remind.svelte';
   import { LatestAnswer } from './latest-answer.svelte';
 
-  const { collection, linkId }: { collection: Collection; linkId: string } = $props();
+  const { collection, linkId, canRemind }: { collection: Collection; linkId: string; canRemind: boolean } = $props();
 
   let chosen = $state('');
   const groups = $derived(collection.shared_with?.groups ?? []);
@@ -39,6 +40,7 @@
       <div>
         <h3>{m.desk_missing()}</h3>
         <MissingPeople people={missing} label={m.desk_missing()} />
+        {#if canRemind}<Remind id={collection.id} assignment={linkId} />{/if}
       </div>
     {/if}
     {#if typed_names.length > 0}<p class="muted">{m.desk_typed({ names: formatList(typed_names) })}</p>{/if}

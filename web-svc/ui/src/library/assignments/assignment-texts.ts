@@ -13,3 +13,8 @@ export function describeDate({ expires_at }: Pick<HandInLink, 'expires_at'>): st
   const time = formatMoment(expires_at);
   return isAhead(expires_at) ? m.desk_due({ time }) : m.desk_was_due({ time });
 }
+
+/** Sorts the earliest date first. */
+export function byDate(a: Pick<HandInLink, 'expires_at'>, b: Pick<HandInLink, 'expires_at'>): number {
+  return Date.parse(a.expires_at) - Date.parse(b.expires_at);
+}

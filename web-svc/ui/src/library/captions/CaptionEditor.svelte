@@ -1,9 +1,11 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { captionName, languageName } from '../../api/captions/caption-names';
+  import { getCaptionsInTimeOf } from '../../api/captions/earlier-times';
   import { deleteCaption, getCaptionVersion, getVideo, putCaption, type CaptionVersion } from '../../api/client';
   import { pollVideo } from '../../api/live';
   import { isOutdated } from '../../api/problem';
-  import { areCaptionsGrowing } from '../../api/video';
+  import { areCaptionsGrowing, generationOf, isActive } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -12,7 +14,7 @@
   import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { textFilter } from '../search/marked-words';
-  import { fileOf, isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
+  import { fileOf, haveSameTexts, isUnsaved, mergeDraft, newDraft, type Draft } from './caption-draft';
   import { readTexts } from './caption-texts';
   import type { Correction } from './correct-captions';
   import CueField from './CueField.svelte';
@@ -49,6 +51,10 @@
   // svelte-ignore state_referenced_locally
   let video = $state.raw(version.video);
   const isGrowing = $derived(of === 'captions' && areCaptionsGrowing(video, caption.language));
+  /** A cut or a new file can become ready while the editor plays the video. */
+  const mayChange = $derived(isGrowing || (of === 'descriptions' && isActive(video)));
+  const playing = $derived(generationOf(video));
+  const isOvertaken = $derived(Boolean(playing && draft.version.generation) && playing !== draft.version.generation);
   const name = $derived(version.caption ? captionName(version.caption) : languageName(caption.language));
 
   let words = $state('');
@@ -60,7 +66,22 @@
     if (!open) onClose(!isSettled && isUnsaved(draft) ? $state.snapshot(draft) : null);
   });
 
-  $effect(() => (isGrowing ? pollVideo(id, { onChange: (change) => (video = change.video), onDeleted: () => undefined }) : undefined));
+  $effect(() => (mayChange ? pollVideo(id, { onChange: (change) => (video = change.video), onDeleted: () => undefined }) : undefined));
+
+  // A draft without changes simply continues with the new version.
+  $effect(() => {
+    if (isOvertaken && !untrack(isBegun)) void untrack(() => saving.run(startAgain));
+  });
+
+  function isBegun(): boolean {
+    return isUnsaved(draft) || draft.added.length > 0;
+  }
+
+  async function startAgain(): Promise<void> {
+    const latest = await getCaptionVersion(id, caption.language, of);
+    video = latest.video;
+    if (!isBegun()) draft = newDraft(latest);
+  }
 
   /** Sentences often go on in the next text, so words that no single text contains are searched in two. */
   function find(words: string): Set<number> {
@@ -78,7 +99,7 @@
     isSettled = !isUnsaved(draft);
     if (!isSettled && !((await saving.run(saveUnlessChanged)) && isSettled)) return;
     open = false;
-    toaster.show(m.edit_text_saved());
+    toaster.show(isOvertaken ? m.edit_text_moved() : m.edit_text_saved());
   }
 
   /** Saves, unless there is news that the person has to see first. */
@@ -86,7 +107,7 @@
     const knowsOfGrowth = isGrowing;
     news = null;
     for (let attempt = 1; !isSettled; attempt += 1) {
-      take(await getCaptionVersion(id, caption.language, of));
+      take(await getCaptionsInTimeOf(draft.version.generation, id, caption.language, of));
       if (news || (isGrowing && !knowsOfGrowth)) return;
       try {
         await send();
@@ -99,12 +120,12 @@
   }
 
   async function send(): Promise<void> {
-    const stored = draft.version.caption;
+    const { caption: stored, generation } = draft.version;
     const { language, kind, label } = stored ?? caption;
     const file = fileOf(draft);
     // The server takes no file without texts.
     const isEmptied = of === 'descriptions' && readTexts(file).length === 0;
-    if (!isEmptied) await putCaption(id, { of, language, kind, label, file: new Blob([file], { type: 'text/vtt' }) }, stored?.etag);
+    if (!isEmptied) await putCaption(id, { of, language, kind, label, generation, file: new Blob([file], { type: 'text/vtt' }) }, stored?.etag);
     else if (stored) await deleteCaption(id, language, stored.etag, of);
   }
 
@@ -112,16 +133,17 @@
   function take(latest: CaptionVersion): void {
     const known = draft.version;
     video = latest.video;
-    if (latest.file === known.file) {
+    if (latest.file === known.file || (isOvertaken && haveSameTexts(latest.file, known.file))) {
       draft.version = latest;
-    } else if (!latest.caption) {
+    } else if (!latest.file) {
       draft.version = latest;
       news = WORDS[of].deletedMeanwhile();
     } else {
       draft = mergeDraft(draft, latest);
-      const hasOnlyGrown = known.caption?.automatic && latest.caption.automatic && Object.keys(draft.theirs).length === 0;
+      const hasOnlyGrown = known.caption?.automatic && latest.caption?.automatic && Object.keys(draft.theirs).length === 0;
       if (!hasOnlyGrown) news = WORDS[of].changedMeanwhile();
     }
+    if (known.generation && latest.generation !== known.generation) news = `${m.edit_other_file()} ${m.edit_other_file_hint()}`;
   }
 
   function cancel(): void {
@@ -138,7 +160,7 @@
 
 <Dialog title={WORDS[of].edit({ name })} {footer} bind:open>
   {#if of === 'descriptions'}
-    <DescriptionEditor language={caption.language} {formId} {dispute} onSubmit={save} bind:video bind:draft />
+    <DescriptionEditor language={caption.language} {formId} {isOvertaken} {dispute} onSubmit={save} bind:video bind:draft />
   {:else}
     <div class="editor">
       <div class="find">

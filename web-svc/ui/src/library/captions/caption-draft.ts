@@ -37,6 +37,11 @@ export function fileOf(draft: Draft): string {
   return isInOrder ? corrected : addCues(corrected, added);
 }
 
+/** Returns true if two files differ at most in their form. A cut drops notes and identifiers, for example. */
+export function haveSameTexts(file: string, other: string): boolean {
+  return JSON.stringify(readTexts(file)) === JSON.stringify(readTexts(other));
+}
+
 /** Returns the key of the new cue. */
 export function addText(draft: Draft, text: TimedText): string {
   addedCount += 1;

@@ -13,6 +13,7 @@
   import { tell } from '../../lib/tell';
   import { m } from '../../paraglide/messages';
   import { splitDescription } from '../../video/details/description-parts';
+  import { authorOf } from './comment-author';
   import CommentForm from './CommentForm.svelte';
   import type { OpenDiscussion } from './open-discussion.svelte';
 
@@ -20,7 +21,8 @@
     comment: Comment;
     open: OpenDiscussion;
     duration_ms: number | null;
-    onTime(time_s: number): void;
+    /** Missing on a page without a player. */
+    onTime?(time_s: number): void;
   }
   const { comment, open, duration_ms, onTime }: Props = $props();
 
@@ -30,6 +32,7 @@
   let isAsking = $state(false);
 
   const manages = $derived(open.page?.discussion.can_manage ?? false);
+  const author = $derived(authorOf(comment));
   const isFirst = $derived(!comment.reply_to);
   const parts = $derived(splitDescription(comment.text, duration_ms));
   const entries = $derived.by(() => {
@@ -85,7 +88,7 @@
   function jump(event: MouseEvent, time_s: number): void {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    onTime(time_s);
+    onTime?.(time_s);
   }
 </script>
 
@@ -98,14 +101,17 @@
   </a>{/snippet}
 
 <div class="comment">
-  <Avatar name={comment.author} />
+  <Avatar name={author} />
   <div class="content">
     <div class="facts">
-      <strong class:manager={comment.by_manager}>{comment.author}</strong>
+      <strong class:manager={comment.by_manager}>{author}</strong>
       {#if comment.by_manager}<span class="badge">{m.comments_manager()}</span>{/if}
       <time class="muted" datetime={comment.created_at} title={formatMoment(comment.created_at)}>{formatAgo(comment.created_at)}</time>
       {#if comment.edited}<span class="muted">{m.comments_edited()}</span>{/if}
-      {#if comment.at_ms !== null}{@render stamp(formatDuration(comment.at_ms) || '0:00', comment.at_ms / 1000, 'badge good')}{/if}
+      {#if comment.at_ms !== null}
+        {@const time = formatDuration(comment.at_ms) || '0:00'}
+        {#if onTime}{@render stamp(time, comment.at_ms / 1000, 'badge good')}{:else}<span class="badge number">{time}</span>{/if}
+      {/if}
       {#if comment.pinned}<span class="badge"><Icon icon={Pin} />{m.comments_pinned()}</span>{/if}
       {#if comment.answered}<span class="badge"><Icon icon={Check} />{m.comments_answered()}</span>{/if}
       {#if isFirst && comment.private}<span class="badge"><Icon icon={Lock} />{m.comments_private()}</span>{/if}
@@ -133,7 +139,7 @@
     {/if}
     {#if attempt.error}<Notice error={attempt.error} />{/if}
   </div>
-  {#if entries.length > 0}<Menu label={m.comments_options_of({ name: comment.author })} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
+  {#if entries.length > 0}<Menu label={m.comments_options_of({ name: author })} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
 </div>
 
 {#if isAsking}

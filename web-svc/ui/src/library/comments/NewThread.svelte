@@ -2,10 +2,12 @@
   import { Lock } from 'lucide';
   import { untrack } from 'svelte';
   import { addComment, type Discussion } from '../../api/library/comments';
-  import type { Video } from '../../api/video';
+  import { isConflict } from '../../api/problem';
+  import { loadedGenerations, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import { formatDuration } from '../../lib/format';
   import { tell } from '../../lib/tell';
+  import { toaster } from '../../lib/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import CommentForm from './CommentForm.svelte';
@@ -25,6 +27,7 @@
   /** It begins on for feedback, so that a draft stays private when the hand-in is shown to the others. */
   let wantsPrivacy = $state(untrack(() => discussion.only_private || (discussion.can_manage && Boolean(video.hand_in))));
   let moment_ms = $state(0);
+  let generation: number | undefined;
 
   const isFeedback = $derived(discussion.can_manage && Boolean(video.hand_in));
   const isPrivate = $derived(wantsPrivacy || discussion.only_private);
@@ -35,12 +38,23 @@
 
   // The moment is the one at which the person begins to write.
   $effect(() => {
-    if (!text) moment_ms = Math.floor(Math.min(player.time_s * 1000, (video.state === 'ready' && video.duration_ms) || Infinity));
+    if (text) return;
+    generation = player.media ? loadedGenerations.get(player.media) : undefined;
+    const isLatest = video.state === 'ready' && generation === video.playback?.generation;
+    moment_ms = Math.floor(Math.min(player.time_s * 1000, (isLatest && video.duration_ms) || Infinity));
   });
 
   async function send(text: string): Promise<void> {
     const at_ms = namesMoment && moment_ms > 0 ? moment_ms : undefined;
-    await addComment(video.id, { ...open.choice, text, at_ms, private: isPrivate });
+    const comment = { ...open.choice, text, private: isPrivate };
+    try {
+      await addComment(video.id, { ...comment, at_ms }, generation);
+    } catch (error) {
+      if (!at_ms || !isConflict(error)) throw error;
+      // All comments lose their moment with a new file. A closed discussion refuses this request, too.
+      await addComment(video.id, comment);
+      toaster.show(m.comments_without_moment());
+    }
     await open.refresh();
     tell(m.comments_told_sent());
   }

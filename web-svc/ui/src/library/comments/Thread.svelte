@@ -2,6 +2,7 @@
   import { addComment, type Comment } from '../../api/library/comments';
   import { tell } from '../../lib/tell';
   import { m } from '../../paraglide/messages';
+  import { authorOf } from './comment-author';
   import CommentForm from './CommentForm.svelte';
   import CommentItem from './CommentItem.svelte';
   import type { OpenDiscussion } from './open-discussion.svelte';
@@ -11,7 +12,7 @@
     open: OpenDiscussion;
     duration_ms: number | null;
     isMarked: boolean;
-    onTime(time_s: number): void;
+    onTime?(time_s: number): void;
   }
   const { thread, open, duration_ms, isMarked, onTime }: Props = $props();
 
@@ -35,7 +36,7 @@
       <div>
         {#if open.replyingTo === thread.id}
           <CommentForm
-            label={m.comments_reply_to({ name: thread.author })}
+            label={m.comments_reply_to({ name: authorOf(thread) })}
             action={m.comments_reply()}
             bind:text={draft}
             onSend={reply}

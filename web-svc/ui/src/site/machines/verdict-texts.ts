@@ -57,6 +57,8 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'speech-program-missing': [m.machines_no_speech_program, m.machines_no_speech_program_hint],
   'speech-processor': [m.machines_speech_processor, m.machines_speech_processor_hint],
   'speech-model-failed': [m.machines_no_speech_model, m.machines_no_speech_model_hint],
+  'group-change-unfinished': [m.machines_unfinished_group, m.machines_unfinished_group_hint],
+  'handover-stopped': [m.machines_stopped_handover, m.machines_stopped_handover_hint],
   'handover-unfinished': [m.machines_unfinished_handover, m.machines_unfinished_handover_hint],
   'year-end-unfinished': [m.machines_unfinished_year_end, m.machines_unfinished_year_end_hint],
   'import-unfinished': [m.machines_unfinished_import, m.machines_unfinished_import_hint],

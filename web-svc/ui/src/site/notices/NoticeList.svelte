@@ -35,6 +35,8 @@
     reply: MessageCircle,
     feedback: MessageCircle,
     'hand-in': Inbox,
+    assignment: Inbox,
+    'assignment-due': CalendarClock,
     due: CalendarClock,
     deletion: Trash2,
     failed: CircleAlert,
@@ -55,6 +57,11 @@
       onRead();
     });
   }
+
+  function describeDeadline({ kind, assignment }: Notice, time: string): string {
+    if (assignment) return m.desk_due({ time });
+    return kind === 'deletion' ? m.notices_deletion({ time }) : m.notices_due({ time });
+  }
 </script>
 
 {#if notices?.length}
@@ -68,7 +75,7 @@
             {#if notice.excerpt}<p class="muted excerpt" dir="auto">{notice.excerpt}</p>{/if}
             {#if notice.deadline}
               <p class="muted">
-                {(notice.kind === 'deletion' ? m.notices_deletion : m.notices_due)({ time: formatMoment(notice.deadline) })}
+                {describeDeadline(notice, formatMoment(notice.deadline))}
               </p>
             {/if}
             <time class="muted" datetime={notice.at} title={formatMoment(notice.at)}>{formatAgo(notice.at)}</time>

@@ -93,7 +93,8 @@
       {/if}
       {#each links as { title, name, is_hand_in, keeper }, index (index)}
         {@const kind = is_hand_in ? m.collections_hand_in_link() : m.people_guest_link()}
-        {@const fate = keepsLinks && keeper ? m.people_link_kept({ name: keeper }) : m.people_link_ends()}
+        {@const loss = is_hand_in ? m.desk_gets_new_link() : m.people_link_ends()}
+        {@const fate = keepsLinks && keeper ? m.people_link_kept({ name: keeper }) : loss}
         <p>{[title, kind, name, fate].filter(Boolean).join(' · ')}</p>
       {/each}
     </div>

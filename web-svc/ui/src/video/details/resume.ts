@@ -1,7 +1,7 @@
 /** Finds the position at which a video continues, and saves the one at which somebody stops watching. */
 
 import { listLocalPositions, localPosition, saveLocalPosition } from '../../api/library/local-positions';
-import type { Video } from '../../api/video';
+import { loadedGenerations, type Video } from '../../api/video';
 import { listContinue, savePosition, type SeenVideo } from '../../api/library/watching';
 
 /** Videos that somebody has hardly begun or almost finished start at the beginning. The server counts in the same way. */
@@ -44,10 +44,11 @@ const AFTER_SEEK_MS = 3_000;
  * Saves the position on pause, after seeking, when somebody leaves, and once a minute. Each time is a commit on the server.
  * Call the answer when the page goes.
  */
-export function keepPosition(media: HTMLVideoElement, save: (position_s: number) => void): () => void {
+export function keepPosition(media: HTMLVideoElement, save: (position_s: number, generation?: number) => void): () => void {
   const stop = new AbortController();
   const { signal } = stop;
   let position_s: number | null = null;
+  let generation: number | undefined;
   let saved_s: number | null = null;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -57,13 +58,15 @@ export function keepPosition(media: HTMLVideoElement, save: (position_s: number)
   };
   const saveNow = (): void => {
     clearTimeout(timer);
-    if (position_s !== null && position_s !== saved_s) save(position_s);
+    if (position_s !== null && position_s !== saved_s) save(position_s, generation);
     saved_s = position_s;
     if (!media.paused && !signal.aborted) saveLater(SAVE_EVERY_MS);
   };
   const read = (): void => {
     // An element without a video says 0. Before the first picture plays, nobody has watched anything.
-    if (media.readyState > 0 && media.played.length > 0) position_s = media.currentTime;
+    if (media.readyState === 0 || media.played.length === 0) return;
+    position_s = media.currentTime;
+    generation = loadedGenerations.get(media);
   };
 
   media.addEventListener('timeupdate', read, { signal });
@@ -87,11 +90,11 @@ export function takeLastWatched(): SeenVideo | null {
 }
 
 /** People without an account continue in this browser only. */
-export function storePosition(video: Video, isSignedIn: boolean, position_s: number): void {
+export function storePosition(video: Video, isSignedIn: boolean, position_s: number, generation?: number): void {
   // A broadcast starts at its edge, and each of its many viewers would add commits.
   if (video.live) return;
   lastWatched = { video, position_ms: position_s * 1000, watched_at: new Date().toISOString() };
   // A lost position is no reason to disturb somebody who watches.
-  if (isSignedIn) void savePosition(video.id, position_s * 1000).catch(() => undefined);
+  if (isSignedIn) void savePosition(video.id, position_s * 1000, generation).catch(() => undefined);
   else if (video.duration_ms) saveLocalPosition(video.id, position_s * 1000, video.duration_ms);
 }

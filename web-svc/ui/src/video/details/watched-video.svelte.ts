@@ -105,8 +105,8 @@ export class WatchedVideo {
   }
 
   /** Null stands for the automatic poster. */
-  async choosePoster(choice: PosterChoice | null): Promise<void> {
-    this.#set(await choosePoster(this.#id, choice));
+  async choosePoster(choice: PosterChoice | null, generation?: number): Promise<void> {
+    this.#set(await choosePoster(this.#id, choice, generation));
   }
 
   async addCaption(caption: NewCaption): Promise<string[]> {
@@ -127,7 +127,7 @@ export class WatchedVideo {
       await this.renew();
     }
     return async () => {
-      await putCaption(this.#id, { of, language, kind, label, file });
+      await putCaption(this.#id, { of, language, kind, label, file, generation: latest.generation });
       // The person may have gone on from the form to the video.
       await renewOpenVideo();
     };

@@ -30,7 +30,7 @@ export interface EngineEvents {
   onWait(left_s: number | null): void;
 }
 
-export interface Source extends Pick<Playback, 'dash' | 'hls' | 'media_url'> {
+export interface Source extends Pick<Playback, 'dash' | 'hls' | 'media_url' | 'generation'> {
   /** The whole length, also while only the beginning can be played. */
   duration_s: number;
   /** False while the transcode still adds segments: playback then starts at the beginning, not at the edge. */

@@ -2,6 +2,7 @@
 
 import { tick, untrack } from 'svelte';
 import { overload, spread_ms } from '../../api/overload';
+import { loadedGenerations } from '../../api/video';
 import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
@@ -95,6 +96,7 @@ export class Loader {
         onWait: (left_s) => (this.wait_s = left_s),
       });
       this.#engine = engine;
+      loadedGenerations.set(media, source.generation ?? undefined);
       this.hasOwnTracks = engine.player !== null;
       window.triton = { player: engine.player, video: media };
       await engine.load(source, playing);

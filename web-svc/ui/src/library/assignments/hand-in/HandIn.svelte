@@ -10,6 +10,7 @@
   import { m } from '../../../paraglide/messages';
   import { pageTitle } from '../../../components/branding/site.svelte';
   import { VIDEO_TYPES } from '../../../video/transfer/dropped-files';
+  import Instructions from '../Instructions.svelte';
   import type { HandedFile } from './handed-file.svelte';
   import HandedRow from './HandedRow.svelte';
   import OwnHandIns from './OwnHandIns.svelte';
@@ -78,15 +79,22 @@
 </svelte:head>
 <svelte:window ondragover={allowDrop} ondrop={drop} />
 
-{#if link}
+{#if link || (hasEnded && files.length > 0)}
   <form class="hand-in" onsubmit={submit}>
-    <div>
-      <p class="muted">{link.name ? m.hand_in_for({ title: link.title }) : m.hand_in_title()}</p>
-      <h1 tabindex="-1" bind:this={heading}>{link.name ?? link.title}</h1>
-      <p class="muted">{link.owner ? m.hand_in_seen_by({ name: link.owner }) : m.hand_in_seen()}</p>
-      <p class="muted">{link.allow_download === false ? m.hand_in_downloads_off() : m.hand_in_downloads_on()}</p>
-      {#if !hasEnded}<p class="muted">{m.hand_in_until({ time: formatEnd(link.expires_at) })}</p>{/if}
-    </div>
+    {#if link}
+      <div>
+        <p class="muted">{link.name ? m.hand_in_for({ title: link.title }) : m.hand_in_title()}</p>
+        <h1 tabindex="-1" bind:this={heading}>{link.name ?? link.title}</h1>
+        {#if !hasEnded}<p class="muted">{m.hand_in_begin_by({ time: formatEnd(link.expires_at) })}</p>{/if}
+      </div>
+      {#if link.instructions}<Instructions text={link.instructions} lines={12} />{/if}
+      <div>
+        <p class="muted">{link.owner ? m.hand_in_seen_by({ name: link.owner }) : m.hand_in_seen()}</p>
+        <p class="muted">{link.allow_download === false ? m.hand_in_downloads_off() : m.hand_in_downloads_on()}</p>
+      </div>
+    {:else}
+      <h1 tabindex="-1" bind:this={heading}>{m.hand_in_title()}</h1>
+    {/if}
     {#if session.hasAccount}
       <p>{m.hand_in_as({ name: session.user?.display_name ?? '' })}</p>
     {:else if !hasEnded && (files.length === 0 || submission.at('chosen').length > 0)}
@@ -108,9 +116,9 @@
         {@render outcome(
           CircleCheck,
           m.hand_in_done({ count: done }),
-          link.collection && session.hasAccount ? m.hand_in_done_find() : m.hand_in_done_hint(),
+          link?.collection && session.hasAccount ? m.hand_in_done_find() : m.hand_in_done_hint(),
         )}
-      {:else if hasEnded}
+      {:else if hasEnded && files.every((file) => file.id === null)}
         {@render outcome(Link2Off, m.hand_in_ended(), m.hand_in_ended_hint())}
       {:else if isSending}
         {@render outcome(Upload, m.hand_in_sending(), m.hand_in_sending_hint())}
@@ -118,7 +126,7 @@
         {@render outcome(CircleAlert, m.hand_in_full(), m.hand_in_full_hint())}
       {/if}
     </div>
-    {#if !hasEnded && !isFull}
+    {#if link && !hasEnded && !isFull}
       <div class="buttons">
         {#if ready.length > 0}
           <button class="button primary" type="submit"><Icon icon={Upload} />{m.hand_in_submit({ count: ready.length })}</button>
@@ -129,10 +137,10 @@
         {#if files.length === 0}<p class="muted">{m.hand_in_space({ size: formatBytes(link.bytes_left) })}</p>{/if}
       </div>
     {/if}
-    {#if link.collection && !isSending}
+    {#if link?.collection && !isSending}
       <a class={['button', { primary: isComplete }]} href={collectionPath(link.collection)}>{m.hand_in_back({ title: link.title })}</a>
     {/if}
-    {#if link.own_hand_ins}<OwnHandIns handIns={link.own_hand_ins} />{/if}
+    {#if link?.own_hand_ins}<OwnHandIns handIns={link.own_hand_ins} />{/if}
   </form>
 {:else if hasEnded}
   <EmptyState title={m.hand_in_ended()} icon={Link2Off}><p>{m.hand_in_ended_hint()}</p></EmptyState>

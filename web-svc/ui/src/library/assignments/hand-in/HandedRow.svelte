@@ -19,11 +19,13 @@
 
   const ICONS = { plain: Film, good: CircleCheck, warning: TriangleAlert, danger: CircleAlert };
 
+  /** An upload that began in time can continue. */
+  const isTooLate = $derived(submission.hasEnded && file.id === null);
   const { tone, text } = $derived.by((): { tone: keyof typeof ICONS; text: string } => {
     const size = formatBytes(file.size_bytes);
     const isTooLarge = file.stage === 'chosen' ? !submission.fits(file) : [413, 507].includes(statusOf(file.error) ?? 0);
     if (file.stage === 'done') return { tone: 'good', text: m.hand_in_arrived({ size }) };
-    if (submission.hasEnded) return { tone: 'danger', text: m.hand_in_not_arrived() };
+    if (isTooLate) return { tone: 'danger', text: m.hand_in_not_arrived() };
     if (isTooLarge) return { tone: 'danger', text: m.hand_in_too_large({ size, free: formatBytes(submission.link?.bytes_left ?? 0) }) };
     if (file.stage === 'interrupted') return { tone: 'warning', text: m.hand_in_interrupted({ share: formatPercent(file.share) }) };
     if (file.error) {
@@ -51,9 +53,9 @@
     <strong>{file.name}</strong>
     <p class="number" role={tone === 'plain' ? undefined : 'status'}>{text}</p>
     {#if file.stage === 'sending'}<ProgressBar label={file.name} share={file.share} />{/if}
-    {#if file.stage === 'interrupted' && !submission.hasEnded}
+    {#if file.stage === 'interrupted' && !isTooLate}
       <button class="button" type="button" onclick={onChooseFile}>{m.upload_choose_again()}</button>
-    {:else if file.stage === 'failed' && !submission.hasEnded}
+    {:else if file.stage === 'failed' && !isTooLate}
       <button class="button" type="button" onclick={() => void submission.retry(file)}>{m.shell_try_again()}</button>
     {/if}
   </div>

@@ -1,23 +1,30 @@
-<!-- The videos that the person has handed in. -->
+<!-- The videos that the person has handed in, the latest first. -->
 <script lang="ts">
   import type { OwnHandIn } from '../../../api/library/collections';
   import { formatMoment } from '../../../lib/format';
   import { watchPath } from '../../../lib/routing/route';
   import { m } from '../../../paraglide/messages';
+  import ShortList from '../ShortList.svelte';
 
   const { handIns }: { handIns: OwnHandIn[] } = $props();
 </script>
 
 <section class="panel">
   <h2>{m.desk_own_hand_ins()}</h2>
-  <ul>
-    {#each handIns as { id, file_name, assignment, created_at } (id)}
-      <li>
-        <a href={watchPath(id)}>{file_name || m.shell_untitled()}</a>
-        <span class="muted">{[assignment, formatMoment(created_at)].filter(Boolean).join(' · ')}</span>
-      </li>
-    {/each}
-  </ul>
+  <ShortList items={handIns.toReversed()} first={3}>
+    {#snippet children(shown)}
+      <ul>
+        {#each shown as { id, file_name, assignment, created_at, is_replaced } (id)}
+          <li>
+            <a href={watchPath(id)}>{file_name || m.shell_untitled()}</a>
+            <span class="muted">
+              {[assignment, formatMoment(created_at), is_replaced && m.desk_replaced()].filter(Boolean).join(' · ')}
+            </span>
+          </li>
+        {/each}
+      </ul>
+    {/snippet}
+  </ShortList>
 </section>
 
 <style>

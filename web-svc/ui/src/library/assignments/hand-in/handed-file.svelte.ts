@@ -39,6 +39,7 @@ export class HandedFile {
   #file: File | null = null;
   #transfer: Transfer | null = null;
   #endSending: (() => void) | null = null;
+  #creation: Promise<string> | null = null;
   #isCancelled = false;
   #samples: Sample[] = [];
 
@@ -85,13 +86,21 @@ export class HandedFile {
     this.stage = this.id ? 'waiting' : 'chosen';
   }
 
+  /** Begins the upload without sending bytes, so that it counts even if its turn comes after the date. */
+  async reserve(from: string): Promise<void> {
+    if (!this.#file || this.stage !== 'waiting') return;
+    // After a failure, `send` tries again and reports the error.
+    await this.#begin(this.#file, from).catch(() => undefined);
+    if (this.#isCancelled) await this.cancel();
+  }
+
   async send(from: string): Promise<void> {
     const file = this.#file;
     if (!file) return void (this.stage = 'interrupted');
     this.stage = 'sending';
     this.error = null;
     try {
-      const id = (this.id ??= await this.#create(file, from));
+      const id = await this.#begin(file, from);
       if (this.#isCancelled) return await this.cancel();
       await new Promise<void>((resolve, reject) => {
         this.#endSending = resolve;
@@ -118,6 +127,14 @@ export class HandedFile {
     this.#end('refused');
     this.#endSending?.();
     if (id) await deleteUpload(id, this.#headers).catch(() => undefined);
+  }
+
+  async #begin(file: File, from: string): Promise<string> {
+    try {
+      return (this.id ??= await (this.#creation ??= this.#create(file, from)));
+    } finally {
+      this.#creation = null;
+    }
   }
 
   async #create(file: File, from: string): Promise<string> {

@@ -68,7 +68,9 @@ export class Submission {
 
   async submit(files: HandedFile[]): Promise<void> {
     for (const file of files) file.stage = 'waiting';
-    await this.#sendAll();
+    const sending = this.#sendAll();
+    for (const file of files) await file.reserve(this.from.trim());
+    await sending;
   }
 
   /** A new upload needs the sender's name, which this visit may not have asked for yet. */

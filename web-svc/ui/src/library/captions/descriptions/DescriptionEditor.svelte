@@ -1,7 +1,7 @@
 <!-- The content of the caption editor for descriptions. Unlike captions, they are added and moved, so the video plays beside them. -->
 <script lang="ts">
   import { Plus } from 'lucide';
-  import { tick, type Snippet } from 'svelte';
+  import { onMount, tick, type Snippet } from 'svelte';
   import { getVideo } from '../../../api/client';
   import { explain } from '../../../api/problem';
   import type { Video } from '../../../api/video';
@@ -21,11 +21,13 @@
     language: string;
     draft: Draft;
     formId: string;
+    /** True if a newer version of the video plays. Its times must not mix with those of the draft. */
+    isOvertaken: boolean;
     /** Shows the other person's text for the cue with this key. */
     dispute: Snippet<[string]>;
     onSubmit(event: SubmitEvent): void;
   }
-  let { video = $bindable(), language, draft = $bindable(), formId, dispute, onSubmit }: Props = $props();
+  let { video = $bindable(), language, draft = $bindable(), formId, isOvertaken, dispute, onSubmit }: Props = $props();
 
   const player = new PlayerState();
   // Most of the editor's weight would be the player, which captions do not need.
@@ -33,6 +35,7 @@
   let list: HTMLElement | undefined = $state();
   let result = $state('');
 
+  const generation = $derived(draft.version.generation);
   const saved = $derived(readTexts(draft.file).map(({ key, start_ms }, index) => ({ key, start_ms, index, isAdded: false })));
   const added = $derived(draft.added.map(({ key, start_ms }, index) => ({ key, start_ms, index, isAdded: true })));
   /** A moved text keeps its row until it is saved, so that no field jumps away while somebody types. */
@@ -41,6 +44,9 @@
 
   /** Whole seconds, as the player shows them and as people type them. */
   const playing_ms = $derived(Math.floor(Math.min(player.time_s * 1000, (video.duration_ms ?? Infinity) - 1) / 1000) * 1000);
+
+  // A draft from an earlier visit knows only the video of that time.
+  onMount(() => void renewAddresses());
 
   function textOf({ index, isAdded }: Row): string {
     return (isAdded ? draft.added[index]?.text : draft.texts[index]) ?? '';
@@ -87,23 +93,27 @@
 </script>
 
 <div class="describing">
-  <div class="tools">
-    {#if video.playable && video.playback && !video.live}
-      <div class="screen" data-theme="dark">
-        {#await previewModule then { default: Preview }}
-          <Preview {video} playback={video.playback} {player} onMissing={renewAddresses} />
-        {:catch error}
-          <Notice error={explain(error)} />
-        {/await}
+  {#if isOvertaken}
+    <p class="notice" role="status">{m.edit_ad_overtaken()}</p>
+  {:else}
+    <div class="tools">
+      {#if video.playable && video.playback && !video.live}
+        <div class="screen" data-theme="dark">
+          {#await previewModule then { default: Preview }}
+            {#key generation}<Preview {video} playback={video.playback} {player} onMissing={renewAddresses} />{/key}
+          {:catch error}
+            <Notice error={explain(error)} />
+          {/await}
+        </div>
+      {/if}
+      <div class="buttons">
+        <button class="button number" type="button" data-focus onclick={() => void add()}>
+          <Icon icon={Plus} />{m.edit_ad_add({ time: formatDuration(playing_ms) })}
+        </button>
+        <DraftButton {video} {language} described_ms={() => rows.filter((row) => textOf(row).trim()).map(startOf)} onDrafted={addDrafted} />
       </div>
-    {/if}
-    <div class="buttons">
-      <button class="button number" type="button" data-focus onclick={() => void add()}>
-        <Icon icon={Plus} />{m.edit_ad_add({ time: formatDuration(playing_ms) })}
-      </button>
-      <DraftButton {video} {language} described_ms={() => rows.filter((row) => textOf(row).trim()).map(startOf)} onDrafted={addDrafted} />
     </div>
-  </div>
+  {/if}
   <form id={formId} onsubmit={onSubmit}>
     <p class="muted" role="status">{result || (rows.length === 0 ? m.edit_ad_empty() : '')}</p>
     <ol bind:this={list}>
@@ -112,7 +122,7 @@
           <DescriptionRow
             {language}
             isAdded={row.isAdded}
-            duration_ms={video.duration_ms ?? Infinity}
+            duration_ms={isOvertaken ? Infinity : (video.duration_ms ?? Infinity)}
             bind:start_ms={() => startOf(row), (to_ms) => move(row, to_ms)}
             bind:text={() => textOf(row), (text) => type(row, text)}
             onShow={player.media ? () => show(startOf(row)) : null}

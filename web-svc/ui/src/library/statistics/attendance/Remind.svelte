@@ -1,6 +1,6 @@
 <script lang="ts">
   import { BellRing } from 'lucide';
-  import { hasStatus, remind, type Reminded } from '../../../api/accounts/mail';
+  import { hasStatus, remind, remindToHandIn, type Reminded } from '../../../api/accounts/mail';
   import { explain, type Explanation } from '../../../api/problem';
   import Dialog from '../../../components/Dialog.svelte';
   import Icon from '../../../components/Icon.svelte';
@@ -12,8 +12,10 @@
   interface Props {
     /** The collection. */
     id: string;
+    /** Without an assignment, people are reminded to watch. */
+    assignment?: string;
   }
-  const { id }: Props = $props();
+  const { id, assignment }: Props = $props();
 
   const attempt = new Attempt();
   let open = $state(false);
@@ -26,7 +28,10 @@
   }
 
   async function send(): Promise<void> {
-    open = !(await attempt.run(async () => void (result = await remind(id)), explainRefusal));
+    open = !(await attempt.run(
+      async () => void (result = await (assignment ? remindToHandIn(id, assignment) : remind(id))),
+      explainRefusal,
+    ));
   }
 </script>
 
@@ -41,7 +46,11 @@
 </div>
 
 <Dialog title={m.mail_remind()} bind:open>
-  <p>{session.sendsMail ? m.mail_remind_hint_with_mail() : m.mail_remind_hint()}</p>
+  {#if assignment}
+    <p>{session.sendsMail ? m.desk_remind_hint_with_mail() : m.desk_remind_hint()}</p>
+  {:else}
+    <p>{session.sendsMail ? m.mail_remind_hint_with_mail() : m.mail_remind_hint()}</p>
+  {/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div class="form-buttons">
     <button class="button" type="button" onclick={() => (open = false)}>{m.shell_cancel()}</button>

@@ -1,8 +1,9 @@
 /** Follows what a player really plays, and reports it to the server. Seeking and loading do not count. */
 
-import { request } from '../../../api/client';
+import { forVersion, request } from '../../../api/client';
 import { RequestFailed } from '../../../api/problem';
 import type { components } from '../../../api/schema';
+import { loadedGenerations } from '../../../api/video';
 
 type PlayReport = components['schemas']['PlayReport'];
 export type OnAnswer = (answer: Response) => void;
@@ -47,7 +48,7 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
     const step_ms = last.position_ms - before.position_ms;
     const step_ms_max = (last.at_ms - before.at_ms) * Math.max(1, media.playbackRate) + STEP_SLACK_MS;
     if (step_ms <= 0 || step_ms > step_ms_max) return;
-    reports.add({ start_ms: before.position_ms, end_ms: last.position_ms }, media.duration * 1000);
+    reports.add({ start_ms: before.position_ms, end_ms: last.position_ms }, media.duration * 1000, loadedGenerations.get(media));
   };
   const send = (): void => {
     step();
@@ -73,6 +74,8 @@ class Reports {
   readonly #address: () => string | null | undefined;
   readonly #options: Options;
   #ranges: Range[] = [];
+  /** The version of the video whose times the ranges have. */
+  #generation: number | undefined;
   #state: 'too-short' | 'new' | 'begun' | 'refused' = 'too-short';
   /** The playback since the last attempt to send. */
   #played_ms = 0;
@@ -82,7 +85,12 @@ class Reports {
     this.#options = options;
   }
 
-  add(range: Range, duration_ms: number): void {
+  add(range: Range, duration_ms: number, generation: number | undefined): void {
+    if (generation !== this.#generation) {
+      void this.send();
+      this.#ranges = [];
+      this.#generation = generation;
+    }
     const previous = this.#ranges.at(-1);
     if (previous?.end_ms === range.start_ms) previous.end_ms = range.end_ms;
     else if (this.#ranges.length < RANGES_MAX) this.#ranges.push(range);
@@ -95,11 +103,12 @@ class Reports {
   async send(): Promise<void> {
     const address = this.#address();
     if (!address || this.#ranges.length === 0 || this.#state === 'too-short' || this.#state === 'refused') return;
+    const generation = this.#generation;
     const report: PlayReport = { begins_view: this.#state === 'new', played: this.#ranges };
     [this.#ranges, this.#state, this.#played_ms] = [[], 'begun', 0];
     try {
       // The browser finishes the request when somebody leaves the page.
-      const answer = await request(address, {
+      const answer = await request(forVersion(address, generation), {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(report),
@@ -107,6 +116,7 @@ class Reports {
       });
       this.#options.onAnswer?.(answer);
     } catch (error) {
+      if (generation !== this.#generation) report.played = [];
       this.#retryLater(report, error instanceof RequestFailed ? error.problem.status : 0);
     }
   }
